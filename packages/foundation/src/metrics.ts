@@ -6,6 +6,7 @@
 // `labels` binds label values once, so that a hot path keeps the bound metric and pays for an addition only. Asking
 // twice for a name gives the same metric.
 import * as prometheus from "prom-client";
+import { replaceLoopDelayGauges } from "./real-loop-delay.ts";
 
 export type Labels = Readonly<Record<string, string | number>>;
 
@@ -56,6 +57,8 @@ export const latencyBuckets: readonly number[] = [
 
 /** That wait to be counted. */
 const observationsMax = 256;
+/** prom-client cannot leave out its measuring of the event loop's delay, but it can look this seldom. */
+const dayMs = 86_400_000;
 
 export interface PrometheusConfig {
   /** On every sample: the process, its zone. */
@@ -67,7 +70,10 @@ export interface PrometheusConfig {
 export function createPrometheusMetrics(config: PrometheusConfig): PrometheusMetrics {
   const registry = new prometheus.Registry();
   registry.setDefaultLabels(config.labels);
-  if (config.processMetrics) prometheus.collectDefaultMetrics({ register: registry });
+  if (config.processMetrics) {
+    prometheus.collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: dayMs });
+  }
+  const readLoopDelay = config.processMetrics ? replaceLoopDelayGauges(registry) : undefined;
   const registers = [registry];
   const observations = new Observations();
   const known = new Map<string, unknown>();
@@ -77,7 +83,8 @@ export function createPrometheusMetrics(config: PrometheusConfig): PrometheusMet
   };
   return {
     contentType: registry.contentType,
-    expose() {
+    async expose() {
+      await readLoopDelay?.();
       observations.count();
       return registry.metrics();
     },

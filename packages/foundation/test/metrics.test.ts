@@ -46,6 +46,19 @@ test("the process' own metrics are there when asked for", async () => {
   assert.match(await metrics.expose(), /^process_cpu_user_seconds_total \d/m);
 });
 
+test("the event loop's delay is measured from the first reading on", async () => {
+  const metrics = createPrometheusMetrics({ labels: {}, processMetrics: true });
+  const longestDelay = async () => Number(/^nodejs_eventloop_lag_max_seconds (.*)$/m.exec(await metrics.expose())![1]);
+  // The measuring timer is one of the loop's: after these it has looked at least once.
+  const looks = () => new Promise((resolve) => setTimeout(() => setTimeout(resolve, 15), 15));
+  await longestDelay();
+  await looks();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120);
+  await looks();
+  const seconds = await longestDelay();
+  assert.ok(seconds >= 0.1 && seconds < 3600, `${seconds} s`);
+});
+
 test("silent metrics accept everything", () => {
   const metrics = createSilentMetrics();
   metrics.counter("a", "A", ["x"]).labels({ x: 1 }).increment();

@@ -1,0 +1,36 @@
+// Measures how late the event loop runs, for the gauges `nodejs_eventloop_lag_…_seconds`. Measuring wakes the process a
+// hundred times a second, which was half of what an idle cluster cost. So it begins when the metrics are first read;
+// prom-client, whose gauges these replace, would measure from the start.
+import { monitorEventLoopDelay, type IntervalHistogram } from "node:perf_hooks";
+import { Gauge, type Registry } from "prom-client";
+
+const resolutionMs = 10;
+/** The first delay is known at the second look. */
+const firstSampleMs = 3 * resolutionMs;
+
+const figures: Readonly<Record<string, (delays: IntervalHistogram) => number>> = {
+  min: (delays) => delays.min,
+  max: (delays) => delays.max,
+  mean: (delays) => delays.mean,
+  stddev: (delays) => delays.stddev,
+  p50: (delays) => delays.percentile(50),
+  p90: (delays) => delays.percentile(90),
+  p99: (delays) => delays.percentile(99),
+};
+
+/** Returns a function that sets the gauges to the delays since its last call. */
+export function replaceLoopDelayGauges(registry: Registry): () => Promise<void> {
+  const gauges = Object.entries(figures).map(([figure, read]) => {
+    const name = `nodejs_eventloop_lag_${figure}_seconds`;
+    registry.removeSingleMetric(name);
+    const help = `The ${figure} of the event loop's delays since the last reading.`;
+    return { gauge: new Gauge({ name, help, registers: [registry] }), read };
+  });
+  const delays = monitorEventLoopDelay({ resolution: resolutionMs });
+  return async () => {
+    if (delays.enable()) await new Promise((resolve) => setTimeout(resolve, firstSampleMs));
+    if (delays.count === 0) return;
+    for (const { gauge, read } of gauges) gauge.set(read(delays) / 1e9);
+    delays.reset();
+  };
+}

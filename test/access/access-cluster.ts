@@ -8,6 +8,8 @@ import { DynamoDB, type CreateTableInput } from "@aws-sdk/client-dynamodb";
 import { IAM } from "@aws-sdk/client-iam";
 import { STS, type Credentials } from "@aws-sdk/client-sts";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
+import { authorizationOf, sha256 } from "@azimuth/auth/sign-request.ts";
+import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { parseTarget } from "@azimuth/request-router/http-answer.ts";
 import type { RouterRequest } from "@azimuth/request-router/router-request.ts";
@@ -110,3 +112,19 @@ export async function newTable(TableName: string, more: Partial<CreateTableInput
   await pass(1000);
   return { TableName, Key: { Id: { S: "a" } }, ResourceArn: tableArn(TableName), StreamArn: TableDescription!.LatestStreamArn! };
 }
+
+/** For the services whose SDK is not installed. */
+async function callJson(service: string, target: string, input: object, key: Key) {
+  const time = formatBasicTime(wallNow());
+  const body = Buffer.from(JSON.stringify(input));
+  const headers = { host: "127.0.0.1", "x-amz-date": time, "x-amz-target": target };
+  const parts = { method: "POST", path: "/", query: "", headers };
+  const authorization = authorizationOf({ ...parts, time, region: "us-east-1", service, query: [], bodyHash: sha256(body) }, key);
+  const answer = await send({ ...parts, id: "request", headers: { ...headers, authorization }, body, remote: "192.0.2.7" });
+  const output = JSON.parse(String(answer.body));
+  if (answer.status === 200) return output;
+  throw Object.assign(new Error(output.message), { name: output.__type });
+}
+
+export const kms = (operation: string, input: object = {}, { key } = root) => callJson("kms", `TrentService.${operation}`, input, key);
+export const explainAccess = (input: object, { key } = root) => callJson("azimuth", "Azimuth.ExplainAccess", input, key);

@@ -6,4 +6,5 @@ import "./cases/trail.ts";
 import "./cases/refusals.ts";
 import "./cases/identities.ts";
 import "./cases/kms.ts";
+import "./cases/explanations.ts";
 import "./cases/root-key.ts";

@@ -2,21 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DynamoDBStreams } from "@aws-sdk/client-dynamodb-streams";
-import { authorizationOf, sha256 } from "@azimuth/auth/sign-request.ts";
-import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
-import { clients, denied, jump, newTable, newUser, pass, policy, root, send, wallNow } from "../access-cluster.ts";
-
-async function kms(operation: string, input: object = {}, { key } = root) {
-  const time = formatBasicTime(wallNow());
-  const body = Buffer.from(JSON.stringify(input));
-  const headers = { host: "127.0.0.1", "x-amz-date": time, "x-amz-target": `TrentService.${operation}` };
-  const parts = { method: "POST", path: "/", query: "", headers };
-  const authorization = authorizationOf({ ...parts, time, region: "us-east-1", service: "kms", query: [], bodyHash: sha256(body) }, key);
-  const answer = await send({ ...parts, id: "request", headers: { ...headers, authorization }, body, remote: "192.0.2.7" });
-  const output = JSON.parse(String(answer.body));
-  if (answer.status === 200) return output;
-  throw Object.assign(new Error(output.message), { name: output.__type });
-}
+import { clients, denied, jump, kms, newTable, newUser, pass, policy, root, wallNow } from "../access-cluster.ts";
 
 const newKey = async (input = {}): Promise<string> => (await kms("CreateKey", input)).KeyMetadata.Arn;
 const under = (KMSMasterKeyId: string) => ({ SSESpecification: { Enabled: true, SSEType: "KMS" as const, KMSMasterKeyId } });

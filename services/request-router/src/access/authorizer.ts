@@ -47,8 +47,8 @@ export class Authorizer {
     return new DynamoDbException("AccessDeniedException", denialMessage(sender.identity, question, verdict));
   }
 
-  explain(sender: Sender, need: Need): Explanation {
-    return explain(sender.identity, this.#question(sender, need), this.#guardOf(sender, need));
+  explain(sender: Sender, need: Need, guard = this.#guardOf(sender, need)): Explanation {
+    return explain(sender.identity, this.#question(sender, need), guard);
   }
 
   #question(sender: Sender, { action, resource, keys, table }: Need): Question {

@@ -4,9 +4,10 @@
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "@azimuth/iam/kms/find-key.ts";
 import { contextKeysOf, guardOf } from "@azimuth/iam/kms/key-guard.ts";
 import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
+import type { Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableKeys } from "@azimuth/operations/operation.ts";
-import { nameIn, objectIn, tableTarget } from "@azimuth/operations/permissions/need.ts";
+import { nameIn, objectIn, tableTarget, type Need } from "@azimuth/operations/permissions/need.ts";
 import type { Gate } from "../access/gate.ts";
 import type { Sender } from "../access/sender.ts";
 import type { TableGateDoors } from "../access/table-gate.ts";
@@ -20,15 +21,28 @@ export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner
   const authorize: Gate["authorize"] = (request, admitted, given) => {
     const context = gate.authorize(request, admitted, given);
     if (!doors.keeper.copy.hasKmsKeys) return context;
-    const keys = new RequestKeys(doors, doors.senderOf(request, admitted.caller, context.now));
-    for (const name of tablesToDecrypt(admitted)) keys.requireOf(name);
+    const sender = doors.senderOf(request, admitted.caller, context.now);
+    const keys = keysOfRequest(doors, sender, admitted, (need, guard) => {
+      if (doors.isEnforced) doors.authorizer.require(sender, need, guard);
+    });
     return { ...context, keys };
   };
   return { ...gate, authorize };
 }
 
+/** Is given each permission on a key that the request needs; it may throw the denial. */
+type Ask = (need: Need, guard: Guard) => void;
+type Call = Pick<AdmittedRequest, "operation" | "input">;
+
+/** Asks for the keys of the request's tables at once, and for one that it chooses when it is parsed with the result. */
+export function keysOfRequest(doors: TableGateDoors, sender: Sender, call: Call, ask: Ask): TableKeys {
+  const keys = new RequestKeys(doors, sender, ask);
+  for (const name of tablesToDecrypt(call)) keys.requireOf(name);
+  return keys;
+}
+
 /** Names, or ARNs of tables and streams. */
-function tablesToDecrypt({ operation, input }: AdmittedRequest): readonly unknown[] {
+function tablesToDecrypt({ operation, input }: Call): readonly unknown[] {
   // A stray StreamArn beside the iterator must not stand in for it.
   if (operation.name === "GetRecords") return operation.tableNames({ ...objectIn(input), StreamArn: undefined });
   if (categoryOf(operation.name) === "Data") return operation.tableNames(input);
@@ -41,8 +55,10 @@ class RequestKeys implements TableKeys {
   readonly #doors: TableGateDoors;
   readonly #sender: Sender;
   readonly #scope: KeyScope;
+  readonly #ask: Ask;
 
-  constructor(doors: TableGateDoors, sender: Sender) {
+  constructor(doors: TableGateDoors, sender: Sender, ask: Ask) {
+    this.#ask = ask;
     this.#doors = doors;
     this.#sender = sender;
     this.#scope = { account: doors.keeper.copy.account, region: doors.tables.region, now: sender.now };
@@ -85,11 +101,10 @@ class RequestKeys implements TableKeys {
   }
 
   #require(key: KmsKey, action: string, table?: string): void {
-    const { authorizer, isEnforced } = this.#doors;
     const problem = problemOf(this.#scope, key);
     if (problem !== undefined) throw asOfDynamoDb(problem);
     try {
-      if (isEnforced) authorizer.require(this.#sender, this.#need(key, action, table), guardOf(key));
+      this.#ask(this.#need(key, action, table), guardOf(key));
     } catch (error) {
       throw error instanceof DynamoDbException ? asOfDynamoDb(error) : error;
     }

@@ -63,10 +63,11 @@ export class TrailWriter {
     this.#note(sender, tableCall(call, answer, this.#doors.tables));
   }
 
-  /** The console asks for explanations again and again, so of those only refusals are noted. */
+  /** The console asks for explanations again and again, so of those only denials are noted. */
   noteOfCompanion(sender: Sender, call: NamedCall, result: object): void {
     const isQuestion = call.operation === "ExplainAccess" || call.operation === "DescribeAccess";
-    if (!this.takes(call.operation) || (isQuestion && !(result instanceof DynamoDbException))) return;
+    const isDenied = result instanceof DynamoDbException && result.type === "AccessDeniedException";
+    if (!this.takes(call.operation) || (isQuestion && !isDenied)) return;
     this.#note(sender, companionCall(call, result, this.#doors.tables, this.#doors.keeper.copy.account));
   }
 

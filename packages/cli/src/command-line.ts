@@ -156,6 +156,7 @@ FLAGS of a start:
                                      remembered until --no-strict-tls
   --vpc-endpoint vpce-ID=PORT        one more port, which policies know by aws:SourceVpce; may be repeated
   --region us-east-1                 the region in ARNs
+  --account-id 000000000000          the account in the ARNs of a new cluster
   --partition-mb 10240               splits partitions that hold more
   --partitions-per-table 1           how many partitions a new table begins with
   --ttl-sweep-ms 60000               how often expired items are looked for

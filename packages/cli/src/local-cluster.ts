@@ -20,7 +20,7 @@ import { agentReport, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts
 import {
   agentName, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster, type Credentials,
 } from "./local-files.ts";
-import { keptArchive, planLocalCluster, type LocalCluster } from "./local-plan.ts";
+import { keptArchive, namedAccount, planLocalCluster, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
 import { layoutOf, nodesPerZoneOf } from "./nodes/layout.ts";
 import { ClusterError, littleRoom, plainError, ProcessEnded, StartLogs } from "./start-failure.ts";
@@ -28,6 +28,8 @@ import { ClusterError, littleRoom, plainError, ProcessEnded, StartLogs } from ".
 export interface StartOptions {
   readonly directory: string;
   readonly region?: string | undefined;
+  /** Of a new cluster, which keeps it. */
+  readonly accountId?: string | undefined;
   /** Kept from the last start when left out; one at first. */
   readonly nodesPerZone?: number | undefined;
   readonly routers?: number | undefined;
@@ -104,6 +106,7 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
       settleKeyOfStart(options);
       const fetchJson = fetchJsonOf(directory);
       const last = readLocalCluster(directory);
+      refuseOtherAccount(options, last);
       const report = last === undefined ? undefined : await agentReport(fetchJson, last);
       if (last === undefined || report === undefined) return await startAfresh(options, last);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
@@ -118,6 +121,14 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   } catch (error) {
     throw plainError(error, directory);
   }
+}
+
+/** Users, policies and keys refer to each other by ARNs, so in another account their denials would not hold. */
+function refuseOtherAccount({ accountId, directory }: StartOptions, last: LocalCluster | undefined): void {
+  const kept = namedAccount(last) ?? "000000000000";
+  if (last === undefined || accountId === undefined || accountId === kept) return;
+  throw new ClusterError(`The cluster in ${directory} has the account ${kept}, which cannot be changed: ` +
+    `start a new one with --account-id ${accountId}, after a reset or in another directory.`);
 }
 
 async function startAfresh(options: StartOptions, last: LocalCluster | undefined): Promise<StartedCluster> {
@@ -146,6 +157,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
         cluster: "local",
         run: instanceWithAuthority(randomUUID(), tlsFolder(directory)),
         region: options.region ?? last?.region ?? "us-east-1",
+        accountId: last === undefined ? options.accountId : namedAccount(last),
         auth: options.auth ?? true,
         tls: { folder: tlsFolder(directory), isStrict },
         logLevel: options.logLevel ?? "info",

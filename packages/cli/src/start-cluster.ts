@@ -15,6 +15,8 @@ export interface StartClusterOptions {
   readonly directory?: string;
   /** The region in ARNs; us-east-1 by default. */
   readonly region?: string;
+  /** The account in ARNs, twelve digits; 000000000000 by default. A directory keeps that of its first start. */
+  readonly accountId?: string;
   /** The endpoint's port; any free one by default. */
   readonly port?: number;
   /** Storage nodes in each of the three zones; 1 by default. */

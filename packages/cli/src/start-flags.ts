@@ -16,6 +16,7 @@ export interface StartWishes {
   readonly nodesPerZone: number | undefined;
   readonly routers: number | undefined;
   readonly region: string | undefined;
+  readonly accountId: string | undefined;
   readonly logLevel: string | undefined;
   readonly ttlSweepMs: number | undefined;
   readonly ttlUpdateIntervalMs: number | undefined;
@@ -58,7 +59,7 @@ export const startFlags = {
   "partitions-per-table": text, bucket: { type: "string", multiple: true }, "s3-endpoint": text,
   archive: text, "key-file": text, "vpc-endpoint": { type: "string", multiple: true },
   function: { type: "string", multiple: true }, destination: { type: "string", multiple: true },
-  "function-seconds": text,
+  "function-seconds": text, "account-id": text,
 } as const;
 
 type StartValues = {
@@ -107,6 +108,7 @@ export function readStartWishes(values: StartValues): StartWishes {
     nodesPerZone: number("nodes-per-zone", 1, 8),
     routers: number("routers", 1, 8),
     region: values.region as string | undefined,
+    accountId: accountIdIn(values["account-id"]),
     logLevel,
     ttlSweepMs: number("ttl-sweep-ms", 0, dayMs),
     ttlUpdateIntervalMs: number("ttl-update-interval-ms", 0, dayMs),
@@ -132,6 +134,11 @@ export function readStartWishes(values: StartValues): StartWishes {
     archive,
     keyFile: values["key-file"] as string | undefined,
   };
+}
+
+function accountIdIn(given: unknown): string | undefined {
+  if (given === undefined || (typeof given === "string" && /^\d{12}$/.test(given))) return given;
+  throw new RangeError(`--account-id must be twelve digits, not ${given}`);
 }
 
 function listed<Read>(given: unknown, read: (entries: readonly string[]) => Read): Read | undefined {

@@ -14,6 +14,7 @@ test("wrong words about access are refused with their cause", () => {
   for (const [line, cause] of Object.entries({
     "explain-access ann": /Say who asks for what/, "explain-access ann Scan {": /not JSON/, "trail --last 0": /--last must be/,
     "trail ann": /takes no target/, "status --items": /goes with trail/, "start --vpc-endpoint office=1": /is ID=PORT/,
+    "start --account-id 1234": /twelve digits/,
     "start --vpc-endpoint vpce-a=1 --vpc-endpoint vpce-b=1": /repeats an id or a port/,
   })) assert.match(JSON.stringify(parseCommandLine(line.split(" "))), cause);
 });

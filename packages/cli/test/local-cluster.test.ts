@@ -73,6 +73,16 @@ test("a cluster is started once, found again, broken, mended and stopped", async
   assert.deepEqual(later.cluster.ports, first.cluster.ports, "the ports are kept");
 });
 
+test("nodes and routers get the account of the first start, and no later start changes it", async (context) => {
+  const options = setUp(context);
+  await startLocalCluster({ ...options, accountId: "123456789012" });
+  await stopLocalCluster(options.directory);
+  await assert.rejects(startLocalCluster({ ...options, accountId: "000000000000" }), /has the account 123456789012/);
+  const { cluster } = await startLocalCluster(options);
+  const told = cluster.processes.filter((each) => each.arguments.join(" ").includes("--account-id 123456789012"));
+  assert.deepEqual(told.map(({ name }) => name), ["node-1", "node-2", "node-3", "router-1"]);
+});
+
 const linuxOnly = { skip: process.platform === "linux" ? false : "reads /proc" };
 
 test("what a killed agent left behind is ended by the next start", linuxOnly, async (context) => {

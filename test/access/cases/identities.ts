@@ -99,3 +99,16 @@ test("policies hold and sessions are given while no node runs, and all outlives 
   for (const each of [db, session.db]) await each.listTables({});
   await denied(db.describeLimits({}));
 });
+
+test("AWS's broad managed policies can be attached, and stop short of writing or of IAM", async () => {
+  const { TableName, Key } = await newTable("broadly");
+  const attached = async (name: string) => {
+    const user = await newUser(`has-${name}`);
+    await root.iam.attachUserPolicy({ UserName: `has-${name}`, PolicyArn: `arn:aws:iam::aws:policy/${name}` });
+    await user.db.getItem({ TableName, Key });
+    await denied(user.iam.createAccessKey({}));
+    return user.db;
+  };
+  await denied((await attached("ReadOnlyAccess")).putItem({ TableName, Item: Key }));
+  await (await attached("PowerUserAccess")).putItem({ TableName, Item: Key });
+});

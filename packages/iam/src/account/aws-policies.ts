@@ -3,6 +3,9 @@ import type { ManagedPolicy } from "./records.ts";
 
 const of = (service: string, names: string): readonly string[] => names.split(" ").map((name) => `${service}:${name}`);
 
+const readOnly = (service: string): readonly string[] => of(service, "Describe* Get* List*");
+
+const neighbours = ["application-autoscaling", "cloudtrail", "cloudwatch", "kinesis", "kms", "lambda", "logs"];
 const readTables = of("dynamodb", "BatchGetItem Describe* List* GetItem GetResourcePolicy Query Scan PartiQLSelect");
 const readStreams = of("dynamodb", "DescribeStream GetRecords GetShardIterator ListStreams");
 const readIdentities = of("iam", "Get* List* Simulate*");
@@ -16,6 +19,7 @@ const useTables = [
   "dynamodb:*", "application-autoscaling:*", ...of("cloudwatch", "PutMetricAlarm DeleteAlarms"), ...readNeighbours,
 ];
 
+/** A policy's id comes from its place, so new ones go last. */
 const actionsByName: Readonly<Record<string, readonly string[]>> = {
   AdministratorAccess: ["*"],
   AmazonDynamoDBFullAccess: [
@@ -29,6 +33,17 @@ const actionsByName: Readonly<Record<string, readonly string[]>> = {
   IAMReadOnlyAccess: readIdentities,
   "service-role/AWSLambdaBasicExecutionRole": writeLogs,
   "service-role/AWSLambdaDynamoDBExecutionRole": [...readStreams, ...writeLogs],
+  "service-role/AWSLambdaKinesisExecutionRole": [
+    ...of("kinesis", "DescribeStream DescribeStreamSummary GetRecords GetShardIterator ListShards ListStreams"),
+    "kinesis:SubscribeToShard", ...writeLogs,
+  ],
+  "AWSLambdaInvocation-DynamoDB": ["lambda:InvokeFunction", ...readStreams],
+  AmazonKinesisReadOnlyAccess: readOnly("kinesis"),
+  PowerUserAccess: [...[...neighbours, "dynamodb", "s3", "sts"].map((service) => `${service}:*`), "iam:ListRoles"],
+  ReadOnlyAccess: [
+    ...readTables, ...readIdentities, ...[...neighbours, "dynamodb", "s3"].flatMap(readOnly),
+    "cloudtrail:LookupEvents", "logs:FilterLogEvents",
+  ],
 };
 
 export const awsPolicies = Object.entries(actionsByName).map(([fullName, Action], at): ManagedPolicy => {

@@ -136,6 +136,10 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   // Where it does not load every node would end; so that is said before any is started.
   await loadRocksDb();
   const endedLeftovers = last === undefined ? [] : await endLeftovers(directory, last);
+  if (last !== undefined && last.tls === undefined && options.auth !== false) {
+    options.tell?.("An older version made this cluster's root key, which can be guessed. It goes on working; " +
+      "before others can reach the cluster, run `azimuth replace-root-key`.");
+  }
   // The processes inherit the variable and obey it.
   const isStrict = Boolean(process.env["AZIMUTH_STRICT_TLS"]) || (options.strictTls ?? last?.tls?.isStrict ?? false);
   for (let tries = 1; ; tries++) {

@@ -9,7 +9,7 @@ import { test, type TestContext } from "node:test";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { agentReport } from "../src/local-agent.ts";
 import { startLocalCluster, stopLocalCluster } from "../src/local-cluster.ts";
-import { credentialsFile, readCredentials, readLocalCluster } from "../src/local-files.ts";
+import { credentialsFile, readCredentials, readLocalCluster, writeLocalCluster } from "../src/local-files.ts";
 
 const dummy = `
 import { createServer } from "node:http";
@@ -81,6 +81,19 @@ test("nodes and routers get the account of the first start, and no later start c
   const { cluster } = await startLocalCluster(options);
   const told = cluster.processes.filter((each) => each.arguments.join(" ").includes("--account-id 123456789012"));
   assert.deepEqual(told.map(({ name }) => name), ["node-1", "node-2", "node-3", "router-1"]);
+});
+
+test("the first start on an older version's cluster says that its root key should be replaced", async (context) => {
+  const told: string[] = [];
+  const options = { ...setUp(context), tell: (sentence: string) => void told.push(sentence) };
+  const warnings = async (): Promise<number> => {
+    await startLocalCluster(options);
+    await stopLocalCluster(options.directory);
+    return told.splice(0).filter((sentence) => sentence.includes("replace-root-key")).length;
+  };
+  assert.equal(await warnings(), 0);
+  writeLocalCluster(options.directory, { ...readLocalCluster(options.directory)!, tls: undefined });
+  assert.deepEqual([await warnings(), await warnings()], [1, 0]);
 });
 
 const linuxOnly = { skip: process.platform === "linux" ? false : "reads /proc" };

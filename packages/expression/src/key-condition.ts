@@ -90,15 +90,21 @@ export function resolveCompositeKeyCondition(
     const single = resolveKeyCondition(condition, bindings, { partition: partition[0]!, sort: sort[0] });
     return { partitionValues: [single.partitionValue], sorts: single.sort === undefined ? [] : [single.sort] };
   }
-  const termByName = keyTerms(condition, bindings, partition.length + sort.length);
+  return resolveCompositeTerms(keyTerms(condition, bindings, partition.length + sort.length), schema);
+}
+
+/** The same for a key of several attributes, whichever way its conditions were written. Their count is checked. */
+export function resolveCompositeTerms(
+  termByName: ReadonlyMap<string, SortCondition>, { partition, sort }: CompositeKeySchema,
+): ResolvedCompositeCondition {
   const isFixed = ({ name }: KeyAttributeSchema): boolean => termByName.get(name)?.operator === "=";
   const open = partition.filter((attribute) => !isFixed(attribute));
   if (open.length > 0) throw equalityRequired("HASH", open);
   const last = sort.findLastIndex(({ name }) => termByName.has(name));
   const gaps = sort.slice(0, Math.max(last, 0)).filter((attribute) => !isFixed(attribute));
   if (gaps.length > 0) throw equalityRequired("RANGE", gaps, sort[last]);
-  if (termByName.size > partition.length + last + 1) throw notSupported();
-  const valuesOf = (attribute: KeyAttributeSchema): KeyTerm => findTerm(termByName, attribute)!;
+  if (termByName.size > partition.length + last + 1) throw missedKeyElement(sort[last + 1]!.name);
+  const valuesOf = (attribute: KeyAttributeSchema): SortCondition => findTerm(termByName, attribute)!;
   return {
     partitionValues: partition.map((attribute) => valuesOf(attribute).values[0] as AttributeValue),
     sorts: sort.slice(0, last + 1).map(valuesOf).map(({ operator, values }) => ({ operator, values })),
@@ -129,8 +135,8 @@ export function resolveKeyCondition(
 }
 
 function findTerm(
-  termByName: ReadonlyMap<string, KeyTerm>, { name, type }: KeyAttributeSchema,
-): KeyTerm | undefined {
+  termByName: ReadonlyMap<string, SortCondition>, { name, type }: KeyAttributeSchema,
+): SortCondition | undefined {
   const term = termByName.get(name);
   if (term === undefined || term.values.every((value) => value.type === type)) return term;
   throw invalidParameter("Condition parameter type does not match schema type");

@@ -186,7 +186,7 @@ const ofSeveral: readonly (readonly [string, readonly string[] | string])[] = [
   ["p = :p AND q = :s AND d = :n", RANGE("c", "d")],
   ["p = :p AND q = :s AND e = :n", RANGE("c, d", "e")],
   ["p = :p AND q = :s AND c > :n AND d = :n", RANGE("c", "d")],
-  ["p = :p AND q = :s AND x = :n", "Query key condition not supported"],
+  ["p = :p AND q = :s AND x = :n", "Query condition missed key schema element: c"],
   ["p = :p AND q = :s AND c = :s", typeMismatch],
 ];
 for (const [expression, expected] of ofSeveral) {

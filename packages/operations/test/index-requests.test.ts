@@ -109,7 +109,8 @@ const startAt = (author: string, body: string) =>
   ({ ExclusiveStartKey: { ...key, author: { S: author }, body: { S: body } } });
 
 const refusals: readonly (readonly [string, object, string])[] = [
-  ["Query", { IndexName: "byTwo", KeyConditions: { author: equal("ann"), body: equal("") } }, "Query key condition not supported"],
+  ["Query", { IndexName: "byTwo", KeyConditions: { author: equal("ann") } },
+    "HASH key attributes body must have equality conditions specified in the query"],
   ["Query", { ...byTwo, ...startAt("bob", "ann") }, "The query can return at most one row and cannot be restarted"],
   ["Query", { ...byTwo, ...startAt("ann", "bob") },
     "The provided starting key is outside query boundaries based on provided conditions"],

@@ -17,7 +17,7 @@ import {
 } from "@azimuth/expression/key-condition.ts";
 import { compileProjection, projectionAttributeNames } from "@azimuth/expression/projection.ts";
 import { entryKeyNames, projectedNames } from "../index-entries.ts";
-import { resolveLegacyKeyConditions, type KeyRange } from "./key-range.ts";
+import { resolveLegacyCompositeConditions, resolveLegacyKeyConditions, type KeyRange } from "./key-range.ts";
 import type { LegacyCondition } from "../request/legacy-parameters.ts";
 import { positionOf } from "../request/position.ts";
 import type { RangeReadRequest } from "./range-request.ts";
@@ -129,8 +129,8 @@ function resolveLegacy(
   conditions: Readonly<Record<string, LegacyCondition>>,
   { key }: IndexDefinition,
 ): ResolvedCompositeCondition {
+  if (key.partition.length > 1 || key.sort.length > 1) return resolveLegacyCompositeConditions(conditions, key);
   const schema = { partition: key.partition[0]!, sort: key.sort[0] };
-  if (key.partition.length > 1 || key.sort.length > 1) throw validationException("Query key condition not supported");
   const { partitionValue, sort } = resolveLegacyKeyConditions(conditions, schema);
   return { partitionValues: [partitionValue], sorts: sort === undefined ? [] : [sort] };
 }

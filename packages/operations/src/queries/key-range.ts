@@ -10,7 +10,8 @@ import {
 import { compareValues } from "@azimuth/model/value-compare.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";
 import {
-  checkConditionCount, type ResolvedKeyCondition, type SortCondition, type SortOperator,
+  checkConditionCount, resolveCompositeTerms, type CompositeKeySchema, type ResolvedCompositeCondition,
+  type ResolvedKeyCondition, type SortCondition, type SortOperator,
 } from "@azimuth/expression/key-condition.ts";
 import type { ComparisonOperator, LegacyCondition } from "../request/legacy-parameters.ts";
 import type { Token } from "../operation.ts";
@@ -119,22 +120,36 @@ export function resolveLegacyKeyConditions(
   return { partitionValue, sort };
 }
 
+/** The same for an index whose key has several attributes: by the rules of a KeyConditionExpression. */
+export function resolveLegacyCompositeConditions(
+  conditions: Readonly<Record<string, LegacyCondition>>,
+  schema: CompositeKeySchema,
+): ResolvedCompositeCondition {
+  const given = Object.entries(conditions);
+  checkConditionCount(given.length, schema.partition.length + schema.sort.length);
+  return resolveCompositeTerms(new Map(given.map(([name, condition]) => [name, termOf(condition)])), schema);
+}
+
 function sortConditionOf(
   condition: LegacyCondition | undefined,
   name: string,
   type: string,
 ): SortCondition | undefined {
   if (condition === undefined) return undefined;
+  const term = termOf(condition);
+  if (term.values.some((value) => value.type !== type)) {
+    throw invalidParameter("Condition parameter type does not match schema type");
+  }
+  if (term.values.length === 0) throw missed(name);
+  return term;
+}
+
+function termOf(condition: LegacyCondition): SortCondition {
   const operator = sortOperators[condition.ComparisonOperator as ComparisonOperator];
   if (operator === undefined) {
     throw validationException("Attempted conditional constraint is not an indexable operation");
   }
-  const values = (condition.AttributeValueList ?? []).map((value) => parseValue(value));
-  if (values.some((value) => value.type !== type)) {
-    throw invalidParameter("Condition parameter type does not match schema type");
-  }
-  if (values.length === 0) throw missed(name);
-  return { operator, values };
+  return { operator, values: (condition.AttributeValueList ?? []).map((value) => parseValue(value)) };
 }
 
 function missed(name: string) {

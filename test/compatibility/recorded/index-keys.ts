@@ -1,0 +1,43 @@
+// The keys of indexes: conditions on keys of several attributes.
+import { call, createTable, eventually, put, s } from "../harness.ts";
+import { before, describe, test } from "node:test";
+import assert from "node:assert/strict";
+import { answers } from "./recorded.ts";
+
+const TableName = "recorded-index-keys";
+const index = (IndexName: string, hashes: readonly string[], ranges: readonly string[]) => ({
+  IndexName, Projection: { ProjectionType: "KEYS_ONLY" },
+  KeySchema: [...hashes, ...ranges].map((AttributeName, at) => ({ AttributeName, KeyType: at < hashes.length ? "HASH" : "RANGE" })),
+});
+const compare = (ComparisonOperator: string, value: string) => ({ ComparisonOperator, AttributeValueList: [s(value)] });
+const inRegion = (more: object) => ({
+  TableName, IndexName: "several", KeyConditions: { land: compare("EQ", "nz"), town: compare("EQ", "napier"), ...more },
+});
+
+describe("keys of indexes", () => {
+  before(async () => {
+    await createTable(TableName, "S", {
+      AttributeDefinitions: ["pk", "g", "r", "land", "town", "street", "house"].map((AttributeName) =>
+        ({ AttributeName, AttributeType: "S" })),
+      GlobalSecondaryIndexes: [index("plain", ["g"], ["r"]), index("several", ["land", "town"], ["street", "house"])],
+    });
+    await put(TableName, ...["a1", "b1", "b2", "b3"].map((place) =>
+      ({ pk: s(place), land: s("nz"), town: s("napier"), street: s(place[0]!), house: s(place[1]!) })));
+  });
+
+  test("KeyConditions read an index with a key of several attributes", () => eventually(async () => {
+    const found = async (more: object) => (await call("Query", inRegion(more))).Items?.map(({ pk }) => pk?.S);
+    assert.deepEqual(await found({}), ["a1", "b1", "b2", "b3"]);
+    assert.deepEqual(await found({ house: compare("GE", "2"), street: compare("EQ", "b") }), ["b2", "b3"]);
+  }));
+
+  answers("KeyConditions on several attributes", [
+    ["a gap", "Query", inRegion({ house: compare("EQ", "1") }),
+      "RANGE key attributes street must have equality conditions specified in the query " +
+        "because a condition is present on key attribute house"],
+    ["an attribute that is no key", "Query", inRegion({ street: compare("EQ", "a"), floor: compare("EQ", "1") }),
+      "Query condition missed key schema element: house"],
+    ["an operator that gives no range", "Query", inRegion({ street: compare("NE", "a") }),
+      "Attempted conditional constraint is not an indexable operation"],
+  ]);
+});

@@ -102,18 +102,18 @@ function checkedSizes(key: Key): Key {
 }
 
 export function checkPartitionKeySize(value: KeyValue): void {
-  if (fits(value, partitionKeyBytesMax)) return;
+  if (keyValueFits(value, partitionKeyBytesMax)) return;
   throw invalidParameter(`Size of hashkey has exceeded the maximum size limit of${partitionKeyBytesMax} bytes`);
 }
 
 export function checkSortKeySize(value: KeyValue): void {
-  if (fits(value, sortKeyBytesMax)) return;
+  if (keyValueFits(value, sortKeyBytesMax)) return;
   throw invalidParameter(
     `Aggregated size of all range keys has exceeded the size limit of ${sortKeyBytesMax} bytes`,
   );
 }
 
 /** A number cannot exceed a limit, and no code unit of a text takes more than three bytes. */
-function fits({ type, value }: KeyValue, bytesMax: number): boolean {
+export function keyValueFits({ type, value }: KeyValue, bytesMax: number): boolean {
   return type === "N" || 3 * value.length <= bytesMax || Buffer.byteLength(value) <= bytesMax;
 }

@@ -1,8 +1,8 @@
-// The keys of indexes: conditions on keys of several attributes.
-import { call, createTable, eventually, put, s } from "../harness.ts";
+// The keys of indexes: conditions on keys of several attributes, and values that are too long for a key.
+import { call, createTable, eventually, invalid, put, s } from "../harness.ts";
 import { before, describe, test } from "node:test";
 import assert from "node:assert/strict";
-import { answers } from "./recorded.ts";
+import { answers, type Row } from "./recorded.ts";
 
 const TableName = "recorded-index-keys";
 const index = (IndexName: string, hashes: readonly string[], ranges: readonly string[]) => ({
@@ -40,4 +40,20 @@ describe("keys of indexes", () => {
     ["an operator that gives no range", "Query", inRegion({ street: compare("NE", "a") }),
       "Attempted conditional constraint is not an indexable operation"],
   ]);
+
+  answers("sizes", ([["g", 2048], ["r", 1024]] as const).flatMap(([name, most]): readonly Row[] => {
+    const Key = { pk: s("long") };
+    const [fitting, long] = [s("é".repeat(most / 2)), s(`${"é".repeat(most / 2)}x`)];
+    const Item = { ...Key, [name]: long };
+    const message =
+      `${invalid}Size limit exceeded for Index Key ${name} Actual Size: ${most + 1} bytes Max Size: ${most} bytes IndexName: plain`;
+    const what = `${most + 1} bytes`;
+    return [
+      [`${most} bytes`, "PutItem", { TableName, Item: { ...Key, [name]: fitting } }, {}],
+      [what, "PutItem", { TableName, Item }, message],
+      [what, "BatchWriteItem", { RequestItems: { [TableName]: [{ PutRequest: { Item } }] } }, message],
+      [what, "UpdateItem", { TableName, Key, UpdateExpression: `SET ${name} = :v`, ExpressionAttributeValues: { ":v": long } }, message],
+      [what, "ExecuteStatement", { Statement: `UPDATE "${TableName}" SET ${name} = ? WHERE pk = 'long'`, Parameters: [long] }, message],
+    ];
+  }));
 });

@@ -5,7 +5,7 @@ import { isJsonObject, parseValue, soleType, type JsonObject } from "@azimuth/mo
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import {
-  checkPartitionKeySize, checkSortKeySize, refuseEmptyIndexKey, refuseEmptyValue, type KeyValue,
+  keyValueFits, partitionKeyBytesMax, refuseEmptyIndexKey, refuseEmptyValue, sortKeyBytesMax, type KeyValue,
 } from "@azimuth/model/key.ts";
 import type { IndexDefinition, KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import { equalValues } from "@azimuth/model/value-compare.ts";
@@ -77,9 +77,13 @@ function isUnchanged(before: AttributeValue | undefined, after: AttributeValue):
   return before !== undefined && equalValues(before, after);
 }
 
-function checkSize({ isPartition }: IndexKey, value: KeyValue): void {
-  if (isPartition) checkPartitionKeySize(value);
-  else checkSortKeySize(value);
+function checkSize({ index, attribute, isPartition }: IndexKey, value: KeyValue): void {
+  const bytesMax = isPartition ? partitionKeyBytesMax : sortKeyBytesMax;
+  if (keyValueFits(value, bytesMax)) return;
+  throw invalidParameter(
+    `Size limit exceeded for Index Key ${attribute.name} Actual Size: ${Buffer.byteLength(value.value)} bytes ` +
+      `Max Size: ${bytesMax} bytes IndexName: ${index.name}`,
+  );
 }
 
 function indexKeys(table: TableDefinition): readonly IndexKey[] {

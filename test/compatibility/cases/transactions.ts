@@ -87,6 +87,18 @@ test("a token makes a repetition harmless, and another request under it an error
     { name: "IdempotentParameterMismatchException" });
 });
 
+test("what a transaction is to return belongs to its token", async () => {
+  const mismatch = {
+    name: "IdempotentParameterMismatchException",
+    message: "Specified idempotent token was used with different request parameters within the idempotency window",
+  };
+  const request = { ...write(Put(fresh())), ClientRequestToken: `token-${fresh()}` };
+  await call("TransactWriteItems", request);
+  await call("TransactWriteItems", { ...request, ReturnConsumedCapacity: "NONE", ReturnItemCollectionMetrics: "NONE" });
+  await assert.rejects(call("TransactWriteItems", { ...request, ReturnConsumedCapacity: "TOTAL" }), mismatch);
+  await assert.rejects(call("TransactWriteItems", { ...request, ReturnItemCollectionMetrics: "SIZE" }), mismatch);
+});
+
 test("a hundred items are one transaction", async () => {
   const keys = Array.from({ length: 100 }, fresh);
   await call("TransactWriteItems", write(...keys.map((pk) => Put(pk, { v: n(1) }))));

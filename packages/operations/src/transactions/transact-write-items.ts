@@ -111,9 +111,18 @@ function parse(input: unknown, context: ParseContext): TransactWritePlan {
     kind: "transact-write",
     parts,
     clientToken: request.ClientRequestToken,
-    payloadHash: hash("sha256", canonical(request.TransactItems as unknown as Json)),
+    payloadHash: hash("sha256", canonical(identityOf(request))),
     reply: (result) => replyOfActions(request, actions, tables, result),
   };
+}
+
+/**
+ * What has to be the same when a token is used again: the actions, and what is to be returned. Without such a choice
+ * it is the actions alone, as in the ledger's records of earlier versions.
+ */
+function identityOf(request: TransactWriteItemsRequest): Json {
+  const choices = [request.ReturnConsumedCapacity ?? "NONE", request.ReturnItemCollectionMetrics ?? "NONE"];
+  return choices.every((choice) => choice === "NONE") ? request.TransactItems : [request.TransactItems, ...choices];
 }
 
 /** The entry holds exactly one action. */
@@ -176,12 +185,13 @@ export function replyOfActions(
     case "mismatch":
       throw new DynamoDbException(
         "IdempotentParameterMismatchException",
-        "The ClientRequestToken was already used by a request with different parameters",
+        "Specified idempotent token was used with different request parameters within the idempotency window",
       );
     case "done":
       return objectText({
         ConsumedCapacity: capacity(request, actions, result.answers, result.replayed),
-        ItemCollectionMetrics: collectionMetrics(request, actions, tables, result.answers),
+        ItemCollectionMetrics:
+          result.replayed ? undefined : collectionMetrics(request, actions, tables, result.answers),
       });
   }
 }

@@ -84,5 +84,8 @@ answers("values of far too many levels", [
   ["in a filter", "Scan", { TableName: tables.S, FilterExpression: "a = :v", ExpressionAttributeValues: deepValue }, ofKey(nesting, ":v")],
   ["in a starting key", "Scan", { TableName: tables.S, ExclusiveStartKey: { pk: deep(63) } }, start + nesting],
   ["in a key", "GetItem", { TableName, Key: { pk: deep(100) } }, nesting],
+  ["in a key, beside a condition that is too long", "TransactWriteItems",
+    { TransactItems: [{ Delete: { TableName, Key: { pk: deep(100) }, ConditionExpression: `a = ${"b".repeat(4100)}` } }] },
+    "Invalid ConditionExpression: Expression size has exceeded the maximum allowed size; expression size: 4104"],
   ["in Expected", "PutItem", put({ pk }, { Expected: { a: { Value: deep(100) } } }), nesting],
 ] satisfies readonly Row[]);

@@ -63,7 +63,7 @@ const routes = {
   UpdateItem: { kinds: update, words: ofWrite, stages: ["mix", "key", "deep placeholders", "legacy", "expressions"] },
   GetItem: { kinds: projection, stages: ["mix", "key", "placeholders", "legacy", "expressions"] },
   Query: {
-    kinds: [...filter, "KeyConditionExpression"], words: withoutSize,
+    kinds: [...filter, "KeyConditionExpression"],
     stages: [
       "mix", "placeholders", "start form", "legacy", "key condition", "expressions", "selection", "start values",
     ],
@@ -95,7 +95,9 @@ export function readContent<Request extends object>(name: keyof typeof routes, a
   try {
     return takeStages(route, asSent as Request & AnyContent);
   } catch (error) {
-    throw error instanceof DynamoDbException ? route.words?.(error) ?? error : error;
+    if (!(error instanceof DynamoDbException)) throw error;
+    const refusal = withoutSize(error);
+    throw route.words?.(refusal) ?? refusal;
   }
 }
 
@@ -134,10 +136,10 @@ function refuseImagesOfUpdate({ ReturnValues: choice = "NONE" }: AnyContent): vo
 }
 
 function ofWrite(error: DynamoDbException): DynamoDbException {
-  return error.message === tooLarge ? error : counted(withoutSize(error));
+  return error.message === tooLarge ? error : counted(error);
 }
 
-/** Only Scan and transactions still say how long an expression is that is too long. */
+/** Only the older layer says how long an expression is that is too long. */
 function withoutSize(error: DynamoDbException): DynamoDbException {
   const message = error.message.replace(/(?<=allowed size;) expression size: [0-9]+$/, "");
   return message === error.message ? error : validationException(message);

@@ -9,6 +9,8 @@ export const pathElementsMax = 32;
 export const listIndexMax = 2_147_483_647;
 /** Bytes of a placeholder, its # or : included. */
 export const placeholderBytesMax = 255;
+/** All of ExpressionAttributeValues, measured like an item. */
+export const expressionValuesBytesMax = 2 * 1024 * 1024;
 
 /** Of a text that the router makes of older parameters, which have none of the limits above: some 2,000 attributes. */
 export const translatedBytesMax = 32_768;

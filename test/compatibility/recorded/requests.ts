@@ -171,3 +171,17 @@ answers("sizes", [
     "Invalid ProjectionExpression: Expression size has exceeded the maximum allowed size;"],
   ["no table name in a short way", "GetItem", { Key: { pk } }, detected(broken("null", "tableName", "not be null"))],
 ]);
+
+/** A condition with values of this size together, their placeholders included. */
+const comparing = (bytes: number, member = "ConditionExpression") => ({
+  TableName: absent, [member]: "a IN (:a, :b)",
+  ...given({ ":a": s("x".repeat(2 ** 20)), ":b": s("x".repeat(bytes - 2 ** 20 - 4)) }),
+});
+const tooManyValues = "ExpressionAttributeValues exceeds max size";
+
+answers("the size of all expression values", [
+  ["2 MB", "UpdateItem", { ...comparing(2 ** 21), Key: { pk } }, missing],
+  ["one byte more", "UpdateItem", { ...comparing(2 ** 21 + 1), Key: { pk } }, oneError + tooManyValues],
+  ["one byte more", "Scan", comparing(2 ** 21 + 1, "FilterExpression"), tooManyValues],
+  ["one byte more", "TransactWriteItems", { TransactItems: [{ Delete: { ...comparing(2 ** 21 + 1), Key: { pk } } }] }, tooManyValues],
+]);

@@ -6,7 +6,7 @@
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
-import { decodeValues, encodeItemFromJson } from "@azimuth/model/item-codec.ts";
+import { decodeValues, encodedItemSize, encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { Bindings, ExpressionKind, Placeholders } from "@azimuth/expression/bindings.ts";
 import { checkCondition, compileCondition } from "@azimuth/expression/condition.ts";
 import { checkKeyCondition, checkKeyConditionShape, compileKeyCondition } from "@azimuth/expression/key-condition.ts";
@@ -14,7 +14,7 @@ import { checkProjection, compileProjection } from "@azimuth/expression/projecti
 import { checkUpdate, compileAnyUpdate, compileUpdate } from "@azimuth/expression/update.ts";
 import { checkPlaceholderKeys, checkPlaceholdersAllowed, checkUsage } from "@azimuth/expression/usage.ts";
 import { checkText } from "@azimuth/expression/expression-rules.ts";
-import { expressionBytesMax, translatedBytesMax } from "@azimuth/expression/limits.ts";
+import { expressionBytesMax, expressionValuesBytesMax, translatedBytesMax } from "@azimuth/expression/limits.ts";
 
 /** The members of a request that this module reads. */
 export interface ExpressionParameters {
@@ -75,6 +75,17 @@ export function readPlaceholders(
   request: ExpressionParameters,
   kinds: readonly ExpressionKind[],
   depth = 0,
+): CarriedPlaceholders {
+  const placeholders = encodePlaceholders(request, kinds, depth);
+  const { values } = placeholders;
+  if (values === undefined || request.isStatement || encodedItemSize(values) <= expressionValuesBytesMax) {
+    return placeholders;
+  }
+  throw validationException("ExpressionAttributeValues exceeds max size");
+}
+
+function encodePlaceholders(
+  request: ExpressionParameters, kinds: readonly ExpressionKind[], depth: number,
 ): CarriedPlaceholders {
   const { ExpressionAttributeNames: names, ExpressionAttributeValues: sent } = request;
   if (names === undefined && sent === undefined) return noPlaceholders;
@@ -146,7 +157,7 @@ export function parseTranslated<Request extends ExpressionParameters>(
   if (kinds.some((kind) => (request[kind]?.length ?? 0) > translatedBytesMax)) {
     throw invalidParameter("Too many attributes or values in non-expression parameters for this version of Azimuth");
   }
-  const translated = readPlaceholders(request, kinds);
+  const translated = encodePlaceholders(request, kinds, 0);
   return { bindings: bindPlaceholders(translated), ...translated };
 }
 

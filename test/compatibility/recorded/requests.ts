@@ -185,3 +185,15 @@ answers("the size of all expression values", [
   ["one byte more", "Scan", comparing(2 ** 21 + 1, "FilterExpression"), tooManyValues],
   ["one byte more", "TransactWriteItems", { TransactItems: [{ Delete: { ...comparing(2 ** 21 + 1), Key: { pk } } }] }, tooManyValues],
 ]);
+
+const badImage = (id: string, name: string = TableName) =>
+  ({ Delete: { TableName: name, Key: { pk: s(id) }, ReturnValuesOnConditionCheckFailure: "ALL_NEW" } });
+
+answers("a wrong ReturnValuesOnConditionCheckFailure of an action", [
+  ["only the first", "TransactWriteItems", { TransactItems: [badImage("a"), badImage("b")] },
+    detected(noChoice("ALL_NEW", "transactItems.1.member.delete.returnValuesOnConditionCheckFailure", "ALL_OLD, NONE"))],
+  ["after the request's choices", "TransactWriteItems", { TransactItems: [badImage("a")], ReturnConsumedCapacity: "ALL" },
+    detected(noChoice("ALL", "returnConsumedCapacity", "INDEXES, TOTAL, NONE"))],
+  ["after a table's name", "TransactWriteItems", { TransactItems: [badImage("a", "ab")] },
+    detected(broken("'ab'", "transactItems.1.member.delete.tableName", "have length greater than or equal to 3"))],
+]);

@@ -102,6 +102,7 @@ const orderByOperation = {
     older: [[transaction.count], [transaction.olderToken, capacity, metrics, transaction.actions]],
     newer: [
       [transaction.token, transaction.count], [transaction.givenActions, capacity, metrics], [transaction.oneEach],
+      [transaction.firstImage],
     ],
   },
   ExecuteStatement:

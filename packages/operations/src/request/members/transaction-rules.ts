@@ -1,5 +1,6 @@
 // The rules for the members of TransactGetItems and TransactWriteItems. member-order.ts has their order.
 import { validationException } from "@azimuth/model/exceptions.ts";
+import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { clientTokenLengthMax, transactItemsMax } from "../limits.ts";
 import { constrainTableName } from "../table-name.ts";
 import { failureImages, type AnyRequest, type Rule } from "./common-rules.ts";
@@ -45,14 +46,15 @@ export const token: Rule = (faults, { ClientRequestToken }) =>
 export const olderToken: Rule = (faults, { ClientRequestToken }) =>
   faults.length(ClientRequestToken, "clientRequestToken", 1, clientTokenLengthMax);
 
-export const gets = eachAction(() => ["Get"]);
-export const actions = eachAction(namesIn);
+export const gets = eachAction(() => ["Get"], "without images");
+export const actions = eachAction(namesIn, "with images");
+const namesOfActions = eachAction(namesIn, "without images");
 
 /** An entry without an action is told instead of what is wrong with the others. */
 export const givenActions: Rule = (faults, request, context) => {
   const entries = entriesOf(request);
   if (entries.includes(null)) throw validationException("TransactItems can't be null");
-  if (entries.every((entry) => namesIn(entry).length > 0)) return actions(faults, request, context);
+  if (entries.every((entry) => namesIn(entry).length > 0)) return namesOfActions(faults, request, context);
   faults.fail("", "transactItems", "TransactWriteRequest should contain Delete or Put or Update or ConditionCheck");
 };
 
@@ -61,7 +63,22 @@ export const oneEach: Rule = (_faults, request) => {
   throw validationException("TransactItems can only contain one of Check, Put, Update or Delete");
 };
 
-function eachAction(expectedIn: (entry: Entry) => readonly (ActionName | "Get")[]): Rule {
+/** The newer layer tells only the first wrong ReturnValuesOnConditionCheckFailure. Each entry has one action. */
+export const firstImage: Rule = (faults, request) => {
+  entriesOf(request).forEach((entry, position) => {
+    const name = namesIn(entry)[0]!;
+    if (faults.isEmpty) constrainImage(faults, entry![name]!, pathOf(name, position));
+  });
+};
+
+function constrainImage(faults: ConstraintList, action: AnyRequest, path: string): void {
+  const { ReturnValuesOnConditionCheckFailure: image } = action;
+  faults.oneOf(image, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
+}
+
+function eachAction(
+  expectedIn: (entry: Entry) => readonly (ActionName | "Get")[], told: "with images" | "without images",
+): Rule {
   return (faults, request) => {
     faults.required(request.TransactItems, "transactItems");
     entriesOf(request).forEach((entry, position) => {
@@ -71,8 +88,7 @@ function eachAction(expectedIn: (entry: Entry) => readonly (ActionName | "Get")[
         if (action === undefined) continue;
         constrainTableName(faults, action.TableName, `${path}.tableName`);
         for (const member of requiredByAction[name]) faults.required(action[member], `${path}.${inPath(member)}`);
-        const { ReturnValuesOnConditionCheckFailure: image } = action;
-        faults.oneOf(image, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
+        if (told === "with images") constrainImage(faults, action, path);
       }
     });
   };

@@ -18,4 +18,5 @@ import "./recorded/vectors.ts";
 import "./recorded/sizes.ts";
 import "./recorded/statement-rules.ts";
 import "./recorded/statement-values.ts";
+import "./recorded/statement-operands.ts";
 import "./recorded/streams-and-transfers.ts";

@@ -29,6 +29,13 @@ export function checkConditionBindings(
   }
 }
 
+/** Throws if the path that IN or BETWEEN tests is among their other operands. Only statements are held to that. */
+export function refuseRepeatedSubject(kind: ConditionKind, leaf: ConditionLeaf, bindings: Bindings): void {
+  if (leaf.kind !== "in" && leaf.kind !== "between") return;
+  const message = findFirstRepeated(leaf.kind.toUpperCase(), operandsOf(leaf), bindings);
+  if (message !== undefined) throw expressionError(kind, message);
+}
+
 /** The function calls of a leaf, inner ones first. */
 function callsIn(leaf: ConditionLeaf): readonly FunctionCall[] {
   const calls: FunctionCall[] = [];
@@ -49,10 +56,15 @@ function findWrongCount(leaf: ConditionLeaf): string | undefined {
 function findRepeated(leaf: ConditionLeaf, bindings: Bindings): string | undefined {
   if (leaf.kind !== "comparison" && leaf.kind !== "call") return undefined;
   const operator = leaf.kind === "comparison" ? leaf.operator : leaf.call.name;
-  const [first, second] = operandsOf(leaf);
-  if (first?.kind !== "path" || second?.kind !== "path") return undefined;
+  return findFirstRepeated(operator, operandsOf(leaf), bindings);
+}
+
+function findFirstRepeated(operator: string, operands: readonly Operand[], bindings: Bindings): string | undefined {
+  const first = operands[0];
+  if (first?.kind !== "path" || !operands.some((other, at) => at > 0 && other.kind === "path")) return undefined;
   const path = resolvePath(first, bindings);
-  if (!samePath(path, resolvePath(second, bindings))) return undefined;
+  const isSame = (other: Operand): boolean => other.kind === "path" && samePath(path, resolvePath(other, bindings));
+  if (!operands.slice(1).some(isSame)) return undefined;
   return "The first operand must be distinct from the remaining operands for this operator or function; " +
     `operator: ${operator}, first operand: ${formatPath(path)}`;
 }

@@ -5,7 +5,7 @@
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import type { Bindings, ConditionKind, Placeholders } from "./bindings.ts";
 import { CompileCache } from "./compile-cache.ts";
-import { checkConditionBindings } from "./condition-check.ts";
+import { checkConditionBindings, refuseRepeatedSubject } from "./condition-check.ts";
 import { evaluateNode } from "./condition-evaluate.ts";
 import { ConditionParser } from "./condition-parser.ts";
 import { resolvePath, topLevelName } from "./document-path.ts";
@@ -47,6 +47,16 @@ export function checkCondition(condition: Condition, bindings: Bindings): void {
   for (const leaf of condition.leaves) checkChoiceCount(condition.kind, leaf);
   checkConditionBindings(condition.kind, condition.leaves, bindings);
   checkOperatorCount(condition.kind, condition.operatorCount);
+}
+
+/** The same for the WHERE of a statement, whose placeholders are all defined: its faults are told as written. */
+export function checkStatementCondition({ kind, leaves, operatorCount }: Condition, bindings: Bindings): void {
+  for (const leaf of leaves) {
+    refuseRepeatedSubject(kind, leaf, bindings);
+    checkChoiceCount(kind, leaf);
+    checkConditionBindings(kind, [leaf], bindings);
+  }
+  checkOperatorCount(kind, operatorCount);
 }
 
 /** A missing item is an empty map. */

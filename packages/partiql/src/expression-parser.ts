@@ -59,14 +59,19 @@ export class ExpressionParser extends Cursor {
   #parseChain(kind: "and" | "or", parse: () => Term): Term {
     const first = parse();
     if (!this.isKeyword(kind)) return first;
-    const conditions = [this.#joined(first)];
-    while (this.maybeTakeKeyword(kind)) conditions.push(this.#joined(this.#parseRightSide(parse)));
+    const conditions = [this.#joined(kind, first)];
+    while (this.maybeTakeKeyword(kind)) conditions.push(this.#joined(kind, this.#parseRightSide(parse)));
     return { condition: { kind, conditions } };
   }
 
-  #joined(term: Term): Condition {
+  /** What AND, OR or NOT is given. A call of size passes for an expression, and is then refused as a number. */
+  #joined(kind: "and" | "or" | "not", term: Term): Condition {
     if ("condition" in term) return term.condition;
-    this.note(validationException("The arguments to AND/OR must be Expressions"));
+    const isSize = term.operand.kind === "call" && term.operand.name === "size";
+    const message = kind === "not"
+      ? "The argument to NOT must be a Type or Expression"
+      : "The arguments to AND/OR must be Expressions";
+    this.note(isSize ? operandTypeError(kind.toUpperCase(), "N") : validationException(message));
     return anything;
   }
 
@@ -77,10 +82,7 @@ export class ExpressionParser extends Cursor {
 
   #parseNot(): Term {
     if (!this.maybeTakeKeyword("not")) return this.#parseComparison();
-    const term = this.nested(() => this.#parseNot());
-    if ("condition" in term) return { condition: { kind: "not", condition: term.condition } };
-    this.note(validationException("The argument to NOT must be a Type or Expression"));
-    return { condition: anything };
+    return { condition: { kind: "not", condition: this.#joined("not", this.nested(() => this.#parseNot())) } };
   }
 
   #parseComparison(): Term {

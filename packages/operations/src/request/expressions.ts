@@ -8,7 +8,7 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { decodeValues, encodedItemSize, encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { Bindings, ExpressionKind, Placeholders } from "@azimuth/expression/bindings.ts";
-import { checkCondition, compileCondition } from "@azimuth/expression/condition.ts";
+import { checkCondition, checkStatementCondition, compileCondition } from "@azimuth/expression/condition.ts";
 import { checkKeyCondition, checkKeyConditionShape, compileKeyCondition } from "@azimuth/expression/key-condition.ts";
 import { checkProjection, compileProjection } from "@azimuth/expression/projection.ts";
 import { checkUpdate, compileAnyUpdate, compileUpdate } from "@azimuth/expression/update.ts";
@@ -200,7 +200,8 @@ function compile(kind: ExpressionKind, text: string, { isStatement }: Expression
     }
     default: {
       const condition = compileCondition(text, kind);
-      return { placeholders: condition.placeholders, check: (bindings) => checkCondition(condition, bindings) };
+      const check = isStatement ? checkStatementCondition : checkCondition;
+      return { placeholders: condition.placeholders, check: (bindings) => check(condition, bindings) };
     }
   }
 }

@@ -41,6 +41,9 @@ const refusals: readonly (readonly [statement: string, answer: Recorded, more?: 
   ["SELECT * FROM $.\"global\" WHERE g = 'tie'", "Strongly consistent read is not supported on Global Secondary Indexes",
     { ConsistentRead: true }],
   ["SELECT * FROM $.\"several\" WHERE", "Statement wasn't well formed, can't be processed: Unexpected term"],
+  ["SELECT pk FROM $.\"several\" WHERE g = 'tie'",
+    "PartiQL statements cannot be executed on tables with multi-attribute HASH keys or multi-attribute RANGE keys.",
+    { ConsistentRead: true }],
   ["SELECT * FROM $.\"several\" WHERE g = 'tie'",
     "PartiQL statements cannot be executed on tables with multi-attribute HASH keys or multi-attribute RANGE keys."],
 ];

@@ -1,5 +1,5 @@
 // Operands in the WHERE of a statement: which are refused, and which fault is told first.
-import { tables } from "../harness.ts";
+import { invalid, s, tables } from "../harness.ts";
 import { answers, type Recorded, type Row } from "./recorded.ts";
 
 const where = (what: string, condition: string, answer: Recorded): Row =>
@@ -22,4 +22,17 @@ answers("operands of a WHERE", [
   where("a size after AND", "x = 1 AND size(y)", wrongType("AND", "N")),
   where("a size before OR", "size(y) OR x = 1", wrongType("OR", "N")),
   where("a size after NOT", "NOT size(y)", wrongType("NOT", "N")),
+]);
+
+const long = "k".repeat(2049);
+const found = { Items: [{ pk: s("short") }] };
+
+answers("keys that are too long", [
+  ["an item", "PutItem", { TableName: tables.SS, Item: { pk: s("short"), sk: s("a") } }, {}],
+  where("among several partition keys", `pk IN ['${long}', 'short']`, found),
+  where("among several sort keys", `pk = 'short' AND (sk = '${long}' OR sk = 'a')`, found),
+  where("the only partition key", `pk = '${long}' AND sk IN ['a', 'b']`,
+    `${invalid}Size of hashkey has exceeded the maximum size limit of2048 bytes`),
+  where("the only sort key", `pk = 'short' AND sk IN ['${long}']`,
+    `${invalid}Aggregated size of all range keys has exceeded the size limit of 1024 bytes`),
 ]);

@@ -3,7 +3,7 @@
 // and then the partition is read once with everything as its filter.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
-import type { KeyValue } from "@azimuth/model/key.ts";
+import { keyValueFits, partitionKeyBytesMax, sortKeyBytesMax, type KeyValue } from "@azimuth/model/key.ts";
 import { compareValues } from "@azimuth/model/value-compare.ts";
 import type { KeyRead } from "@azimuth/partiql/key-access.ts";
 import type { Condition, OrderTerm } from "@azimuth/partiql/syntax-tree.ts";
@@ -55,7 +55,10 @@ export function readOrder(
 }
 
 export function rangedReads(reads: readonly KeyRead[], source: ReadSource, order: ReadOrder): readonly RangedRead[] {
-  const groups = [...grouped(reads).values()].map((group) => rangesOfPartition(group, source, order.reverse));
+  // A key that is too long is refused only if the statement names no other.
+  const fitting = reads.filter(keyFits);
+  const groups = [...grouped(fitting.length > 0 ? fitting : reads).values()]
+    .map((group) => rangesOfPartition(group, source, order.reverse));
   const sign = order.byPartition === "descending" ? -1 : 1;
   if (order.byPartition !== "as-written") {
     groups.sort(([one], [other]) => sign * (compareValues(one!.partition, other!.partition) ?? 0));
@@ -68,6 +71,11 @@ export function rangedReads(reads: readonly KeyRead[], source: ReadSource, order
 /** What of a range comes after a key, in the direction of the read. */
 export function restOfRange(range: KeyRange, key: Uint8Array, reverse: boolean): KeyRange {
   return intersection(range, reverse ? { ...range, end: key } : { ...range, start: successor(key) });
+}
+
+function keyFits({ partition, sort }: KeyRead): boolean {
+  return keyValueFits(partition as KeyValue, partitionKeyBytesMax)
+    && sort.every(({ operator, values }) => operator !== "=" || keyValueFits(values[0] as KeyValue, sortKeyBytesMax));
 }
 
 function partitionsOf(reads: readonly KeyRead[]): number {

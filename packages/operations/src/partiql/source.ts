@@ -34,12 +34,12 @@ export function sourceOf(
     throw validationException("The table does not have the specified index");
   }
   const index = findIndex({ TableName, IndexName }, table) as IndexDefinition;
-  if (index.kind === "global" && consistent) {
-    throw validationException("Strongly consistent read is not supported on Global Secondary Indexes");
-  }
   if (index.key.partition.length > 1 || index.key.sort.length > 1) {
     throw validationException("PartiQL statements cannot be executed on tables with multi-attribute HASH keys " +
       "or multi-attribute RANGE keys.");
+  }
+  if (index.kind === "global" && consistent) {
+    throw validationException("Strongly consistent read is not supported on Global Secondary Indexes");
   }
   return indexSource(table, index);
 }

@@ -164,6 +164,8 @@ answers("searches that are refused", [
     { TableName, IndexName: "plain", KeyConditionExpression: "pk = :p", ExpressionAttributeValues: { ":p": s("a") } },
     "Query operation not supported on this index type."],
   ["a vector index", "Scan", { TableName, IndexName: "plain", ConsistentRead: true }, "Scan operation not supported on this index type"],
+  ["a vector index", "ExecuteStatement", { Statement: `SELECT * FROM "${TableName}"."plain" WHERE pk = 'a'` },
+    "Scan operation not supported on this index type"],
 ]);
 
 describe("bodies of searches", () => {

@@ -33,7 +33,8 @@ export function sourceOf(
   if (table.indexes?.some(({ name }) => name === IndexName) !== true) {
     throw validationException("The table does not have the specified index");
   }
-  const index = findIndex({ TableName, IndexName }, table) as IndexDefinition;
+  // No WHERE names the key of a vector index, so a statement would scan it.
+  const index = findIndex({ TableName, IndexName }, table, "Scan") as IndexDefinition;
   if (index.key.partition.length > 1 || index.key.sort.length > 1) {
     throw validationException("PartiQL statements cannot be executed on tables with multi-attribute HASH keys " +
       "or multi-attribute RANGE keys.");

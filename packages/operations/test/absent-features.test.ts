@@ -127,8 +127,10 @@ const refusals: readonly (readonly [string, object, string, string | RegExp])[] 
   ["ListImports", { PageSize: 0 }, V, wrong("'0'", "pageSize", "Member must have value greater than or equal to 1")],
   ["ListExports", { NextToken: "ab" }, V, "Invalid Request: Provided nextToken is invalid: ab"],
   ["DescribeExport", { ExportArn: arn }, V, "Invalid Export ARN"],
-  ["DescribeExport", { ExportArn: `${arn}/export/1` }, "ExportNotFoundException", `Export not found: ${arn}/export/1`],
-  ["DescribeImport", { ImportArn: `${arn}/import/1` }, "ImportNotFoundException", `Import not found: ${arn}/import/1`],
+  ["DescribeExport", { ExportArn: `${arn}/export/1` }, "ExportNotFoundException",
+    `Export not found: Export not found: ${arn}/export/1`],
+  ["DescribeImport", { ImportArn: `${arn}/import/1` }, "ImportNotFoundException",
+    `Import not found: Import with arn: ${arn}/import/1 doesn't exist`],
 ];
 for (const [operation, input, type, message] of refusals) {
   test(`${operation} with ${JSON.stringify(input)} is refused`, () =>

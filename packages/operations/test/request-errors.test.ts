@@ -253,7 +253,7 @@ const rows: readonly Row[] = [
   [
     "Scan",
     { ...users, ScanFilter: { a: { ComparisonOperator: "BETWEEN", AttributeValueList: [{ N: "2" }, { N: "1" }] } } },
-    V, "The BETWEEN condition was provided a range where the lower bound is greater than the upper bound",
+    V, `${invalid}The BETWEEN condition was provided a range where the lower bound is greater than the upper bound`,
   ],
   ["TransactGetItems", { TransactItems: [5] }, S, "Unexpected value type in payload"],
   [

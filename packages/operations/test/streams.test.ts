@@ -65,6 +65,10 @@ test("GetShardIterator says what is wrong in the service's order", () => {
     { message: `${invalid}SequenceNumber should not be passed for this iterator type` });
 });
 
+test("ListStreams refuses a limit above 100 in words of its own", () => {
+  refused("ListStreams", { Limit: 101 }, `${invalid}Limit cannot be greater than the maximum allowed size: 100`);
+});
+
 test("DescribeStream refuses limits below 1 first, and above 100 when there is such a stream", () => {
   const below = "Value at 'limit' failed to satisfy constraint: Member must have value greater than or equal to 1";
   refused("DescribeStream", { StreamArn: missing, Limit: 0 }, `1 validation error detected: ${below}`);

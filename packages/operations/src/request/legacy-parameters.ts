@@ -217,7 +217,7 @@ function checkValues(operator: ComparisonOperator, list: readonly Json[]): reado
     throw invalidParameter(`ComparisonOperator ${operator} is not valid for ${wrong.type} AttributeValue type`);
   }
   if (operator === "BETWEEN" && (compareValues(values[0]!, values[1]!) ?? 0) > 0) {
-    throw validationException(
+    throw invalidParameter(
       "The BETWEEN condition was provided a range where the lower bound is greater than the upper bound",
     );
   }

@@ -54,6 +54,7 @@ export function mentionedStream(input: unknown): readonly string[] {
   return typeof named === "string" ? [named.split("|", 1)[0] as string] : [];
 }
 
-export function aboveMaximum(maximum: number): Error {
-  return invalidParameter(`Limit cannot be greater than the maximum: ${maximum}`);
+/** `called`: ListStreams has a word of its own for it. */
+export function aboveMaximum(maximum: number, called = "maximum"): Error {
+  return invalidParameter(`Limit cannot be greater than the ${called}: ${maximum}`);
 }

@@ -118,5 +118,7 @@ function idOf(arn: string): string {
 }
 
 function notFound(kind: "Export" | "Import", arn: string): DynamoDbException {
-  return new DynamoDbException(`${kind}NotFoundException`, `${kind} not found: ${arn}`);
+  // The service says it twice of an export.
+  const detail = kind === "Export" ? `Export not found: ${arn}` : `Import with arn: ${arn} doesn't exist`;
+  return new DynamoDbException(`${kind}NotFoundException`, `${kind} not found: ${detail}`);
 }

@@ -164,7 +164,8 @@ const orderByOperation = {
   UpdateTableReplicaAutoScaling: onTable([table.declared(scalingMembers)]),
   DescribeTableReplicaAutoScaling: onTable(),
 
-  ListStreams: inSteps([stream.startStream, stream.limit], [stream.limitUpTo(streamsPerPageMax)]),
+  ListStreams:
+    inSteps([stream.startStream, stream.limit], [stream.limitUpTo(streamsPerPageMax, "maximum allowed size")]),
   DescribeStream: inSteps([stream.arn], [stream.startShard, stream.limit, ...stream.filter]),
   GetShardIterator: inSteps([stream.arn], [stream.sequence, stream.iteratorType, stream.shard]),
   GetRecords: inSteps([stream.iterator, stream.limit], [stream.limitUpTo(recordsPerReadMax)]),

@@ -21,8 +21,8 @@ export const arn: Rule<JsonObject> = (_faults, { StreamArn = "" }) => {
   if (StreamArn === "") throw invalidArn();
 };
 export const limit: Rule = (faults, { Limit }) => faults.memberRange(Limit, "limit", 1);
-export const limitUpTo = (max: number): Rule => (_faults, { Limit }) => {
-  if (Number(Limit) > max) throw aboveMaximum(max);
+export const limitUpTo = (max: number, called?: string): Rule => (_faults, { Limit }) => {
+  if (Number(Limit) > max) throw aboveMaximum(max, called);
 };
 export const startStream = at("ExclusiveStartStreamArn", length(streamArnLengthMin, tableArnLengthMax));
 export const startShard = at("ExclusiveStartShardId", shardId);

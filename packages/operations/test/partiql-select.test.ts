@@ -267,6 +267,14 @@ test("reads by key find what a scan with the same condition finds, each item onc
   assert.ok(compared > 150, `${compared} conditions were compared`);
 });
 
+test("the limit on operators counts those of the statement, not those of its reads together", () => {
+  const others = Array.from({ length: 20 }, (_, at) => `n <> ${1000 + at}`).join(" AND ");
+  const where = `feed = 'f' AND seq IN [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] AND seq <> 2 AND ${others}`;
+  const found = keysOf(select(where));
+  assert.ok(found.length > 0);
+  assert.deepEqual(found.sort(), keysOf(select(`(${where}) OR none = 1`)).sort());
+});
+
 /** Undefined when the statement is refused for the ways it would be read. */
 function attempt<Result>(read: () => Result): Result | undefined {
   try {

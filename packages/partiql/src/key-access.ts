@@ -29,8 +29,6 @@ export interface KeyRead {
   readonly excludes: boolean;
   /** What is neither in `partition` nor in `sort`. */
   readonly filter: readonly Condition[];
-  /** What is not in `partition`. */
-  readonly withoutPartition: readonly Condition[];
   /** The partition value has another type than the key, beside a closed range: nothing is found, but it is paid. */
   readonly impossible: boolean;
 }
@@ -182,7 +180,6 @@ class Analysis {
     let contradicts = false;
     const sort: SortCondition[] = [];
     const filter: Condition[] = [];
-    const withoutPartition: Condition[] = [];
     for (const part of branch) {
       const equality = equalityOf(part, this.#parameters);
       if (equality?.name === name) {
@@ -190,7 +187,6 @@ class Analysis {
         if (equalValues(partition, equality.value)) continue;
         contradicts = true;
       }
-      withoutPartition.push(part);
       const onSort = sortKey && sortConditionOf(part, sortKey.name, this.#parameters);
       if (sortKey === undefined || onSort === undefined) {
         filter.push(part);
@@ -203,7 +199,7 @@ class Analysis {
     if (!impossible) checkKeyType(this.#schema.partition, [partition]);
     if (sortKey !== undefined) checkKeyType(sortKey, sort.flatMap(({ values }) => values));
     const excludes = sortKey !== undefined && filter.some((part) => isExclusion(part, sortKey.name));
-    return { partition, sort, excludes, filter, withoutPartition, contradicts, impossible };
+    return { partition, sort, excludes, filter, contradicts, impossible };
   }
 
   get #keyNames(): readonly string[] {

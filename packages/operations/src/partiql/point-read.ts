@@ -25,7 +25,8 @@ export function plannedPointRead(
   const source = sourceOf(statement, false, table);
   const reads = keyReads(where, source.schema, parameters);
   if (reads !== undefined && reads.length > 1) {
-    rangedReads(reads.filter(({ impossible }) => !impossible), source, { byPartition: "as-written", reverse: false });
+    const possible = reads.filter(({ impossible }) => !impossible);
+    rangedReads(possible, where, source, { byPartition: "as-written", reverse: false });
   }
   const key = soleKey(reads, source.schema);
   if (key === undefined || statement.index !== undefined) return undefined;

@@ -1,6 +1,6 @@
 // Turns a SELECT by key into reads of key ranges, in the order of the result. Reads of one partition value may not
 // overlap, or an item would be returned twice; where a condition says what the sort key is not, DynamoDB allows it,
-// and then the partition is read once with everything as its filter.
+// and then the partition is read once with the whole WHERE as its filter.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { keyValueFits, partitionKeyBytesMax, sortKeyBytesMax, type KeyValue } from "@azimuth/model/key.ts";
@@ -54,11 +54,14 @@ export function readOrder(
   };
 }
 
-export function rangedReads(reads: readonly KeyRead[], source: ReadSource, order: ReadOrder): readonly RangedRead[] {
+/** `where`: the condition that the reads were made of. */
+export function rangedReads(
+  reads: readonly KeyRead[], where: Condition | undefined, source: ReadSource, order: ReadOrder,
+): readonly RangedRead[] {
   // A key that is too long is refused only if the statement names no other.
   const fitting = reads.filter(keyFits);
   const groups = [...grouped(fitting.length > 0 ? fitting : reads).values()]
-    .map((group) => rangesOfPartition(group, source, order.reverse));
+    .map((group) => rangesOfPartition(group, where, source, order.reverse));
   const sign = order.byPartition === "descending" ? -1 : 1;
   if (order.byPartition !== "as-written") {
     groups.sort(([one], [other]) => sign * (compareValues(one!.partition, other!.partition) ?? 0));
@@ -92,7 +95,9 @@ function grouped(reads: readonly KeyRead[]): ReadonlyMap<string, readonly KeyRea
   return groups;
 }
 
-function rangesOfPartition(group: readonly KeyRead[], source: ReadSource, reverse: boolean): readonly RangedRead[] {
+function rangesOfPartition(
+  group: readonly KeyRead[], where: Condition | undefined, source: ReadSource, reverse: boolean,
+): readonly RangedRead[] {
   const ranged = group.map((read) => ({ read, range: rangeOfRead(read, source) }));
   const plain = ranged.filter(({ read, range }) => !read.excludes && !isEmpty(range));
   plain.sort((one, other) => compareBytes(one.range.start, other.range.start));
@@ -103,7 +108,7 @@ function rangesOfPartition(group: readonly KeyRead[], source: ReadSource, revers
   }
   const partition = group[0]!.partition as KeyValue;
   if (group.length > 1 && group.some(({ excludes }) => excludes)) {
-    return [{ partition, range: source.range(partition, undefined), filter: anyOf(group) }];
+    return [{ partition, range: source.range(partition, undefined), filter: where }];
   }
   const reads = ranged.map(({ read, range }): RangedRead => ({ partition, range, filter: allOf(read.filter) }));
   reads.sort((one, other) => (reverse ? -1 : 1) * compareBytes(one.range.start, other.range.start));
@@ -134,10 +139,4 @@ export function isEmpty({ start, end }: KeyRange): boolean {
 
 function allOf(conditions: readonly Condition[]): Condition | undefined {
   return conditions.length === 0 ? undefined : { kind: "and", conditions };
-}
-
-function anyOf(group: readonly KeyRead[]): Condition | undefined {
-  if (group.some(({ withoutPartition }) => withoutPartition.length === 0)) return undefined;
-  const conditions = group.map(({ withoutPartition }): Condition => ({ kind: "and", conditions: withoutPartition }));
-  return { kind: "or", conditions };
 }

@@ -63,7 +63,7 @@ export function planSelect(
   if (reads?.length === 0) return planNothing(selection);
   return reads === undefined
     ? planScan(selection, where, context)
-    : planReads(selection, rangedReads(reads, source, order), order.reverse);
+    : planReads(selection, rangedReads(reads, where, source, order), order.reverse);
 }
 
 /** The request that a read of the selection would have been. */

@@ -1,14 +1,14 @@
 // Measures how late the event loop runs, for the gauges `nodejs_eventloop_lag_…_seconds`. Measuring wakes the process a
 // hundred times a second, which was half of what an idle cluster cost. So it begins when the metrics are first read;
 // prom-client, whose gauges these replace, would measure from the start.
-import { monitorEventLoopDelay, type IntervalHistogram } from "node:perf_hooks";
+import { monitorEventLoopDelay, type Histogram } from "node:perf_hooks";
 import { Gauge, type Registry } from "prom-client";
 
 const resolutionMs = 10;
 /** The first delay is known at the second look. */
 const firstSampleMs = 3 * resolutionMs;
 
-const figures: Readonly<Record<string, (delays: IntervalHistogram) => number>> = {
+const figures: Readonly<Record<string, (delays: Histogram) => number>> = {
   min: (delays) => delays.min,
   max: (delays) => delays.max,
   mean: (delays) => delays.mean,

@@ -45,7 +45,10 @@ function nameReplica({ node, partition, replica, leads }: AnsweringReplica): str
 }
 
 /** Exceptions that spell the member `Message`; all others have `message`. */
-const capitalMessage = new Set(["SerializationException", "AccessDeniedException", "TransactionCanceledException"]);
+const capitalMessage = new Set([
+  "SerializationException", "AccessDeniedException", "TransactionCanceledException", "TransactionInProgressException",
+  "IdempotentParameterMismatchException", "InvalidEndpointException",
+]);
 
 export function errorAnswer(exception: DynamoDbException): HttpAnswer {
   const { qualifiedType, type, message, status, members } = exception;

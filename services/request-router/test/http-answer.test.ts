@@ -18,9 +18,13 @@ test("an error has its qualified type, its members and its message", () => {
 });
 
 test("some exceptions spell the message with a capital, and an empty one is left out", () => {
-  const cancelled = errorAnswer(new DynamoDbException("TransactionCanceledException", "Transaction cancelled"));
-  assert.deepEqual(Object.keys(JSON.parse(cancelled.body as string) as object), ["__type", "Message"]);
-
+  const members = (type: string, message: string) =>
+    Object.keys(JSON.parse(errorAnswer(new DynamoDbException(type, message)).body as string) as object);
+  for (const type of ["TransactionCanceled", "TransactionInProgress", "IdempotentParameterMismatch"]) {
+    assert.deepEqual(members(`${type}Exception`, "No"), ["__type", "Message"]);
+  }
+  assert.deepEqual(members("ValidationException", "No"), ["__type", "message"]);
+  assert.deepEqual(members("SerializationException", ""), ["__type"]);
 });
 
 test("a document is parsed, and bytes that are none are told apart from null", () => {

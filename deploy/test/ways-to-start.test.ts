@@ -65,6 +65,19 @@ test("every process of docker-compose.yml reads its command line and every varia
   assert.deepEqual([node.buckets.archive, buckets.archive, [...buckets.folders.keys()]], ["archive", "archive", ["archive", "files"]]);
 });
 
+test("leaders gather only where the nodes share a machine and nobody watches limits", () => {
+  const words = ["--name", "n", "--zone", "a", "--data", "d", "--members", "n=a=127.0.0.1:7101"];
+  const gathers = (...more: string[]) => parseNodeArguments([...words, ...more], {}).config.gathersLeaders;
+  assert.equal(gathers(), true);
+  assert.equal(gathers("--leaders", "spread"), false);
+  assert.equal(gathers("--capacity", "enforce"), false);
+  assert.equal(gathers("--partition-units", "30,10"), false);
+  assert.equal(gathers("--advertise", "node-1:7101"), false);
+  assert.equal(gathers("--advertise", "node-1:7101", "--leaders", "gather"), true);
+  assert.throws(() => gathers("--leaders", "near"), /gather, spread/);
+  assert.equal((readCompose().get("node-1") as ReturnType<typeof parseNodeArguments>).config.gathersLeaders, false);
+});
+
 test("what a user may set for docker-compose.yml reaches the processes", () => {
   const values = {
     AZIMUTH_PORT: "9000", AZIMUTH_CONSOLE_PORT: "9001", AZIMUTH_PARTITION_MB: "1", AZIMUTH_TTL_SWEEP_MS: "1000",

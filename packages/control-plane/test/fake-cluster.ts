@@ -70,6 +70,7 @@ export class FakeCluster {
   readonly instructed: { readonly node: number; readonly instruction: Instruction }[] = [];
 
   readonly #options: FakeClusterOptions;
+  readonly #written = new Map<number, number>();
 
   constructor(options: FakeClusterOptions) {
     this.#options = options;
@@ -129,6 +130,9 @@ export class FakeCluster {
     for (const node of this.nodes) if (node.alive) this.#register(node);
     for (const node of this.nodes) if (node.alive) this.#follow(node);
     for (const [id, group] of this.groups) this.#elect(id, group);
+    for (const [id, perSecond] of this.traffic) {
+      this.#written.set(id, (this.#written.get(id) ?? 0) + (perSecond * stepMs) / 1000);
+    }
     for (const node of this.nodes) if (node.alive) this.#report(node);
     for (const { plane } of this.planes.values()) plane.checkInvariants();
   }
@@ -331,7 +335,7 @@ export class FakeCluster {
     const groups = [...node.held].filter(([id]) => this.groups.has(id)).map(([id, held]) =>
       groupReportOf(this.#status(id, held.replica, held.initialised), held.corrupted,
         { items: 7, bytes: 100, builtIndexes: this.builtIndexes, localIndexes: this.localIndexes, lastSplit: undefined },
-        {}, { ...nothingMetered, writeUnits: Math.floor(((this.traffic.get(id) ?? 0) * this.clock.now()) / 1000) }));
+        {}, { ...nothingMetered, writeUnits: Math.floor(this.#written.get(id) ?? 0) }));
     for (const replica of this.planes.keys()) {
       if (nodeOfReplica(replica) === node.number) groups.push(groupReportOf(this.control.status(replica), false));
     }

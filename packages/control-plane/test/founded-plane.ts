@@ -50,7 +50,7 @@ export class FoundedPlane {
       report: { node, incarnation: "i", session: "s", sequence: 1, groups: node === 1 ? groups : [] }, receivedAt: 0,
     }]));
     const observations = {
-      leadingSince: 0, lastBalanceAt: 0, missingSince: new Map(), lastTransferByGroup: new Map(), reports,
+      leadingSince: 0, lastBalanceAt: 0, lastBusyAt: -Infinity, missingSince: new Map(), lastTransferByGroup: new Map(), reports,
       loads: { of: () => 0 },
     };
     return plan(viewCluster(this.state, observations, defaultAutoadminOptions, 0, this.now)).map((action) => {

@@ -84,7 +84,8 @@ function observe(situation: Situation, record: PartitionRecord): Observations {
     return [node, { report: { node, incarnation: "", session: "", sequence: 1, groups }, receivedAt }] as const;
   }));
   const lastTransferByGroup = new Map();
-  return { leadingSince: 0, reports, missingSince: new Map(), lastTransferByGroup, lastBalanceAt: now, loads: { of: () => 0 } };
+  const times = { leadingSince: 0, lastBalanceAt: now, lastBusyAt: -Infinity };
+  return { ...times, reports, missingSince: new Map(), lastTransferByGroup, loads: { of: () => 0 } };
 }
 
 const replacing = { remove: 3, add: fresh };

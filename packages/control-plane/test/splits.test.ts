@@ -61,7 +61,8 @@ function viewOf(plane: Plane, report: Partial<GroupReport>, missing?: number): C
   const { nodeDeadAfterMs: now } = defaultAutoadminOptions;
   const missingSince = new Map(missing === undefined ? [] : [[record.partition, new Map([[missing, 0]])]]);
   const reports = new Map([...reportOf(record, report)].map(([node, received]) => [node, { ...received, receivedAt: now }]));
-  const observations = { leadingSince: now, lastBalanceAt: now, missingSince, lastTransferByGroup: new Map(), loads: idle, reports };
+  const times = { leadingSince: now, lastBalanceAt: now, lastBusyAt: -Infinity };
+  const observations = { ...times, missingSince, lastTransferByGroup: new Map(), loads: idle, reports };
   return viewCluster(plane.state, observations, defaultAutoadminOptions, now);
 }
 
@@ -213,7 +214,7 @@ test("a split that waits, for an index or for a leader, keeps no other partition
     });
     const report = { node: 1, incarnation: "i", session: "s", sequence: 1, groups };
     const observations = {
-      leadingSince: 0, lastBalanceAt: 0, missingSince: new Map(), lastTransferByGroup: new Map(), loads: idle,
+      leadingSince: 0, lastBalanceAt: 0, lastBusyAt: -Infinity, missingSince: new Map(), lastTransferByGroup: new Map(), loads: idle,
       reports: new Map([[1, { report, receivedAt: 0 }]]),
     };
     return planSplits(viewCluster(plane.state, observations, defaultAutoadminOptions, 1)).flatMap((action) =>
@@ -233,7 +234,7 @@ test("a table whose limits are enforced gets the partitions that its capacity st
   const plans = (led: readonly PartitionRecord[] = plane.records): readonly Action[] => {
     const report = { node: 1, incarnation: "i", session: "s", sequence: 1, groups: led.flatMap(isLed) };
     const observations = {
-      leadingSince: 0, lastBalanceAt: 0, missingSince: new Map(), lastTransferByGroup: new Map(), loads: idle,
+      leadingSince: 0, lastBalanceAt: 0, lastBusyAt: -Infinity, missingSince: new Map(), lastTransferByGroup: new Map(), loads: idle,
       reports: new Map([[1, { report, receivedAt: 0 }]]),
     };
     return planGrowth(viewCluster(plane.state, observations, defaultAutoadminOptions, 1));
@@ -265,7 +266,7 @@ test("tables that grow for their limits keep to the number of splits that may be
     [...reportOf(record, {}).values()].flatMap(({ report }) => report.groups));
   const report = { node: 1, incarnation: "i", session: "s", sequence: 1, groups };
   const observations = {
-    leadingSince: 0, lastBalanceAt: 0, missingSince: new Map(), lastTransferByGroup: new Map(), loads: idle,
+    leadingSince: 0, lastBalanceAt: 0, lastBusyAt: -Infinity, missingSince: new Map(), lastTransferByGroup: new Map(), loads: idle,
     reports: new Map([[1, { report, receivedAt: 0 }]]),
   };
   const view = viewCluster(plane.state, observations, defaultAutoadminOptions, 1);

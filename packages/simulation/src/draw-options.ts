@@ -153,7 +153,8 @@ function drawCapacity(random: Random, scenario: string): SimulatedCapacity | und
   const [readUnits, heatWindowMs] = [random.pick([30, 90]), random.pick([1000, 5000])];
   const capacity = scenario === "calm" ? "count" : random.pick(["count", "enforce"] as const);
   if (random.chance(0.5)) return undefined;
-  return { capacity, partitionUnits: { readUnits, writeUnits: readUnits / 3 }, heatWindowMs };
+  const gathersLeaders = random.chance(0.5);
+  return { capacity, partitionUnits: { readUnits, writeUnits: readUnits / 3 }, heatWindowMs, gathersLeaders };
 }
 
 /**

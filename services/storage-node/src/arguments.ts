@@ -10,6 +10,7 @@ import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { formatAddress } from "@azimuth/foundation/address.ts";
 import { FlagError, maybeNumber, oneOf, parseFlags, parseListen, timerMsMax } from "@azimuth/foundation/flags.ts";
 import { parseMembers } from "@azimuth/foundation/members.ts";
+import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { logLevel, type LogLevel } from "@azimuth/foundation/winston-logger.ts";
 import { tlsFlags, type TlsSettings, tlsSettingsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import { namesIn, networkOf } from "@azimuth/rpc/network-route.ts";
@@ -57,6 +58,7 @@ export const nodeFlags = {
   capacity: { kind: "text", default: "count" },
   "partition-units": { kind: "text" },
   "heat-seconds": { kind: "text" },
+  leaders: { kind: "text" },
   "cut-from": { kind: "text" },
   faults: { kind: "text" },
   ...bucketFlags,
@@ -76,6 +78,10 @@ export function parseNodeArguments(
   const partitionMb = number("partition-mb", 0, megabytesMax);
   const heatSeconds = number("heat-seconds", 1, timerMsMax / 1000);
   const listen = formatAddress(parseListen("listen", flags.listen));
+  const advertise = flags.advertise === "" ? listen : formatAddress(parseListen("advertise", flags.advertise));
+  // Limits of one's own, or enforced ones, are for watching what the service does, which spreads its leaders.
+  const isForSpeed = flags.capacity === "count" && flags["partition-units"] === "";
+  const usualLeaders = isForSpeed && isLoopback(parseListen("advertise", advertise).host) ? "gather" : "spread";
   return {
     listen,
     http: parseListen("http", flags.http),
@@ -92,7 +98,7 @@ export function parseNodeArguments(
       cluster: flags.cluster,
       name: flags.name,
       zone: flags.zone,
-      advertise: flags.advertise === "" ? listen : formatAddress(parseListen("advertise", flags.advertise)),
+      advertise,
       members: parseMembers(flags.members),
       accountId: flags["account-id"],
       nodeDeadAfterMs: number("node-dead-after-ms", 1, timerMsMax),
@@ -103,6 +109,7 @@ export function parseNodeArguments(
       capacity: oneOf("capacity", flags.capacity, enforcements) as Enforcement,
       partitionUnits: unitsIn(flags["partition-units"]),
       heatWindowMs: heatSeconds === undefined ? undefined : heatSeconds * 1000,
+      gathersLeaders: oneOf("leaders", flags.leaders || usualLeaders, ["gather", "spread"]) === "gather",
     },
   };
 }

@@ -40,6 +40,7 @@ export interface ControlDoors {
     readonly nodeDeadAfterMs: number | undefined;
     readonly partitionsPerTable: number | undefined;
     readonly partitionUnits: Throughput | undefined;
+    readonly gathersLeaders: boolean;
     readonly hasArchive: boolean;
     /** Replica ids that group 0 starts with. */
     readonly founders: readonly number[];
@@ -66,7 +67,7 @@ export function createControl(doors: ControlDoors): Control {
       hasArchive: config.hasArchive,
       timeToLiveIntervalMs: config.timeToLiveIntervalMs,
       foundingNodes: config.foundingNodes,
-      autoadmin: { ...defaultAutoadminOptions, nodeDeadAfterMs, partitionUnits },
+      autoadmin: { ...defaultAutoadminOptions, nodeDeadAfterMs, partitionUnits, gathersLeaders: config.gathersLeaders },
     },
   );
   const watches = createWatchServer(clock, plane, doors.sendMap);

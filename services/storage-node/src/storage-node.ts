@@ -111,6 +111,8 @@ export interface StorageNodeConfig extends HousekeepingPeriods {
   readonly partitionUnits?: Throughput | undefined;
   /** A partition that has been too busy for so long is split. */
   readonly heatWindowMs?: number | undefined;
+  /** True: the leaders of a busy cluster go to one zone, which costs less where the nodes share a machine. */
+  readonly gathersLeaders?: boolean | undefined;
   /** Between two changes of a table's time to live; undefined: none. */
   readonly ttlUpdateIntervalMs?: number | undefined;
 }
@@ -378,6 +380,7 @@ class NodeProcess implements StorageNode {
         nodeDeadAfterMs,
         partitionsPerTable,
         partitionUnits,
+        gathersLeaders: this.#config.gathersLeaders === true,
         hasArchive: this.#archives !== undefined,
         founders: this.#names.founders.map((number) => replicaIdOf(0, number)),
         foundingNodes: members.map((_, position) => position + 1),

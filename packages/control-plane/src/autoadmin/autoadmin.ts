@@ -15,6 +15,7 @@ import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-repo
 import {
   noteMissing, viewCluster, type AutoadminOptions, type Observations, type ReceivedReport,
 } from "./observations.ts";
+import { isBusy } from "./gather-leaders.ts";
 import { LeaderLoads } from "./leader-loads.ts";
 import type { Action } from "./action.ts";
 import { leadersOf } from "./plan-archives.ts";
@@ -47,6 +48,7 @@ export interface Autoadmin {
 interface Memory extends Observations {
   leadingSince: number;
   lastBalanceAt: number;
+  lastBusyAt: number;
   missingSince: Map<number, Map<number, number>>;
   readonly reports: Map<number, ReceivedReport>;
   readonly lastTransferByGroup: Map<number, number>;
@@ -95,6 +97,7 @@ export function createAutoadmin(doors: AutoadminDoors, options: AutoadminOptions
       const now = doors.clock.now();
       memory.missingSince = noteMissing(viewCluster(state, memory, options, now));
       const view = viewCluster(state, memory, options, now, doors.clock.wallNow());
+      if (isBusy(view)) memory.lastBusyAt = now;
       for (const action of plan(view)) carryOut(action);
     },
     restorableTo(state, table) {
@@ -139,6 +142,7 @@ function blank(now: number, { partitionUnits }: AutoadminOptions): Memory {
   return {
     leadingSince: now,
     lastBalanceAt: now,
+    lastBusyAt: -Infinity,
     reports: new Map(),
     missingSince: new Map(),
     lastTransferByGroup: new Map(),

@@ -4,17 +4,12 @@
 //
 // A transfer is asked for only if it makes both nodes more alike, so the end is stable; a group is left alone for a
 // while after a transfer, settled or not; and a node that is draining hands over everything it leads.
+// A busy cluster on one machine does the opposite (gather-leaders.ts).
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
-import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
-import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
-import { isControlGroup, type ClusterView } from "./observations.ts";
 import type { Action } from "./action.ts";
-
-interface Led {
-  readonly record: PartitionRecord;
-  readonly leader: GroupReport;
-  readonly weight: number;
-}
+import { gathersLeaders, planGathering } from "./gather-leaders.ts";
+import { groupsByLeader, heirs, isAtRest, transfer, type Led } from "./leaderships.ts";
+import type { ClusterView } from "./observations.ts";
 
 /** What a partition counts for beyond one when it serves all that it may. */
 const weightOfFullLoad = 4;
@@ -24,20 +19,21 @@ const drainingWeight = 1e9;
 export function planLeaders(view: ClusterView): readonly Action[] {
   const { observations, options, now } = view;
   if (now - observations.lastBalanceAt < options.balancePeriodMs) return [];
+  if (gathersLeaders(view)) return planGathering(view);
   const ledByNode = groupsByLeader(view);
   const weightByNode = new Map<number, number>(view.liveNodes.map((node) => [node.number, 0]));
-  for (const [node, led] of ledByNode) weightByNode.set(node, led.reduce((sum, { weight }) => sum + weight, 0));
+  for (const [node, led] of ledByNode) weightByNode.set(node, led.reduce((sum, each) => sum + weightOfLed(each), 0));
   const actions: Action[] = [];
   const moved = new Set<number>();
   while (actions.length < options.transfersPerRoundMax) {
     const move = bestMove(view, ledByNode, weightByNode, moved);
     if (move === undefined) break;
-    const { led: { record, weight }, from, to } = move;
-    moved.add(record.partition);
+    const { led, from, to } = move;
+    const weight = weightOfLed(led);
+    moved.add(led.record.partition);
     weightByNode.set(from, (weightByNode.get(from) as number) - weight);
     weightByNode.set(nodeOfReplica(to), (weightByNode.get(nodeOfReplica(to)) as number) + weight);
-    const instruction = { kind: "transfer-leader" as const, group: record.partition, to };
-    actions.push({ kind: "instruct", node: from, instruction });
+    actions.push(transfer(led, to));
   }
   return actions;
 }
@@ -56,10 +52,11 @@ function bestMove(
     let best: { led: Led; from: number; to: number; gain: number } | undefined;
     for (const led of ledByNode.get(from) as readonly Led[]) {
       if (moved.has(led.record.partition) || !isAtRest(view, led)) continue;
+      const weight = weightOfLed(led);
       for (const to of heirs(view, led)) {
         const heir = weightByNode.get(nodeOfReplica(to)) as number;
         // By how much the squares of what both have sink together (half of it). As it always sinks, there is an end.
-        const gain = led.weight * (weightOf(from) - heir - led.weight);
+        const gain = weight * (weightOf(from) - heir - weight);
         if (gain > (best?.gain ?? 0)) best = { led, from, to, gain };
       }
     }
@@ -69,37 +66,6 @@ function bestMove(
 }
 
 /** A whole number, so that small changes of the load change nothing. */
-function weightOfLed(view: ClusterView, partition: number): number {
-  return 1 + Math.round(weightOfFullLoad * Math.min(1, view.observations.loads.of(partition)));
-}
-
-function groupsByLeader(view: ClusterView): Map<number, Led[]> {
-  const ledByNode = new Map<number, Led[]>();
-  for (const record of view.state.groups()) {
-    const { leader } = view.group(record.partition);
-    if (leader === undefined || (isControlGroup(record) && !isOnDrainingNode(view, leader))) continue;
-    const node = nodeOfReplica(leader.replica);
-    const led = ledByNode.get(node) ?? [];
-    ledByNode.set(node, led);
-    led.push({ record, leader, weight: weightOfLed(view, record.partition) });
-  }
-  return ledByNode;
-}
-
-function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
-  return view.state.nodes.get(nodeOfReplica(leader.replica))?.state === "draining";
-}
-
-function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
-  const last = view.observations.lastTransferByGroup.get(record.partition);
-  const isCool = last === undefined || view.now - last >= view.options.transferCooldownMs;
-  return isCool && record.replacing === undefined && !leader.joint;
-}
-
-/** Voters on live nodes that could take over at once. */
-function heirs(view: ClusterView, { leader }: Led): readonly number[] {
-  return leader.progress
-    .filter(({ replica, match, active }) => active && leader.voters.includes(replica)
-      && view.isLive(nodeOfReplica(replica)) && match + view.options.caughtUpLagMax >= leader.lastIndex)
-    .map(({ replica }) => replica);
+function weightOfLed({ load }: Led): number {
+  return 1 + Math.round(weightOfFullLoad * Math.min(1, load));
 }

@@ -77,6 +77,7 @@ export interface SimulatedCapacity {
   readonly capacity: "count" | "enforce";
   readonly partitionUnits: { readonly readUnits: number; readonly writeUnits: number };
   readonly heatWindowMs: number;
+  readonly gathersLeaders?: boolean;
 }
 
 const eventsPerInspection = 1000;

@@ -1,0 +1,51 @@
+// What the plans for leaders (plan-leaders.ts, gather-leaders.ts) look at: which node leads which partitions, and which
+// of those can be handed over now, and to whom.
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
+import type { Action } from "./action.ts";
+import { isControlGroup, type ClusterView } from "./observations.ts";
+
+export interface Led {
+  readonly record: PartitionRecord;
+  readonly leader: GroupReport;
+  /** 1 is all that a partition may serve. */
+  readonly load: number;
+}
+
+/** By node. The control plane's group is among them only when it has to leave its node. */
+export function groupsByLeader(view: ClusterView): Map<number, Led[]> {
+  const ledByNode = new Map<number, Led[]>();
+  for (const record of view.state.groups()) {
+    const { leader } = view.group(record.partition);
+    if (leader === undefined || (isControlGroup(record) && !isOnDrainingNode(view, leader))) continue;
+    const node = nodeOfReplica(leader.replica);
+    const led = ledByNode.get(node) ?? [];
+    ledByNode.set(node, led);
+    led.push({ record, leader, load: view.observations.loads.of(record.partition) });
+  }
+  return ledByNode;
+}
+
+function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
+  return view.state.nodes.get(nodeOfReplica(leader.replica))?.state === "draining";
+}
+
+export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
+  const last = view.observations.lastTransferByGroup.get(record.partition);
+  const isCool = last === undefined || view.now - last >= view.options.transferCooldownMs;
+  return isCool && record.replacing === undefined && !leader.joint;
+}
+
+/** Voters on live nodes that could take over at once. */
+export function heirs(view: ClusterView, { leader }: Led): readonly number[] {
+  return leader.progress
+    .filter(({ replica, match, active }) => active && leader.voters.includes(replica)
+      && view.isLive(nodeOfReplica(replica)) && match + view.options.caughtUpLagMax >= leader.lastIndex)
+    .map(({ replica }) => replica);
+}
+
+export function transfer({ record, leader }: Led, to: number): Action {
+  const instruction = { kind: "transfer-leader" as const, group: record.partition, to };
+  return { kind: "instruct", node: nodeOfReplica(leader.replica), instruction };
+}

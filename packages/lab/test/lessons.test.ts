@@ -6,9 +6,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { bugs } from "../src/bugs/bugs.ts";
 import { parseLesson } from "../src/lessons/lesson.ts";
-import type { Settings } from "../src/run/experiment.ts";
+import { defaultSettings, type Settings, type TimedAction } from "../src/run/experiment.ts";
 
 const { playLesson } = await import("../src/player/play-lesson.ts");
+const { Session } = await import("../src/player/session.ts");
 const { judge } = await import("../src/verdict/judge.ts");
 
 const seeds = Array.from({ length: Number(process.env["AZIMUTH_SEEDS"] ?? 2) }, (_, seed) => String(seed + 1));
@@ -48,4 +49,29 @@ for (const { name } of bugs) {
 test("a lesson goes astray when the cluster does something else", async () => {
   const { stop } = await play({ ...settingsOf("lessons", "12-clocks-that-lie.yaml"), bug: "unconfirmed-read" });
   assert.equal(stop?.kind, "astray");
+});
+
+/** A load under the faults that a reader tries one after the other. */
+async function hunt(bug: string, seed: string) {
+  const faults = [
+    [200, { kind: "slow-disk", target: "az-2", ms: 300, forMs: 1500 }],
+    [200, { kind: "slow-disk", target: "az-3", ms: 300, forMs: 1500 }],
+    [900, { kind: "kill", target: "az-2", forMs: 200 }],
+    [900, { kind: "kill", target: "az-3", forMs: 200 }],
+    [2000, { kind: "cut", target: "az-1", forMs: 1500 }],
+    [3500, { kind: "kill", target: "leader of Things", forMs: 800 }],
+    [5000, { kind: "cut", target: "az-2", forMs: 1500 }],
+    [6500, { kind: "kill", target: "leader of Things", forMs: 800 }],
+  ] as const;
+  const actions: TimedAction[] = [
+    { at: 0, kind: "load", load: "counters", perSecond: 50 },
+    ...faults.map(([at, fault]) => ({ at, kind: "fault", fault }) as const),
+  ];
+  const session = await Session.open({ settings: { ...defaultSettings, partitions: 1, seed, bug }, actions });
+  await session.goTo(9000);
+  return session;
+}
+
+test("a leader that does not recognise retries goes on when a first attempt arrives after its retry", async () => {
+  for (const seed of seeds) assert.equal((await hunt("repeated-write", seed)).ending, undefined);
 });

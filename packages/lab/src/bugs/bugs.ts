@@ -63,7 +63,7 @@ export const bugs: readonly Bug[] = [
     title: "Leaders do not recognise a write that a router sends again",
     hint: "Add 1 to an item while the leader's answers do not reach the router.",
     file: "packages/partition/src/writes/write-path.ts",
-    right: "!needed",
+    right: "recorded === undefined",
     wrong: "true",
   },
 ];

@@ -75,3 +75,10 @@ async function hunt(bug: string, seed: string) {
 test("a leader that does not recognise retries goes on when a first attempt arrives after its retry", async () => {
   for (const seed of seeds) assert.equal((await hunt("repeated-write", seed)).ending, undefined);
 });
+
+test("a broken invariant is told with the page's names for nodes and partitions", async () => {
+  const { sentences } = await play(settingsOf("convictions", "forgotten-vote.yaml"));
+  assert.match(String(sentences[0]), /node-\d and node-\d both led P1 in term \d+\. A term must never/);
+  const { ending } = await hunt("minority-commit", "1");
+  assert.match(String(ending), /node-\d applied an entry of term \d+ as entry \d+ of P1, but another one, of term \d+,/);
+});

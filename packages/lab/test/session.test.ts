@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { faultShapes } from "@azimuth/faults/parse-fault.ts";
-import { latest } from "../src/film/film.ts";
+import { Film, latest } from "../src/film/film.ts";
 import { parseLesson } from "../src/lessons/lesson.ts";
 import { Session } from "../src/player/session.ts";
 import { gapEventsMin } from "../src/player/spares.ts";
 import { defaultSettings as settings, loadNames, Mistake, parseAction, type Request } from "../src/run/experiment.ts";
+import { LabRun } from "../src/run/lab-run.ts";
 import { formatLink, parseLink } from "../src/run/link.ts";
 import { get, put } from "../src/run/requests.ts";
 import { judge } from "../src/verdict/judge.ts";
@@ -113,6 +114,14 @@ test("killing the leader twice kills two nodes, and says which", async () => {
   assert.match(targets(), /^node-\d,node-\d$/);
   await session.act({ kind: "heal", name: "kill leader of Things" });
   assert.equal(targets(), "");
+});
+
+test("an error of the simulator itself ends the run and is kept in its film", async () => {
+  const film = new Film();
+  const run = await LabRun.start({ settings, actions: [] }, film);
+  run.world.wake(10, () => assert.fail("the world spins"));
+  await run.advance(100);
+  assert.match(String(judge(film, run.now).sentences), /At 0.010 s an invariant broke: the world spins/);
 });
 
 test("the cluster's own sources have no switch for a bug", async () => {

@@ -6,6 +6,7 @@ import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Answer } from "../run/send-call.ts";
+import { describeFailure } from "../view/failures.ts";
 import { isOfLoad, type Call, type FaultState, type Film, type Message, type Note, type Stop } from "./film.ts";
 import { keepEntries, shootMap, shootReplicas } from "./shoot-state.ts";
 import { ReadRounds, summarise } from "./summarise-message.ts";
@@ -57,7 +58,7 @@ export class Camera {
       this.#runsSeen.set(life.clock, life.clock.runs);
       if (shootReplicas(film, at, name, life)) this.#happened();
     }
-    if (world.failure !== undefined) this.note("broken", world.failure.message);
+    if (world.failure !== undefined) this.note("broken", describeFailure(world.failure));
     film.moments.push({ at, events: world.time.events, hash: this.#hash });
   }
 

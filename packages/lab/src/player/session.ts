@@ -4,6 +4,7 @@ import { countUntil, Film, latest } from "../film/film.ts";
 import { Mistake, runMsMax, type Action, type Experiment, type Settings, type TimedAction } from "../run/experiment.ts";
 import { LabRun } from "../run/lab-run.ts";
 import type { Link } from "../run/link.ts";
+import { describeFailure } from "../view/failures.ts";
 import { Spares } from "./spares.ts";
 
 /** The film and the spares grow with the messages, and a tab has only so much memory. */
@@ -42,7 +43,9 @@ export class Session {
   get ending(): string | undefined {
     if (this.at < this.newest) return undefined;
     const { failure } = this.#run.world;
-    if (failure !== undefined) return `The cluster has stopped, because an invariant broke: ${failure.message}.`;
+    if (failure !== undefined) {
+      return `The cluster has stopped, because an invariant broke: ${describeFailure(failure)}.`;
+    }
     if (this.newest < runMsMax && !this.#isFull()) return undefined;
     return "A run ends after 30 minutes or a million messages. Go back, or start anew.";
   }

@@ -79,8 +79,10 @@ export class LabRun {
         this.#actionsDone++;
         time.at(this.#origin + action.at, () => this.act(action));
       }
-      do time.step();
-      while (time.nextAt() === time.now() && this.world.failure === undefined);
+      this.#endOnError(() => {
+        do time.step();
+        while (time.nextAt() === time.now() && this.world.failure === undefined);
+      });
       await drainMicrotasks();
       if (this.#director?.proceed() === true) await drainMicrotasks();
       this.#maybeInspect();
@@ -141,8 +143,13 @@ export class LabRun {
   #maybeInspect(): void {
     if (this.now < this.#inspectAt) return;
     this.#inspectAt = this.now + inspectEveryMs;
+    this.#endOnError(() => this.#invariants.inspect(this.world));
+  }
+
+  /** An error ends this run and not the worker, so the reader can still go back, judge and copy the link. */
+  #endOnError(work: () => void): void {
     try {
-      this.#invariants.inspect(this.world);
+      work();
     } catch (error) {
       this.world.failure ??= error as Error;
     }

@@ -104,6 +104,20 @@ test("a write is followed to its entry, its commit and the index, and a strong r
   assert.ok(film.messages.some(({ kind }) => kind === "copy"));
 });
 
+test("a refused call says why, and so does a new leader that cannot serve yet", async () => {
+  const session = await open();
+  const told = (id: number) => JSON.stringify(explain(session.film, pictureAt(session.film, session.at), { kind: "call", id }));
+  await send(session, put("cart", "abc"));
+  assert.match(told(0), /The answer says: [^"]*abc/);
+  await session.act({ kind: "load", load: "one hot item", perSecond: 300 });
+  await session.goTo(session.at + 50);
+  await session.act({ kind: "fault", fault: { kind: "slow-disk", target: "az-2", ms: 100 } });
+  await session.act({ kind: "fault", fault: { kind: "slow-disk", target: "az-3", ms: 100 } });
+  await session.act({ kind: "fault", fault: { kind: "kill", target: "node-1" } });
+  await session.goTo(session.at + 2000);
+  assert.match(session.film.calls.slice(0, 100).map(({ id }) => told(id)).join(), /not-leader \(it is elected, but serves only/);
+});
+
 test("killing the leader twice kills two nodes, and says which", async () => {
   const session = await open();
   for (const until of [3000, 3100]) {

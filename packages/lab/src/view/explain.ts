@@ -2,6 +2,7 @@
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import { endOf, entryName, type Call, type Film, type Message, type ReplicaState } from "../film/film.ts";
 import type { LabProcess } from "../run/processes.ts";
+import { textAt } from "../run/requests.ts";
 import { describeEntry } from "./entries.ts";
 import { follow, type Story } from "./follow.ts";
 import { faultsOnLink, leaderOf, type Picture } from "./picture.ts";
@@ -71,7 +72,7 @@ function explainPlace({ faults, power, replicas }: Picture, kind: keyof typeof p
     title: name,
     sentences: [
       places[kind], ...powers[power[name] ?? "running"],
-      ...(led.length > 0 && power[name] === "running" ? [`It leads ${led.join(", ")}.`] : []),
+      ...(led.length > 0 && power[name] === "running" ? [`It leads ${new Intl.ListFormat("en-GB").format(led)}.`] : []),
       ...struck.map(({ fault }) => `A fault strikes it: ${describeFault(fault)}.`),
     ],
   };
@@ -190,10 +191,12 @@ const outcomes = {
 
 function explainCall(film: Film, call: Call, at: number): Explanation {
   const end = endOf(call, at);
-  const parts = [call.request.input, ...(end === undefined ? [] : [JSON.parse(end.body) as unknown])];
+  const answer: unknown = end && JSON.parse(end.body);
+  const parts = [call.request.input, ...(end === undefined ? [] : [answer])];
+  const reason = textAt(answer, "message") ?? textAt(answer, "Message");
   return {
     title: requestLabel(call.request),
-    sentences: [outcomes[end?.outcome ?? "waiting"]],
+    sentences: [outcomes[end?.outcome ?? "waiting"], ...(reason ? [`The answer says: ${reason}`] : [])],
     story: follow(film, call, at),
     json: parts.map((part) => JSON.stringify(part, undefined, 1).slice(0, jsonLengthMax)).join("\n→\n"),
   };

@@ -1,7 +1,7 @@
 // Follows one call through the film: the router's requests and their answers, the log entries that it became and
 // their way to each disk, and the faults and elections meanwhile. Requests carry the call's id, and entries the
 // identity of the write.
-import { between, endOf, entryName, type Call, type Film, type Message } from "../film/film.ts";
+import { between, endOf, entryName, latest, type Call, type Film, type Message } from "../film/film.ts";
 import { tokenOfEntry } from "./entries.ts";
 import { answerLabel, groupName, requestLabel } from "./words.ts";
 
@@ -35,7 +35,7 @@ export function follow(film: Film, call: Call, at: number): Story {
       ? [] : between(messages, request.arrivesAt, answer?.at ?? until).filter((one) => one.group === group);
     if (type === "write") story.lines.push(...followEntry(film, request, { meanwhile, until, tell }));
     else if (answer?.at !== request.arrivesAt) followRead(to, meanwhile, tell);
-    if (answer !== undefined) tell(answer, `${to} answers ${from}: ${answer.type}`);
+    if (answer !== undefined) tell(answer, `${to} answers ${from}: ${answer.type}${whyNotLeader(film, answer, group)}`);
   }
   story.lines.push(...between(film.notes, call.at, until)
     .filter(({ group }) => group === undefined || requests.some((request) => request.group === group)));
@@ -47,6 +47,14 @@ export function follow(film: Film, call: Call, at: number): Story {
     lines.splice(linesMax / 2, count, { at: first.at, text: `${count} more steps` });
   }
   return { ...story, lines, group: requests[0]?.group };
+}
+
+/** Without this, "not-leader" from a node that has just been elected reads like a contradiction. */
+function whyNotLeader(film: Film, { type, from, at }: Message, group: number): string {
+  const state = latest(film.replicas.get(from)?.get(group) ?? [], at);
+  if (type !== "not-leader" || state?.role !== "leader") return "";
+  const isReady = state.terms[state.stored - state.applied] === state.term;
+  return isReady ? "" : " (it is elected, but serves only when an entry of its term is committed)";
 }
 
 type Tell = (message: Message, text: string) => void;

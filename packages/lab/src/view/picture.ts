@@ -71,7 +71,6 @@ export function pictureAt(film: Film, at: number, trailMs = 0): Picture {
   };
 }
 
-/** Of two that take themselves for the leader, the one of the later term. */
 /** The faults of the network between two processes. */
 export function faultsOnLink({ faults }: Picture, ends: readonly LabProcess[]): Picture["faults"] {
   return faults.filter(({ fault, names }) => {
@@ -81,6 +80,7 @@ export function faultsOnLink({ faults }: Picture, ends: readonly LabProcess[]): 
   });
 }
 
+/** Of two that take themselves for the leader, the one of the later term. */
 export function leaderOf({ replicas, power }: Picture, group: number): ReplicaState | undefined {
   return replicas.filter((one) => one.group === group && one.role === "leader" && power[one.node] !== "off")
     .toSorted((one, other) => other.term - one.term)[0];

@@ -24,6 +24,7 @@ try {
   print(proof?.text ?? sentences.join("\n"));
   print(`${verdict} at ${seconds(at)}, fingerprint ${film.fingerprintAt(at)}`);
   const isAstray = source === "lesson" && film.stops.at(-1)?.kind !== "end";
+  if (isAstray) print(`The lesson fails. ${film.stops.find(({ kind }) => kind === "astray")?.text ?? session.ending}`);
   process.exitCode = verdict === "violated" || isAstray ? 1 : 0;
 } catch (error) {
   if (!(error instanceof Mistake)) throw error;

@@ -1,7 +1,9 @@
 // Every lesson does what its text says, and every planted bug is convicted. AZIMUTH_SEEDS=30 tries more seeds.
 import "../src/bugs/load-planted.ts";
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { bugs } from "../src/bugs/bugs.ts";
@@ -49,6 +51,17 @@ for (const { name } of bugs) {
 test("a lesson goes astray when the cluster does something else", async () => {
   const { stop } = await play({ ...settingsOf("lessons", "12-clocks-that-lie.yaml"), bug: "unconfirmed-read" });
   assert.equal(stop?.kind, "astray");
+});
+
+test("the command line ends with what a failing lesson found instead, and tells of a fault that was not there", (context) => {
+  const scratch = mkdtempSync(join(tmpdir(), "azimuth-lesson-"));
+  context.after(() => rmSync(scratch, { recursive: true }));
+  const file = join(scratch, "lesson.yaml");
+  writeFileSync(file, "title: T\nsteps: [heal: kill $A, send: add 1 to a, until: Ann is done, expect: Ann gets 2, say: End]");
+  const { stdout, status } = spawnSync(process.execPath, [join(folder, "../../scripts/sim.ts"), "--lesson", file], { encoding: "utf8" });
+  assert.match(stdout, /There is no fault "kill node-\d" to heal/);
+  assert.match(stdout, /The lesson fails. The lesson expected "Ann gets 2", but Ann's call has ended with ok: 1.\n$/);
+  assert.equal(status, 1);
 });
 
 /** A load under the faults that a reader tries one after the other. */

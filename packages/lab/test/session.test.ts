@@ -156,6 +156,8 @@ test("a link or a lesson that makes no sense is refused in one sentence", () => 
     [lesson("until: it rains"), /^Step 1: "it rains" is none of the conditions/],
     [lesson("{ send: get a strongly, from: az-1 }"), /"send" has no "from"/],
     [lesson("fault: { kind: flood }"), /no fault "flood"/],
+    [lesson("say: $D leads"), /^Step 1: \$D is none of \$A/],
+    [lesson("send: get a strongly, until: Anne succeeds"), /^Step 2: No step before it is sent by Anne/],
     [lesson("ask: Well?"), /"choices"/],
   ];
   for (const [make, sentence] of mistakes) assert.throws(make, (error) => error instanceof Mistake && sentence.test(error.message));

@@ -57,10 +57,20 @@ const testsByForm: Readonly<Record<string, Test>> = {
   "the load is not throttled": ({ throttled }) => throttled === 0,
 };
 
+/** The client that a condition is about, if it is about one. */
+export function clientOf(text: string): string | undefined {
+  return Object.keys(testsByForm).filter((form) => form.startsWith("CLIENT"))
+    .map((form) => matchOf(form, text)?.[1]).find((client) => client !== undefined);
+}
+
 export function parseCondition(text: string): Condition {
   for (const [form, test] of Object.entries(testsByForm)) {
-    const match = new RegExp(`^${form.replace("RESULT", "(.+)").replace(/[A-Z]+/, "([^ ]+)")}$`).exec(text);
+    const match = matchOf(form, text);
     if (match !== null) return (scene) => test(scene, match[1] ?? "", match[2] ?? "");
   }
   throw new Mistake(`"${text}" is none of the conditions: ${Object.keys(testsByForm).join(", ")}.`);
+}
+
+function matchOf(form: string, text: string): RegExpExecArray | null {
+  return new RegExp(`^${form.replace("RESULT", "(.+)").replace(/[A-Z]+/, "([^ ]+)")}$`).exec(text);
 }

@@ -8,7 +8,8 @@ import type { Action, Request } from "../run/experiment.ts";
 import type { Load } from "../run/load.ts";
 import { tableName } from "../run/requests.ts";
 import type { Answer } from "../run/send-call.ts";
-import type { Scene } from "./conditions.ts";
+import { resultOf } from "../view/words.ts";
+import { clientOf, type Scene } from "./conditions.ts";
 import { parseStep, type Cast, type Lesson, type Step } from "./lesson.ts";
 
 interface Stage {
@@ -69,7 +70,7 @@ export class Director {
       case "until": case "expect": {
         if (step.holds(this.#scene())) return undefined;
         this.#steps.length = 0;
-        const text = `The lesson expected "${step.text}", but this run has gone another way.`;
+        const text = `The lesson expected "${step.text}", but ${this.#foundInsteadOf(step.text)}.`;
         return stage.camera.stop({ kind: "astray", text, speed: 1 });
       }
       case "act": {
@@ -79,6 +80,14 @@ export class Director {
         void stage.call(client, action.zone, action).then((answer) => this.#answers.set(client, answer));
       }
     }
+  }
+
+  #foundInsteadOf(condition: string): string {
+    const client = clientOf(condition) ?? "";
+    const answer = this.#answers.get(client);
+    if (answer === undefined) return "this run has gone another way";
+    if (answer === "waiting") return `${client} still waits`;
+    return `${client}'s call has ended with ${answer.outcome}: ${answer.error || resultOf(answer)}`;
   }
 
   #sleep(ms: number): void {

@@ -8,7 +8,7 @@ import {
 } from "../run/experiment.ts";
 import { add, findByColour, get, put, putTogether } from "../run/requests.ts";
 import { speeds } from "../view/words.ts";
-import { parseCondition, type Condition } from "./conditions.ts";
+import { clientOf, parseCondition, type Condition } from "./conditions.ts";
 
 export interface Lesson {
   readonly title: string;
@@ -43,9 +43,14 @@ export function parseLesson(text: string): Lesson {
   const [other] = Object.keys(others);
   if (other !== undefined) throw new Mistake(`A lesson has no "${other}".`);
   const written = listOf("A lesson's steps", steps);
-  const kinds = written.map((step, position) => {
+  const senders = new Set<string | undefined>();
+  const kinds = written.map((one, position) => {
     try {
-      return parseStep(step, standIns).kind;
+      const step = parseStep(one, standIns);
+      if (step.kind === "act") senders.add(step.client);
+      const client = "holds" in step ? clientOf(step.text) : undefined;
+      if (client !== undefined && !senders.has(client)) throw new Mistake(`No step before it is sent by ${client}.`);
+      return step.kind;
     } catch (error) {
       throw new Mistake(`Step ${position + 1}: ${(error as Error).message}`);
     }
@@ -78,6 +83,8 @@ export function parseStep(written: unknown, cast: Cast): Step {
   const verb = choiceOf("Its first word", first, Object.keys(extrasByVerb) as (keyof typeof extrasByVerb)[]);
   const other = extras.find((extra) => !(extrasByVerb[verb] as readonly string[]).includes(extra));
   if (other !== undefined) throw new Mistake(`"${verb}" has no "${other}".`);
+  const [unknownPart] = /\$[A-Za-z]\w*/.exec(JSON.stringify({ ...step, input: undefined })) ?? [];
+  if (unknownPart !== undefined) throw new Mistake(`${unknownPart} is none of $A, $B, $C, $leader and $partition.`);
   const text = (): string => textOf(`"${verb}"`, step[verb]);
   const act = (action: object) => ({ kind: "act", action: parseAction({ kind: verb, ...action }) }) as const;
   switch (verb) {

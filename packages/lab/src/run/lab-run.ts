@@ -102,10 +102,7 @@ export class LabRun {
       case "fault":
         return this.#strike(action.fault);
       case "heal":
-        for (const [name, { end, wish }] of this.#faultsByName) {
-          if (["all", name, nameOf(wish)].includes(action.name)) end();
-        }
-        return undefined;
+        return this.#heal(action.name);
       case "split":
         this.camera.note("action", `The control plane is asked to split P${action.partition}`);
         return this.operator.send({ operation: "StartSplit", partition: action.partition }, (outcome) => {
@@ -138,6 +135,12 @@ export class LabRun {
     if (struck === undefined) return this.camera.note("action", `"${nameOf(wish)}" finds no process to strike`);
     this.#faultsByName.set(name, { ...struck, fault, wish });
     changed("fault", describeFault(fault));
+  }
+
+  #heal(wanted: string): void {
+    const named = [...this.#faultsByName].filter(([name, { wish }]) => ["all", name, nameOf(wish)].includes(wanted));
+    for (const [, { end }] of named) end();
+    if (named.length === 0 && wanted !== "all") this.camera.note("action", `There is no fault "${wanted}" to heal`);
   }
 
   #maybeInspect(): void {

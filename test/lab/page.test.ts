@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
 import type { BrowserContextOptions } from "playwright-core";
+import { faultShapes } from "@azimuth/faults/parse-fault.ts";
 import { defaultSettings, loadNames, type Action } from "@azimuth/lab/run/experiment.ts";
 import { formatLink } from "@azimuth/lab/run/link.ts";
 import { createThings, put } from "@azimuth/lab/run/requests.ts";
@@ -152,6 +153,17 @@ test("a secret bug is guessed and convicted with a proof, on Node too", needsBro
   await visitor.picture("proof");
 });
 
+test("every fault begins as its form stands, and strikes the leader or all", needsBrowser, async (context) => {
+  const visitor = await visit(context, formatLink({ settings: defaultSettings, actions: [], at: 0 }));
+  await visitor.press("Break");
+  for (const [kind, { required }] of Object.entries(faultShapes).reverse()) {
+    await visitor.choose("Fault", kind);
+    assert.equal(await visitor.page.getByLabel("Where").inputValue(), "target" in required ? "leader of Things" : "", kind);
+    await visitor.press("Begin fault");
+    assert.equal(await visitor.page.getByRole("alert").innerText(), "", kind);
+  }
+});
+
 test("mistakes get a sentence, and what a person types stays text", needsBrowser, async (context) => {
   const visitor = await visit(context, "#run=cutoff");
   const alert = (): Promise<string> => visitor.page.getByRole("alert").innerText();
@@ -170,6 +182,9 @@ test("mistakes get a sentence, and what a person types stays text", needsBrowser
   assert.match(await visitor.read("Events"), /30 % of the packets are lost/);
   await visitor.page.getByLabel("Percent").fill("200");
   await visitor.press("Begin fault");
-  assert.match(await alert(), /"percent" of "loss" is a number from 0 to 100/);
+  assert.match(await alert(), /"Percent" of "loss" is a number from 0 to 100/);
+  await visitor.page.getByLabel("For seconds").fill("soon");
+  await visitor.press("Begin fault");
+  assert.match(await alert(), /"For seconds" is a number/);
   await visitor.picture("break");
 });

@@ -1,14 +1,14 @@
 // Begins and heals faults. The form is made of the vocabulary's own table of fields, so it has every fault there is.
 import { describeFault, kindsStruckBy, nameOf } from "@azimuth/faults/fault-names.ts";
-import type { FaultKind, FaultWish } from "@azimuth/faults/fault.ts";
-import { faultShapes, type Field as Shape } from "@azimuth/faults/parse-fault.ts";
+import type { FaultKind } from "@azimuth/faults/fault.ts";
+import { faultShapes, parseFault, type Field as Shape } from "@azimuth/faults/parse-fault.ts";
 import { useState } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
-import { zones } from "../src/run/experiment.ts";
+import { runMsMax, zones } from "../src/run/experiment.ts";
 import { processesOf } from "../src/run/processes.ts";
 import { tableName } from "../src/run/requests.ts";
 import { Choice, Field, Form, type Typed } from "./form.tsx";
-import { act } from "./store.ts";
+import { act, change } from "./store.ts";
 
 const labels: Readonly<Record<string, string>> = {
   target: "Where", from: "Towards", oneWay: "One way only", ms: "Milliseconds", jitterMs: "± milliseconds",
@@ -41,8 +41,13 @@ export function BreakPanel({ view }: { view: View }) {
   const begin = (typed: Typed): void => {
     const given = shapes.filter(([name]) => typed(name) !== "").map(([name, { type }]) =>
       [name, type === "number" ? Number(typed(name)) : type === "yes or no" ? true : typed(name)]);
-    const lasting = typed("for") === "" ? {} : { forMs: 1000 * Number(typed("for")) };
-    act({ kind: "fault", fault: { kind, ...Object.fromEntries(given), ...lasting } as FaultWish });
+    const forMs = 1000 * Number(typed("for"));
+    if (!(forMs >= 0 && forMs <= runMsMax)) {
+      return change({ notice: `"For seconds" is a number from 0 to ${runMsMax / 1000}.` });
+    }
+    const parsed = parseFault({ kind, ...Object.fromEntries(given), ...(typed("for") === "" ? {} : { forMs }) });
+    if (parsed.kind === "wish") return act({ kind: "fault", fault: parsed.wish });
+    change({ notice: parsed.sentence.replaceAll(/(?<=")\w+(?=")/g, (name) => labels[name] ?? name) });
   };
   const optionsOf = (name: string, shape: Shape) => {
     if (shape.type === "choice") return shape.choices;
@@ -59,9 +64,11 @@ export function BreakPanel({ view }: { view: View }) {
       {shapes.map(([name, shape]) => {
         const options = optionsOf(name, shape);
         const label = labels[name] ?? name;
-        return options ? <Choice key={name} label={label} name={name} options={options} />
-          : <Field key={`${kind} ${name}`} label={label} name={name}
-            initial={name in required ? initials[name] : ""} />;
+        // Answers are late at first, which needs a time.
+        const initial = name in required || name === "ms" ? initials[name] : "";
+        // A list whose first option changes is made anew, or the browser would choose the second.
+        return options ? <Choice key={`${name} ${name in required}`} label={label} name={name} options={options} />
+          : <Field key={`${kind} ${name}`} label={label} name={name} initial={initial} />;
       })}
       <Field label="For seconds (optional)" name="for" />
     </Form>

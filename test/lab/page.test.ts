@@ -124,12 +124,18 @@ test("a lesson is taken with the keyboard alone, at the width of a phone", needs
   assert.doesNotMatch(await visitor.page.locator("body").ariaSnapshot(), /- (button|combobox|textbox|slider|checkbox)(:| \[|$)/m);
 });
 
-test("a node is killed and healed with a few keys, and a link is cut by clicking it", needsBrowser, async (context) => {
+test("a node is killed and healed with a few keys, and a link is cut with keys or by clicking it", needsBrowser, async (context) => {
   const visitor = await visit(context, "", { viewport: { width: 375, height: 740 } });
   const { page } = visitor;
   await page.getByRole("button", { name: "node-2", exact: true }).focus();
   for (const key of ["K", "Enter", "Tab", "Tab", "Enter", "Tab", "Tab", "Tab", "Tab", "Enter", "Escape"]) await visitor.key(key);
   assert.match(await visitor.read("Events"), /Healed: kill node-2[^]*node-2 is killed/);
+  assert.equal(await page.locator(":focus").innerText(), "node-2");
+  await visitor.key("Enter");
+  await page.getByRole("button", { name: "Link to node-3" }).focus();
+  for (const key of ["Enter", "Tab", "Tab", "Enter"]) await visitor.key(key);
+  assert.match(await visitor.read("Explanation"), /between two zones[^]*node-2 is cut off from node-3/);
+  await visitor.key("Escape");
   assert.equal(await page.locator(":focus").innerText(), "node-2");
   // While time runs no message is a button that could cover the link.
   await visitor.press("Play");

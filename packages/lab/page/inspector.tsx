@@ -3,6 +3,7 @@ import { nameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultWish } from "@azimuth/faults/fault.ts";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
+import { linksOf } from "../src/run/processes.ts";
 import type { Thing } from "../src/view/explain.ts";
 import { faultsOnLink } from "../src/view/picture.ts";
 import { Moments } from "./calls.tsx";
@@ -20,6 +21,7 @@ export function Inspector({ view }: { view: View }) {
   // The card is many tab stops away from the thing that it explains, so the keyboard's focus goes there and back.
   useLayoutEffect(() => {
     if (selected !== undefined) {
+      if (document.activeElement === card.current) return;
       opener.current = document.querySelector(".sights :focus-visible");
       if (opener.current !== null) card.current?.focus({ preventScroll: true });
     } else if (document.activeElement === document.body) opener.current?.focus();
@@ -30,6 +32,7 @@ export function Inspector({ view }: { view: View }) {
       <h2>{explanation.title}<button aria-label="Close" onClick={() => select(undefined)}>✕</button></h2>
       {explanation.sentences.map((sentence) => <p>{sentence}</p>)}
       <Deeds view={view} thing={selected} />
+      {(selected.kind === "node" || selected.kind === "router") && <Links view={view} name={selected.name} />}
       {explanation.story && <Moments lines={explanation.story.lines} />}
       {explanation.json
         && <details><summary>Request and answer as JSON</summary><pre>{explanation.json}</pre></details>}
@@ -52,6 +55,16 @@ function Deeds({ view, thing }: { view: View; thing: Thing }) {
   if (target === undefined) return null;
   const struck = view.faults.filter(({ fault, names }) => fault.target === target || names.includes(target));
   return <Faults offers={quickFaults.map(([kind, verb]) => [`${verb} ${target}`, { kind, target }])} struck={struck} />;
+}
+
+/** The wires in the picture are for a pointer; these buttons lead a keyboard and a screen reader to them. */
+function Links({ view, name }: { view: View; name: string }) {
+  const links = linksOf(view.settings.nodes).filter((ends) => ends.some((end) => end.name === name));
+  return <p class="buttons" onClick={({ currentTarget }) => currentTarget.parentElement?.focus()}>
+    {links.map((ends) => <button onClick={() => select({ kind: "link", ends })}>
+      Link to {ends.find((end) => end.name !== name)?.name}
+    </button>)}
+  </p>;
 }
 
 function Faults({ offers, struck }: { offers: readonly Offer[]; struck: View["faults"] }) {

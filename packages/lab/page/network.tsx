@@ -4,7 +4,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import type { Message, MessageKind } from "../src/film/film.ts";
 import type { View } from "../src/player/player.ts";
-import { processesOf, type LabProcess } from "../src/run/processes.ts";
+import { linksOf, type LabProcess } from "../src/run/processes.ts";
 import { faultsOnLink } from "../src/view/picture.ts";
 import { messageLabel } from "../src/view/words.ts";
 import { surfaceOf } from "./canvas.ts";
@@ -32,19 +32,18 @@ export function Network({ view }: { view: View }) {
     });
     return () => cancelAnimationFrame(frame);
   }, [view.isPlaying]);
-  const processes = processesOf(view.settings.nodes);
   const standing = view.isPlaying ? [] : shownOf(view);
   return <div class="network" role="group" aria-label="Messages under way">
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"
       onClick={() => view.isPlaying && tell({ kind: "pause" })}>
-      {processes.flatMap((one, at) => processes.slice(at + 1).filter(({ kind }) => kind === "node").map((other) => {
-        const [from, bend, to] = wireOf(view, one.name, other.name);
-        const [ends, curve] = [[one, other] as const, `M${from} Q${bend} ${to}`];
+      {linksOf(view.settings.nodes).map((ends) => {
+        const [from, bend, to] = wireOf(view, ends[0].name, ends[1].name);
+        const curve = `M${from} Q${bend} ${to}`;
         return <>
           <path class={troubleOn(view, ends)} d={curve} />
           <path class="grip" d={curve} onClick={() => select({ kind: "link", ends })} />
         </>;
-      }))}
+      })}
     </svg>
     <canvas ref={canvas} hidden={!view.isPlaying} aria-hidden="true" />
     {standing.map((message) => {

@@ -13,3 +13,10 @@ export function processesOf(nodes: number): readonly LabProcess[] {
     Array.from({ length }, (_, at) => ({ kind, name: `${kind}-${at + 1}`, zone: zones[at % zones.length] as string }));
   return [...some("router", zones.length), ...some("node", nodes)];
 }
+
+/** Routers do not talk to each other. */
+export function linksOf(nodes: number): readonly (readonly [LabProcess, LabProcess])[] {
+  const processes = processesOf(nodes);
+  return processes.flatMap((one, at) =>
+    processes.slice(at + 1).filter(({ kind }) => kind === "node").map((other) => [one, other] as const));
+}

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
+import { pathToFileURL } from "node:url";
 import type { BrowserContextOptions } from "playwright-core";
 import { faultShapes } from "@azimuth/faults/parse-fault.ts";
 import { defaultSettings, loadNames, type Action } from "@azimuth/lab/run/experiment.ts";
@@ -168,6 +169,15 @@ test("every fault begins as its form stands, and strikes the leader or all", nee
     await visitor.press("Begin fault");
     assert.equal(await visitor.page.getByRole("alert").innerText(), "", kind);
   }
+});
+
+test("the page says that it needs a web server when it is opened as a file, and only then", needsBrowser, async (context) => {
+  const { page } = await visit(context, "#lesson=split");
+  assert.doesNotMatch(await page.locator("body").innerText(), /needs a web server/);
+  const stranger = await lab?.visitor();
+  context.after(() => stranger?.page.close());
+  await stranger?.page.goto(pathToFileURL(join(root, "packages/lab/page/index.html")).href);
+  assert.match(String(await stranger?.page.locator("body").innerText()), /needs a web server/);
 });
 
 test("mistakes get a sentence, and what a person types stays text", needsBrowser, async (context) => {

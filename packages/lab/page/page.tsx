@@ -73,7 +73,9 @@ function openAddress(): void {
   if (hash.startsWith("#lesson=")) change({ notice: "The address names a lesson that is not here." });
 }
 
-onChange(() => render(<Page />, document.getElementById("lab") as HTMLElement));
+const container = document.getElementById("lab") as HTMLElement;
+container.replaceChildren();
+onChange(() => render(<Page />, container));
 addEventListener("hashchange", openAddress);
 addEventListener("keydown", obeyKey);
 openAddress();

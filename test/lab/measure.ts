@@ -2,12 +2,13 @@
 //   node scripts/run.cjs test/lab/measure.ts          150 s in real time
 //   node scripts/run.cjs test/lab/measure.ts --fast   120 s as fast as possible, then 60 s in real time
 //   node scripts/run.cjs test/lab/measure.ts --link   the link of a run of 180 s, at once and after a while
+//   node scripts/run.cjs test/lab/measure.ts --first  only first visits, each to a new console
 import { defaultSettings as settings } from "@azimuth/lab/run/experiment.ts";
 import { formatLink } from "@azimuth/lab/run/link.ts";
 import { serveLab, type Visitor } from "./visitor.ts";
 
 const say = (line: string): boolean => process.stdout.write(`${line}\n`);
-const lab = await serveLab();
+let lab = await serveLab();
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
   const began = performance.now();
@@ -32,9 +33,24 @@ const frameGaps = `(async () => {
 })()`;
 
 try {
-  await (process.argv.includes("--link") ? measureLink() : measurePlay(process.argv.includes("--fast")));
+  if (process.argv.includes("--first")) await measureFirstVisits();
+  else await (process.argv.includes("--link") ? measureLink() : measurePlay(process.argv.includes("--fast")));
 } finally {
   await lab.close();
+}
+
+async function measureFirstVisits(): Promise<void> {
+  const straight = await lab.visitor();
+  say(`straight to /lab: ${await timed(() => straight.open())} ms`);
+  await lab.close();
+  lab = await serveLab();
+  const visitor = await lab.visitor();
+  await visitor.page.goto(new URL("/", lab.address).href);
+  await visitor.page.waitForTimeout(2000);
+  say(`after 2 s on the console's page: ${await timed(async () => {
+    await visitor.page.getByRole("link", { name: "Lab", exact: true }).click();
+    await visitor.page.locator("main[aria-busy=false] .cluster").waitFor();
+  })} ms`);
 }
 
 async function measurePlay(isFast: boolean): Promise<void> {

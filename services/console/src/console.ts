@@ -130,7 +130,9 @@ export function createConsole(doors: ConsoleDoors, config: ConsoleConfig): HttpH
     const { method, path, body } = request;
     if (method === "POST" && path.startsWith("/api/")) return ownOf(actions, path)?.(body) ?? act(path, body);
     if (method !== "GET" && method !== "HEAD") return failure(405, `${method} is not served here.`);
-    if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab(request);
+    if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
+    // The console's page is the way to the lab. Scripts and health checks do not ask for HTML.
+    if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();
     return ownOf(answers, path)?.() ?? pageReply(doors, path === "/" ? "index.html" : path.slice(1));
   };
 }

@@ -116,7 +116,9 @@ function pageFile(name: string): Uint8Array | undefined {
 async function labFiles(): Promise<Record<string, string>> {
   if (import.meta.url.endsWith(".ts")) {
     const builder = join(import.meta.dirname, "..", "..", "..", "packages", "lab", "src", "build", "main.ts");
-    const { stdout } = await promisify(execFile)(process.execPath, [builder, "--json"], labBuildLimits);
+    // The bundler lives for a second, and spends a quarter of it on collecting garbage unless it is told not to.
+    const options = { ...labBuildLimits, env: { ...process.env, GOGC: "off" } };
+    const { stdout } = await promisify(execFile)(process.execPath, [builder, "--json"], options);
     return JSON.parse(stdout) as Record<string, string>;
   }
   const folder = join(import.meta.dirname, "..", "lab");

@@ -218,3 +218,20 @@ test("a request on a table is signed and sent to a router that runs; others are 
   assert.deepEqual(sent.map(({ options }) => options.body), [{ TableName: "T" }]);
   assert.match(sent[0]?.options.headers?.["authorization"] ?? "", /Credential=KEY\/\d+\/eu-west-1\/dynamodb/);
 });
+
+test("the lab is built once, when a browser opens the console's page, and again only after a failure", async () => {
+  let builds = 0;
+  const handler = createConsole({
+    ...doors, fetchJson: () => assert.fail("nobody is asked"), metrics: async () => "", pageFile: () => new Uint8Array(),
+    labFiles: async () => (++builds === 1 ? assert.fail("no bundler") : { "index.html": "the lab" }),
+  }, { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 });
+  const get = (path: string, accept: string) => handler({ method: "GET", path, headers: { accept }, body: undefined });
+  await get("/", "*/*");
+  assert.equal(builds, 0);
+  const [page, failed] = await Promise.all([get("/", "text/html"), get("/lab/", "text/html")]);
+  assert.deepEqual([page.status, failed.status, builds], [200, 500, 1]);
+  await get("/", "text/html");
+  assert.equal(builds, 2);
+  assert.equal((await get("/lab/", "text/html")).body, "the lab");
+  assert.equal(builds, 2);
+});

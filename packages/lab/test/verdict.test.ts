@@ -142,3 +142,19 @@ test("a sound cluster is not accused, whatever is sent at once and under faults"
     }
   }
 });
+
+test("writes that pile up on one item are judged while nobody reads it, and the item is named when that is too hard", async () => {
+  const session = await Session.open({ settings, actions: [] });
+  await session.act({ kind: "load", load: "one hot item", perSecond: 100 });
+  for (const target of zones) {
+    await session.act({ kind: "fault", fault: { kind: "pause", target: "leader of Things", forMs: 600 } });
+    await session.act({ kind: "fault", fault: { kind: "cut", target, forMs: 1500 } });
+    await session.goTo(session.at + 2000);
+  }
+  assert.equal(judge(session.film, session.at).verdict, "ok");
+  await session.act({ kind: "request", zone: "az-1", ...get("hot", "strongly") });
+  await session.goTo(session.at + 2000);
+  const { verdict, sentences } = judge(session.film, session.at);
+  assert.equal(verdict, "unknown");
+  assert.match(sentences.join(" "), /Not decided: hot, because/);
+});

@@ -52,6 +52,9 @@ function checkHistories(film: Film, at: number): { verdicts: Verdict[]; sentence
   if (calls("eventual") > 0) {
     sentences.push(`Checked: ${counted(calls("eventual"), "eventual read")}, which may be stale but not made up.`);
   }
+  for (const { name } of items.filter((_, position) => verdicts[position]?.verdict === "unknown")) {
+    sentences.push(`Not decided: ${name}, because too many of its calls overlap. Spread the calls over more items.`);
+  }
   if (all.some((item) => isList(item) && item.strong.some(({ isPure }) => !isPure))) {
     sentences.push("Left out: the load's transactions, because their lists were also written by hand.");
   } else if (ofLists.length > 0 && !tables.leftOut.has(tableName)) {
@@ -63,10 +66,22 @@ function checkHistories(film: Film, at: number): { verdicts: Verdict[]; sentence
 }
 
 function checkItem({ strong, eventual }: ItemHistory): Verdict {
-  const check = (operations: readonly ItemOperation[]): Verdict =>
-    checkLinearizable(operations.toSorted((one, other) => one.id - other.id), modelFor(operations), { stepsMax });
+  const check = (operations: readonly ItemOperation[]): Verdict => {
+    const sorted = withoutUnseenWrites(operations).toSorted((one, other) => one.id - other.id);
+    return checkLinearizable(sorted, modelFor(operations), { stepsMax });
+  };
   const verdict = check(strong);
   if (verdict.verdict !== "ok" || eventual.length === 0) return verdict;
   // An eventual read may show whatever a strong one could that had begun before all other calls.
   return check([...strong, ...eventual.map((read) => ({ ...read, invokeIndex: -1 }))]);
+}
+
+/**
+ * A plain write fits every state. One that began after all other kinds of calls had returned can therefore be put at
+ * the end of any order, and need not be searched for. The load "one hot item" consists of such writes.
+ */
+function withoutUnseenWrites(operations: readonly ItemOperation[]): readonly ItemOperation[] {
+  const seenUntil = operations.filter(({ f, outcome }) => f !== "write" && outcome !== "failed")
+    .reduce((last, { returnIndex }) => Math.max(last, returnIndex), -1);
+  return operations.filter(({ invokeIndex }) => invokeIndex <= seenUntil);
 }

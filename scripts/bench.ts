@@ -3,6 +3,7 @@
 //   npm run bench -- [--quick] [--only azimuth,etcd] [--operations PutItem,GetItem] [--seconds 5]
 //                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    what the router's record of requests costs
+//   npm run bench -- --access [--rounds 40] [--seconds 1]    what authorization costs
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
 //   npm run bench -- --soak 60 [--pause 0]                   its memory over so many minutes; seconds between turns
 //   npm run bench -- --encryption [--items 200000]           what encryption at rest costs
@@ -16,7 +17,7 @@
 // --profile takes CPU profiles of Azimuth's processes in the last round and sums them up. Everything started
 // here is stopped again, whatever happens.
 import { fork } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
@@ -41,7 +42,8 @@ type Labelled = System & { readonly label: string };
 type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause";
 
 const text = { type: "string" } as const;
-const { values: flags } = parseArgs({ options: {
+const flagTypes = {
+  help: { type: "boolean", default: false },
   quick: { type: "boolean", default: false },
   record: { type: "boolean", default: false },
   access: { type: "boolean", default: false },
@@ -51,7 +53,8 @@ const { values: flags } = parseArgs({ options: {
   partitions: text, items: text, soak: text, pause: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text,
-} });
+} as const;
+const flags = readFlags();
 
 const seconds = numberOf("seconds", 2.5);
 const warmUpSeconds = flags.quick ? 1.5 : 10;
@@ -90,11 +93,27 @@ try {
   await stopEverything();
 }
 
+function readFlags() {
+  try {
+    const { values } = parseArgs({ options: flagTypes });
+    if (!values.help) return values;
+  } catch (error) {
+    return refuse(`${(error as Error).message.split(/\.\s/)[0]}; --help lists the flags`);
+  }
+  const usage = readFileSync(import.meta.filename, "utf8").split("\n").filter((line) => line.startsWith("//   "));
+  process.stdout.write(`${usage.map((line) => line.slice("//   ".length)).join("\n")}\n`);
+  return process.exit(0);
+}
+
+function refuse(reason: string): never {
+  process.stderr.write(`bench: ${reason}.\n`);
+  return process.exit(2);
+}
+
 function numbersOf(name: NumberFlag): readonly number[] {
   const numbers = flags[name]?.split(",").map(Number) ?? [];
   if (numbers.every((number) => number > 0 || (name === "pause" && number === 0))) return numbers;
-  process.stderr.write(`bench: --${name} takes a number above 0, not "${flags[name]}".\n`);
-  return process.exit(2);
+  return refuse(`--${name} takes a number above 0, not "${flags[name]}"`);
 }
 
 function numberOf(name: NumberFlag, otherwise: number): number {
@@ -106,8 +125,7 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
   if (list === undefined) return names;
   const wanted = list.split(",").map((word) => word.trim().toLowerCase());
   const chosen = names.filter((name) => wanted.some((word) => name.toLowerCase().startsWith(word)));
-  if (chosen.length === 0) throw new TypeError(`none of ${names.join(", ")} begins with ${list}`);
-  return chosen;
+  return chosen.length > 0 ? chosen : refuse(`none of ${names.join(", ")} begins with ${list}`);
 }
 
 async function bench(): Promise<void> {

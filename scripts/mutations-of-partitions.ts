@@ -197,9 +197,21 @@ const ofRetries: readonly Mutation[] = [
   },
   {
     name: "trust that a snapshot hides no retries",
-    file: `${partition}/writes/write-path.ts`,
-    from: "    this.#lookAlwaysThrough = this.#state.statistics.generations.at(-1) ?? 0;",
-    to: "    this.#lookAlwaysThrough = 0;",
+    file: `${partition}/writes/retried-requests.ts`,
+    from: "    this.#unknownThrough = generations.at(-1) ?? 0;",
+    to: "    this.#unknownThrough = 0;",
+  },
+  {
+    name: "keep a parent's retries from its child",
+    file: `${partition}/writes/retried-requests.ts`,
+    from: "    copy.#generationByToken = new Map(this.#generationByToken);",
+    to: "",
+  },
+  {
+    name: "let a child trust what its parent could not know",
+    file: `${partition}/writes/retried-requests.ts`,
+    from: "    copy.#unknownThrough = this.#unknownThrough;",
+    to: "",
   },
 ];
 

@@ -320,10 +320,10 @@ export const mutations: readonly Mutation[] = [
     file: `${partition}/writes/write-path.ts`,
     from:
       "    return recordKeys.length === 0 && task.requestToken.length > 0 && " +
-      "this.#wasRetried(task.requestToken);",
+      "this.#state.retried.has(task.requestToken);",
     to:
       "    return recordKeys.length === 0 && task.requestToken.length > 99 && " +
-      "this.#wasRetried(task.requestToken);",
+      "this.#state.retried.has(task.requestToken);",
   },
   {
     name: "apply an entry of the wrong epoch",

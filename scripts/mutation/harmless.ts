@@ -71,9 +71,9 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   {
     file: "packages/partition/src/writes/write-path.ts",
     from: "return recordKeys.length === 0 && task.requestToken.length > 0 && "
-      + "this.#retried.has(toHex(task.requestToken));",
+      + "this.#state.retried.has(task.requestToken);",
     to: "return recordKeys.length === 0 && task.requestToken.length > 1 && "
-      + "this.#retried.has(toHex(task.requestToken));",
+      + "this.#state.retried.has(task.requestToken);",
     reason: "A token has 16 bytes or none.",
   },
   {

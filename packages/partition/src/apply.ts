@@ -6,7 +6,6 @@
 // Invariants: a replica's engine content is a pure function of the applied entries; an entry decided under another
 // range epoch changes nothing.
 import { assert } from "@azimuth/foundation/assert.ts";
-import { toHex } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ConfigState } from "@azimuth/raft/types.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
@@ -101,14 +100,14 @@ export class EntryApplier {
       batch.push({ kind: "put", key, value: outcome });
       generations = withGeneration(generations, decoded.generation);
       state.recordGenerations.note(decoded.generation);
-      if (isRetry) this.#writes.noteRetried(toHex(requestToken), decoded.generation);
+      if (isRetry) state.retried.note(requestToken, decoded.generation);
     }
     if (decoded.expires) {
       const expired = generations.filter((generation) => generation <= decoded.generation);
       for (const range of idempotencyRanges(expired, state.descriptor)) batch.push({ kind: "delete-range", ...range });
       generations = generations.filter((generation) => generation > decoded.generation);
       state.recordGenerations.forgetThrough(decoded.generation);
-      this.#writes.forgetRetriedThrough(decoded.generation);
+      state.retried.forgetThrough(decoded.generation);
     }
     const items = state.statistics.items + decoded.itemCountDelta;
     const bytes = state.statistics.bytes + decoded.itemBytesDelta;
@@ -147,7 +146,7 @@ export class EntryApplier {
     batch.push({ kind: "put", key: partitionStatisticsKey(partition), value: encodeStatistics(child) });
     batch.push({ kind: "put", key: birthKey(partition), value: encodeBirth(birth) });
     this.#writeStatistics(batch);
-    state.unborn.push(birth);
+    state.unborn.push({ ...birth, retried: state.retried.copy() });
     return "applied";
   }
 

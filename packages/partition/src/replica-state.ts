@@ -17,6 +17,7 @@ import { ReadWatches } from "./transactions/read-watches.ts";
 import { LockTable } from "./transactions/transaction-locks.ts";
 import type { VectorRows } from "./vectors/vector-rows.ts";
 import { RecordGenerations } from "./writes/record-generations.ts";
+import { RetriedRequests } from "./writes/retried-requests.ts";
 
 /** What a state in the engine says of itself. */
 export interface StoredFigures {
@@ -48,6 +49,9 @@ export class ReplicaState {
   isClosed = false;
 
   readonly recordGenerations: RecordGenerations;
+  retried = new RetriedRequests();
+  /** Of a child: what its parent knew of the state that is loaded first. */
+  inherited: RetriedRequests | undefined = undefined;
   readonly locks: LockTable;
   readonly watches: ReadWatches;
 
@@ -99,6 +103,9 @@ export class ReplicaState {
     this.appliedIndex = 0;
     this.visibleIndex = 0;
     this.recordGenerations.reset(statistics.generations);
+    if (this.inherited !== undefined && this.loads === 1) this.retried = this.inherited;
+    else this.retried.loaded(statistics.generations);
+    this.inherited = undefined;
   }
 
   /** Runs `callback` once every entry applied so far is visible in the engine; perhaps at once. */

@@ -54,6 +54,7 @@ function openChild(bench: PartitionBench): Partition {
   const [birth] = bench.births;
   assert.ok(birth !== undefined, "a child was born");
   const opened = new Partition(bench.doors, birth.descriptor);
+  opened.inherit(birth);
   opened.load(() => {});
   bench.settle();
   return opened;
@@ -82,6 +83,47 @@ test("a split gives the second half to a child with the same voters, and no item
   assert.equal(second.statistics.items, 20);
   assertCounts(bench, bench.partition);
   assertCounts(bench, second);
+});
+
+/** Splits, and has the child lead on the bench. */
+function becomeChild(bench: PartitionBench): void {
+  beginSplit(bench);
+  bench.apply();
+  Object.assign(bench, { partition: openChild(bench) });
+  bench.lead(3);
+}
+
+/** Sends a put to the second half; returns the keys that it read and the entries that it proposed. */
+function costOfPut(bench: PartitionBench, token: string, attempt = 0) {
+  bench.reads.keys = [];
+  bench.send("PutItem", { Item: { id: { S: lastId } } }, { token, attempt, epoch: bench.partition.descriptor.epoch });
+  bench.settle();
+  const cost = { keys: bench.reads.keys.length, entries: bench.proposals.length };
+  bench.apply();
+  return cost;
+}
+
+test("a child knows the retries that its parent decided, and looks for no record of other first attempts", () => {
+  const bench = filled();
+  assert.equal(costOfPut(bench, "overtaken", 1).entries, 1);
+  becomeChild(bench);
+  assert.equal(costOfPut(bench, "overtaken").entries, 0);
+  assert.deepEqual(costOfPut(bench, "new"), { keys: 1, entries: 1 });
+  bench.partition.load(() => {});
+  bench.settle();
+  assert.ok(costOfPut(bench, "after a snapshot").keys > 1);
+});
+
+test("a child finds the retries that came to its parent with a snapshot", () => {
+  const sender = filled();
+  costOfPut(sender, "overtaken", 1);
+  const bench = new PartitionBench();
+  sender.giveSnapshotTo(bench);
+  put(bench, firstId);
+  bench.settle();
+  bench.apply();
+  becomeChild(bench);
+  assert.equal(costOfPut(bench, "overtaken").entries, 0);
 });
 
 test("what is written while the child's part is counted is counted, too", () => {

@@ -22,6 +22,7 @@ import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 import { rangeVersionOf, type PartitionDescriptor } from "../descriptor.ts";
 import { withDeltas, type IndexSize, type PartitionStatistics } from "../statistics.ts";
+import type { RetriedRequests } from "../writes/retried-requests.ts";
 
 /** What the entry of a split says. */
 export interface Split {
@@ -42,6 +43,8 @@ export interface Split {
 export interface Birth {
   readonly descriptor: PartitionDescriptor;
   readonly voters: readonly number[];
+  /** The parent's, as of the split. It is not stored: after a restart the child does without. */
+  readonly retried?: RetriedRequests;
 }
 
 export function isWithin({ firstToken, lastToken }: PartitionDescriptor, at: string): boolean {
@@ -89,8 +92,8 @@ export function divide(
   };
 }
 
-export function encodeBirth(birth: Birth): Uint8Array {
-  return encodeBody(birth as unknown as Plain);
+export function encodeBirth({ descriptor, voters }: Birth): Uint8Array {
+  return encodeBody({ descriptor, voters } as unknown as Plain);
 }
 
 export function decodeBirth(value: Uint8Array): Birth {

@@ -11,7 +11,7 @@
 //   earlier attempt still on its way cannot be applied behind the answer. A first attempt needs no look-up unless
 //   a retry of it was seen before it.
 import { assert } from "@azimuth/foundation/assert.ts";
-import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
+import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -48,10 +48,8 @@ export interface WritePath {
   readonly isSealed: boolean;
   leadershipLost(): void;
   leaderReady(): void;
-  /** The state came from a snapshot: what retries it holds is not known here. */
+  /** The state came from the disk or a snapshot. */
   stateReplaced(): void;
-  noteRetried(requestToken: string, generation: number): void;
-  forgetRetriedThrough(generation: number): void;
 }
 
 interface Pending {
@@ -80,7 +78,6 @@ class LeaderWritePath implements WritePath {
   readonly #overlay = new Overlay();
   /** Outcomes of records in the overlay that await their entry: a retry answers when that entry is applied. */
   readonly #waitingByIndex = new Map<number, ((result: ProposalResult) => void)[]>();
-  readonly #retried = new Map<string, number>();
   #queue: Pending[] = [];
   #reading = false;
   #scheduled = false;
@@ -91,8 +88,6 @@ class LeaderWritePath implements WritePath {
   #opening: Extract<StreamWork, { readonly kind: "open" }> | undefined;
   /** While sealed. */
   #quiet: (() => void) | undefined;
-  /** While this generation or one before is kept, first attempts look for records too: a snapshot may hide retries. */
-  #lookAlwaysThrough = 0;
 
   constructor(doors: PartitionDoors, state: ReplicaState) {
     this.#doors = doors;
@@ -236,9 +231,8 @@ class LeaderWritePath implements WritePath {
 
   #recordKeysOf({ requestToken, attempt, token }: WriteTask, generation: number): readonly Uint8Array[] {
     if (requestToken.length === 0) return [];
-    const { statistics, descriptor, recordGenerations } = this.#state;
-    const oldest = statistics.generations[0] ?? Infinity;
-    const needed = attempt > 0 || oldest <= this.#lookAlwaysThrough || this.#wasRetried(requestToken);
+    const { statistics, descriptor, recordGenerations, retried } = this.#state;
+    const needed = attempt > 0 || retried.mayHave(requestToken, statistics.generations);
     if (!needed) return [];
     const live = new Set([...recordGenerations.known, generation]);
     return [...live].map((each) => idempotencyKey(descriptor.tableId, each, token, requestToken));
@@ -246,11 +240,7 @@ class LeaderWritePath implements WritePath {
 
   /** A retry of this first attempt was decided after its keys were read: its record must be looked for. */
   #mustLookAfterAll({ task, recordKeys }: Pending): boolean {
-    return recordKeys.length === 0 && task.requestToken.length > 0 && this.#wasRetried(task.requestToken);
-  }
-
-  #wasRetried(requestToken: Uint8Array): boolean {
-    return this.#retried.size > 0 && this.#retried.has(toHex(requestToken));
+    return recordKeys.length === 0 && task.requestToken.length > 0 && this.#state.retried.has(task.requestToken);
   }
 
   #decideBatch(
@@ -353,7 +343,7 @@ class LeaderWritePath implements WritePath {
       const key = idempotencyKey(this.#state.descriptor.tableId, generation, record.token, requestToken);
       writes.push({ key, value: record.outcome });
       this.#state.recordGenerations.note(generation);
-      if (attempt > 0) this.noteRetried(toHex(requestToken), generation);
+      if (attempt > 0) this.#state.retried.note(requestToken, generation);
     }
     this.#overlay.put(index, writes);
   }
@@ -429,16 +419,6 @@ class LeaderWritePath implements WritePath {
 
   stateReplaced(): void {
     this.#overlay.clear();
-    this.#lookAlwaysThrough = this.#state.statistics.generations.at(-1) ?? 0;
-  }
-
-  noteRetried(requestToken: string, generation: number): void {
-    this.#retried.set(requestToken, generation);
-  }
-
-  forgetRetriedThrough(generation: number): void {
-    for (const [token, from] of this.#retried) if (from <= generation) this.#retried.delete(token);
-    if (generation >= this.#lookAlwaysThrough) this.#lookAlwaysThrough = 0;
   }
 }
 

@@ -47,7 +47,8 @@ export class Births {
     });
   }
 
-  begin({ descriptor, voters }: Birth, leads: boolean): void {
+  begin(birth: Birth, leads: boolean): void {
+    const { descriptor, voters } = birth;
     const { held, list, lost, log, logStore, node, start } = this.#parts;
     const { partition: group } = descriptor;
     const replica = voters.find((voter) => nodeOfReplica(voter) === node());
@@ -60,6 +61,7 @@ export class Births {
     const bootstrap = { ...emptyConfig, voters };
     log.info("a split made a partition", { partition: group, replica });
     start({ group, replica, bootstrap, stands: leads }, descriptor, () => this.#forget(group));
+    held.partitions.get(group)?.inherit(birth);
   }
 
   #forget(child: number): void {

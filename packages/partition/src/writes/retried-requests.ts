@@ -1,0 +1,44 @@
+// What one replica knows of the retries that its partition has decided. A first attempt can be a duplicate only when a
+// retry overtook it, so all other first attempts are spared the look for a record (write-path.ts).
+//
+// Invariant: each record of a retry in the replica's state has its token here, or is of a generation up to
+// `#unknownThrough`.
+import { toHex } from "@azimuth/foundation/bytes.ts";
+
+export class RetriedRequests {
+  #generationByToken = new Map<string, number>();
+  /** The last generation of records that came with a loaded state; 0 when those have expired. */
+  #unknownThrough = 0;
+
+  /** A retry was proposed or applied. */
+  note(requestToken: Uint8Array, generation: number): void {
+    this.#generationByToken.set(toHex(requestToken), generation);
+  }
+
+  has(requestToken: Uint8Array): boolean {
+    return this.#generationByToken.size > 0 && this.#generationByToken.has(toHex(requestToken));
+  }
+
+  /** `generations`: those that have records, ascending. */
+  mayHave(requestToken: Uint8Array, generations: readonly number[]): boolean {
+    return (generations[0] ?? Infinity) <= this.#unknownThrough || this.has(requestToken);
+  }
+
+  /** The state came from the disk or a snapshot, with records of these generations. */
+  loaded(generations: readonly number[]): void {
+    this.#unknownThrough = generations.at(-1) ?? 0;
+  }
+
+  forgetThrough(generation: number): void {
+    for (const [token, from] of this.#generationByToken) if (from <= generation) this.#generationByToken.delete(token);
+    if (generation >= this.#unknownThrough) this.#unknownThrough = 0;
+  }
+
+  /** For the child of a split, whose records are some of the parent's. */
+  copy(): RetriedRequests {
+    const copy = new RetriedRequests();
+    copy.#generationByToken = new Map(this.#generationByToken);
+    copy.#unknownThrough = this.#unknownThrough;
+    return copy;
+  }
+}

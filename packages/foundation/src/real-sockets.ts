@@ -20,6 +20,8 @@ const [bufferMember, callbackMember] = ["kBuffer", "kBufferCb"].map((name) =>
 /** All sockets use these by turns: what is read is copied out at once, and what is not written at once, too. */
 const arriving = Buffer.allocUnsafeSlow(256 << 10);
 const leaving = Buffer.allocUnsafeSlow(256 << 10);
+/** New memory for a shorter write costs little. */
+const spareBytesMin = 8 << 10;
 
 /**
  * From now on `take` may get what arrives without a "data" event; it must listen to those, too. The pieces are its to
@@ -43,6 +45,8 @@ export function readDirectly(socket: Socket, take: (piece: Buffer) => void): voi
 export class DirectWriter {
   readonly #socket: Socket;
   readonly #isPlain: boolean;
+  /** The memory of a write through the stream that has ended, for the next: TLS takes every write that way. */
+  #spare: Buffer | undefined;
 
   constructor(socket: Socket) {
     this.#socket = socket;
@@ -64,13 +68,27 @@ export class DirectWriter {
       return false;
     }
     const descriptor = this.#freeDescriptor();
-    const joined = descriptor < 0 ? Buffer.allocUnsafe(length) : leaving;
-    place(joined, head, 0);
-    place(joined, body, head.length);
-    const written = descriptor < 0 ? 0 : writeWhatFits(descriptor, length);
+    const memory = descriptor < 0 ? this.#memoryFor(length) : leaving;
+    place(memory, head, 0);
+    place(memory, body, head.length);
+    if (descriptor < 0) {
+      socket.write(memory.subarray(0, length), () => {
+        if (length >= spareBytesMin) this.#spare = memory;
+        later();
+      });
+      return false;
+    }
+    const written = writeWhatFits(descriptor, length);
     if (written === length) return true;
-    socket.write(descriptor < 0 ? joined : Buffer.from(leaving.subarray(written, length)), later);
+    socket.write(Buffer.from(leaving.subarray(written, length)), later);
     return false;
+  }
+
+  #memoryFor(length: number): Buffer {
+    if (length < spareBytesMin) return Buffer.allocUnsafe(length);
+    const spare = this.#spare;
+    this.#spare = undefined;
+    return spare !== undefined && spare.length >= length ? spare : Buffer.allocUnsafeSlow(length);
   }
 
   /** Asked for each write, because the number of a closed socket goes to another file. Negative: use the stream. */

@@ -33,6 +33,26 @@ test("more than a socket holds arrives whole and in order, past both streams as 
   assert.ok(counts.atOnce > 0 && counts.later > 10 && counts.atOnce + counts.later === 400, JSON.stringify(counts));
 });
 
+test("writes through the stream use memory again only when it has left", async (context) => {
+  const [near, far] = await pair(context);
+  const pieces: Buffer[] = [];
+  far.on("data", (piece: Buffer) => pieces.push(piece));
+  const writer = new DirectWriter(Object.assign(near, { encrypted: true }));
+  const sent: Buffer[] = [];
+  for (let round = 0; round < 4; round++) {
+    near.cork();
+    const written = [20_000, 10_000, 30_000, 100].map((length, place) => new Promise<void>((done) => {
+      sent.push(Buffer.alloc(length, 4 * round + place));
+      assert.equal(writer.write("", sent.at(-1)!, done), false);
+    }));
+    near.uncork();
+    await Promise.all(written);
+  }
+  near.end();
+  await once(far, "end");
+  assert.ok(Buffer.concat(pieces).equals(Buffer.concat(sent)));
+});
+
 test("nothing is written to the number of a socket that was closed", async (context) => {
   const [near] = await pair(context);
   const writer = new DirectWriter(near);

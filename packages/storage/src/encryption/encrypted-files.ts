@@ -20,6 +20,9 @@ export interface FileEncryption {
 }
 
 const saltBytes = 16;
+/** Memory in which the parts of all appends are joined; larger ones get their own. */
+const scratchBytes = 256 << 10;
+let scratch: Buffer | undefined;
 export const saltedName = /\.[0-9a-f]{32}$/;
 
 /** First encrypts the files that are not yet, each atomically. */
@@ -79,12 +82,25 @@ function encryptFile(
     isReadOnly: !isNew,
     appendSynced(parts, done) {
       assert(isNew, `${name} is encrypted and was created earlier, so it takes no appends`);
-      file.appendSynced([appended.update(Buffer.concat(parts))], done);
+      file.appendSynced([appended.update(joined(parts))], done);
     },
     read: (offset, length) => streamAt(key, offset).update(file.read(offset, length)),
     blankFrom: () => file.read(0, file.size).findLastIndex((byte) => byte !== 0) + 1,
     close: () => file.close(),
   };
+}
+
+/** Valid until the next call. */
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  if (length > scratchBytes) return Buffer.concat(parts);
+  scratch ??= Buffer.allocUnsafeSlow(scratchBytes);
+  let at = 0;
+  for (const part of parts) {
+    scratch.set(part, at);
+    at += part.length;
+  }
+  return scratch.subarray(0, length);
 }
 
 function streamAt(key: Uint8Array, offset: number) {

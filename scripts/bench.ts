@@ -183,14 +183,11 @@ async function measureLinks(): Promise<void> {
 }
 
 async function compareWithFirst(): Promise<void> {
-  const [without, ...others] = systems as [Labelled, ...Labelled[]];
   const turn = (system: System, name: OperationName) => load(system, name, connections, numberOf("seconds", 0.5));
   const pairs = numberOf("rounds", 40);
-  for (const operation of chosenOperations.filter((name) => without.operations.includes(name))) {
+  for (const operation of chosenOperations.filter((name) => systems[0]?.operations.includes(name))) {
     for (const system of systems) await load(system, operation, connections, warmUpSeconds);
-    for (const withIt of others) {
-      say(`${withIt.label}, ${await pairedCost({ without, withIt, pairs, load: turn }, operation)}`);
-    }
+    for (const line of await pairedCost({ systems, pairs, load: turn }, operation)) say(line);
   }
 }
 

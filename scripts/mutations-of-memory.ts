@@ -23,6 +23,12 @@ export const mutationsOfMemory: readonly Mutation[] = [
     to: "",
   },
   {
+    name: "keep a read under way when all values in memory are given up",
+    file: `${storage}/recall/recollection.ts`,
+    from: "    for (const asked of this.#asked.values()) asked.isSpoilt = true;\n    this.#values.clear();\n",
+    to: "    this.#values.clear();\n",
+  },
+  {
     name: "give readers the memory that the next write uses",
     file: `${storage}/recall/recalling-engine.ts`,
     from: "value && copyInto(Buffer.allocUnsafe(value.length), value)",

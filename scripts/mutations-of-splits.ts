@@ -67,8 +67,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "bear only the last child of several",
     file: `${partition}/apply.ts`,
-    from: "    state.unborn.push(birth);",
-    to: "    state.unborn = [birth];",
+    from: "    state.unborn.push({ ...birth, retried: state.retried.copy() });",
+    to: "    state.unborn = [{ ...birth, retried: state.retried.copy() }];",
   },
   {
     name: "let a child begin over its parent's range",

@@ -312,8 +312,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: "decide a retry without looking for its record",
     file: `${partition}/writes/write-path.ts`,
-    from: "    const needed = attempt > 0 || oldest",
-    to: "    const needed = oldest",
+    from: "    const needed = attempt > 0 || retried",
+    to: "    const needed = retried",
   },
   {
     name: "forget that a retry overtook its first attempt",

@@ -203,6 +203,34 @@ test("a value that is written again and again is read from memory, and one that 
   assert.deepEqual([found.at(-1), stepped.reads], ["2", 2]);
 });
 
+test("values go when a node only writes, also one that is being read, and stay while it reads", () => {
+  const random = createSeededRandom(1);
+  const stepped = new SteppedEngine();
+  const engine = before(stepped);
+  const settle = (): void => {
+    for (let i = 0; i < 20; i++) stepped.step(random);
+  };
+  const found: string[] = [];
+  const read = (key: string): void => engine.get([utf8(key)], ([value]) => found.push(value ? fromUtf8(value) : "none"));
+  const writeMuch = (): void => engine.write(Array(70_000).fill(put("other", "")), () => undefined);
+  read("a");
+  settle();
+  for (let i = 0; i < 2000; i++) read("a");
+  writeMuch();
+  settle();
+  read("a");
+  assert.equal(stepped.reads, 1);
+  read("b");
+  writeMuch();
+  engine.write([put("a", "1"), put("b", "2")], () => undefined);
+  settle();
+  for (const key of ["a", "b"]) {
+    read(key);
+    settle();
+  }
+  assert.deepEqual([found.slice(-2), stepped.reads], [["1", "2"], 4]);
+});
+
 test("what was not used for long goes, and memory stays within its bound", () => {
   const values = new RecentValues<Uint8Array>(100_000, (value) => value.length);
   const nameOf = (i: number): string => bytesName(utf8(`key ${i}`));

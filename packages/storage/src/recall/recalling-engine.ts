@@ -19,6 +19,8 @@ const recalledBytesMax = 32 * 1024 * 1024;
 /** Of one value; a larger one costs more to copy than it saves. */
 const valueBytesMax = 16 * 1024;
 const areas = 1 << 16;
+/** Values are given up when so many operations were written and fewer keys read: on a node that no longer leads. */
+const review = { operations: 1 << 16, keysReadMin: 1 << 10 } as const;
 
 /** `null` stands for a key that has no value. */
 type Known = Uint8Array | null;
@@ -31,6 +33,9 @@ export class RecallingEngine implements Engine {
   /** By `areaOf`: 1 once a value, or a range, was read there. Writes elsewhere have nothing to look up. */
   readonly #hasValues = new Uint8Array(areas);
   readonly #hasRanges = new Uint8Array(areas);
+  /** Since the last review. */
+  #operations = 0;
+  #keysRead = 0;
   #isClosed = false;
 
   constructor(engine: GatheringEngine, bytesMax = recalledBytesMax) {
@@ -42,6 +47,7 @@ export class RecallingEngine implements Engine {
 
   get(keys: readonly Uint8Array[], done: (values: readonly (Uint8Array | undefined)[]) => void): void {
     if (this.#isClosed) return;
+    this.#keysRead += keys.length;
     const missing: Uint8Array[] = [];
     const known = keys.map((key) => {
       const value = this.#values.recall(bytesName(key));
@@ -70,6 +76,8 @@ export class RecallingEngine implements Engine {
       if (operation.kind === "delete-range") this.#forget(bytesName(operation.start), bytesName(operation.end));
       else this.#note(operation.key, operation.kind === "put" ? operation.value : undefined);
     }
+    this.#operations += operations.length;
+    if (this.#operations >= review.operations) this.#review();
     this.#engine.write(operations, done);
   }
 
@@ -99,6 +107,16 @@ export class RecallingEngine implements Engine {
     if (this.#hasValues[area] === 1) this.#values.written(bytesName(key), (before) => keep(value, before));
     const collection = this.#hasRanges[area] === 1 ? collectionOf(bytesName(key)) : undefined;
     if (collection !== undefined) this.#ranges.written(collection);
+  }
+
+  /** Keeping values up to date costs each write a look and a copy, which only reads pay for. */
+  #review(): void {
+    if (this.#keysRead < review.keysReadMin) {
+      this.#values.forgetAll();
+      this.#hasValues.fill(0);
+    }
+    this.#operations = 0;
+    this.#keysRead = 0;
   }
 
   #forget(start: string, end: string): void {

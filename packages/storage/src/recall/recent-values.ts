@@ -45,6 +45,12 @@ export class RecentValues<Value> {
     this.#old.delete(name);
   }
 
+  clear(): void {
+    this.#young = new Map();
+    this.#old = new Map();
+    this.#youngBytes = 0;
+  }
+
   /** Names from `first` on and before `beyond`. */
   deleteBetween(first: string, beyond: string): void {
     for (const map of [this.#young, this.#old]) {

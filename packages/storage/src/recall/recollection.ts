@@ -49,6 +49,11 @@ export class Recollection<Value> {
     else if (after !== before) this.#values.set(name, after);
   }
 
+  forgetAll(): void {
+    for (const asked of this.#asked.values()) asked.isSpoilt = true;
+    this.#values.clear();
+  }
+
   /** Any name from `first` on and before `beyond` may be written. */
   writtenBetween(first: string, beyond: string): void {
     for (const asked of this.#asked.values()) asked.isSpoilt = true;

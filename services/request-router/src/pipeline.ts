@@ -4,10 +4,8 @@
 //
 // Every way out is a response: the operation's JSON, or a DynamoDbException as DynamoDB words it.
 import { assert } from "@azimuth/foundation/assert.ts";
-import type {
-  AnsweringReplica,
-  DispatchContext,
-  DispatchResult,
+import {
+  partitionEndOf, type AnsweringReplica, type DispatchContext, type DispatchResult,
 } from "@azimuth/cluster/delivery/dispatch.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -207,7 +205,8 @@ async function readAlong(
     const sent = command;
     const result = await promised<DispatchResult>((done) => dispatcher.read(sent, sent.token, context, done));
     outcomes.push(outcomeOf(noted(result, context)));
-    command = result.kind === "ok" ? plan.next(outcomes, result.lastToken) : undefined;
+    const end = partitionEndOf(result);
+    command = end === undefined ? undefined : plan.next(outcomes, end);
   }
   return outcomes;
 }

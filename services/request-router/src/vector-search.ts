@@ -1,6 +1,6 @@
 // Sends a search for vectors to the partitions of the index, to all of them at once. Each is asked for the range that
 // the map gives it; if it has been split since, its second half is asked for the rest.
-import type { DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { partitionEndOf, type DispatchContext, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { fromHex } from "@azimuth/foundation/bytes.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
@@ -32,7 +32,8 @@ export async function executeSearch(
       const end = after === undefined ? noKey : fromHex(after);
       const result = noted(await send({ ...command, token, start: fromHex(token), end }));
       outcomes.push(outcomeOf(result));
-      token = result.kind === "ok" && result.lastToken !== "" ? nextToken(result.lastToken) : undefined;
+      const reached = partitionEndOf(result);
+      token = reached === undefined ? undefined : nextToken(reached);
     }
     return outcomes;
   };

@@ -33,7 +33,7 @@ function admissionBench(table: TableDefinition, outcome: Outcome, answers = true
     },
   };
   const admission = new TableAdmission({ clock, follower, controlClient, router: "router-1", enforcement: "enforce" });
-  const ok: DispatchResult = { kind: "ok", outcome, answeredBy: undefined, lastToken: "" };
+  const ok: DispatchResult = { kind: "ok", outcome, answeredBy: undefined, lastToken: "ffffffffffffffff" };
   const inner: Dispatcher = { write: (_command, _context, done) => done(ok), read: (_c, _t, _x, done) => done(ok) };
   const write = (firstAttempt = 0): Outcome["refused"] => {
     const results: DispatchResult[] = [];

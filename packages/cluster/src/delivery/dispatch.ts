@@ -59,8 +59,11 @@ export type DispatchResult =
       readonly outcome: Outcome;
       /** Undefined: no replica was asked. */
       readonly answeredBy: AnsweringReplica | undefined;
-      /** Last token of the partition that answered, as it was then: a split may have moved the map on since. */
-      readonly lastToken: string;
+      /**
+       * Last token of the partition that answered, as it was then: a split may have moved the map on since. Undefined
+       * when the router refused the command itself.
+       */
+      readonly lastToken: string | undefined;
     }
   /** The table or its partition is no more; of a batch also: its partition has another range by now. */
   | { readonly kind: "gone" }
@@ -409,6 +412,11 @@ class Delivery {
     const name = this.#doors.follower.node(node)?.name;
     return name !== undefined && this.#doors.isSilent?.(name) === true;
   }
+}
+
+/** Where a read that goes from partition to partition has come to; undefined when it cannot go on. */
+export function partitionEndOf(result: DispatchResult): string | undefined {
+  return result.kind === "ok" ? result.lastToken : undefined;
 }
 
 /** What a node says of why it cannot answer now. */

@@ -85,7 +85,7 @@ export class TableAdmission {
       this.#exceeded(table, refused, isRefused ? "throttled" : "over");
       if (isRefused) {
         this.#budgets.refused(spent);
-        return done({ kind: "ok", outcome: { refused }, answeredBy: undefined, lastToken: "" });
+        return done({ kind: "ok", outcome: { refused }, answeredBy: undefined, lastToken: undefined });
       }
     }
     deliver((result) => {

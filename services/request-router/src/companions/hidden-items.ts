@@ -3,7 +3,7 @@
 //
 // Every item has a partition key `of` and a sort key `at`, both texts.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
-import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { partitionEndOf, type Dispatcher, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { hasHeld, type Attributes } from "@azimuth/consumers/kept-items.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
@@ -96,7 +96,8 @@ export class HiddenItems {
     for (let command: RangeReadCommand | undefined = plan.command; command !== undefined;) {
       const result = await this.#read(command);
       outcomes.push(outcomeOf(result));
-      command = result.kind === "ok" ? plan.next(outcomes, result.lastToken) : undefined;
+      const end = partitionEndOf(result);
+      command = end === undefined ? undefined : plan.next(outcomes, end);
     }
     return JSON.parse(plan.reply(outcomes)) as Page;
   }

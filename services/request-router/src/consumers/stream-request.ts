@@ -1,6 +1,6 @@
 // A request of the router's own to a change stream, in the terms of the API. It passes by authentication, admission and
 // the record, since no client sent it.
-import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { partitionEndOf, type Dispatcher, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Outcome, ParseContext, StreamReadCommand } from "@azimuth/operations/operation.ts";
@@ -36,7 +36,8 @@ export async function askStream<Answer>(
     const sent: StreamReadCommand = command;
     const result = await promised<DispatchResult>((done) => dispatcher.read(sent, sent.token, sending, done));
     outcomes.push(outcomeOf(result));
-    command = result.kind === "ok" ? plan.next(outcomes, result.lastToken) : undefined;
+    const end = partitionEndOf(result);
+    command = end === undefined ? undefined : plan.next(outcomes, end);
   }
   return JSON.parse(plan.reply(outcomes)) as Answer;
 }

@@ -6,7 +6,7 @@
 // because an append behind a tail that was cut off would use a part of the stream twice.
 import { createCipheriv } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
-import { toHex } from "@azimuth/foundation/bytes.ts";
+import { ByteWriter, toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { AppendFile, Files } from "../files.ts";
 import { cleanCloseName, segmentNamePattern } from "../log-recovery.ts";
@@ -92,15 +92,9 @@ function encryptFile(
 
 /** Valid until the next call. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const length = parts.reduce((sum, part) => sum + part.length, 0);
-  if (length > scratchBytes) return Buffer.concat(parts);
-  scratch ??= Buffer.allocUnsafeSlow(scratchBytes);
-  let at = 0;
-  for (const part of parts) {
-    scratch.set(part, at);
-    at += part.length;
-  }
-  return scratch.subarray(0, length);
+  const writer = new ByteWriter(scratch ??= Buffer.allocUnsafeSlow(scratchBytes));
+  for (const part of parts) writer.raw(part);
+  return writer.finish();
 }
 
 function streamAt(key: Uint8Array, offset: number) {

@@ -1,5 +1,5 @@
 // Measures how late the event loop runs, for the gauges `nodejs_eventloop_lag_…_seconds`. Measuring wakes the process a
-// hundred times a second, which was half of what an idle cluster cost. So it begins when the metrics are first read;
+// hundred times a second, about half of all wake-ups of an idle node. So it begins when the metrics are first read;
 // prom-client, whose gauges these replace, would measure from the start.
 import { monitorEventLoopDelay, type Histogram } from "node:perf_hooks";
 import { Gauge, type Registry } from "prom-client";

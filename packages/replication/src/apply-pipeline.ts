@@ -31,7 +31,7 @@ interface GroupWork {
 
 export class ApplyPipeline {
   readonly #context: HostContext;
-  readonly #queued = new Set<Group>();
+  readonly #queued: Group[] = [];
   #underWay = false;
   #closed = false;
   #idleCallbacks: (() => void)[] = [];
@@ -49,7 +49,12 @@ export class ApplyPipeline {
       group.committed.push(entry);
       this.#queuedBytes += entry.data.length;
     }
-    this.#queued.add(group);
+    this.#queue(group);
+  }
+
+  #queue(group: Group): void {
+    if (!group.isQueued) this.#queued.push(group);
+    group.isQueued = true;
   }
 
   /** The group's entries will not be applied: it leaves, or a snapshot replaces what they would make. */
@@ -64,7 +69,7 @@ export class ApplyPipeline {
 
   /** Starts the next batch unless one is under way. */
   kick(): void {
-    if (this.#underWay || this.#closed || this.#queued.size === 0) return;
+    if (this.#underWay || this.#closed || this.#queued.length === 0) return;
     if (buggify("a batch is applied late")) {
       this.#underWay = true;
       this.#context.clock.after(lateMs, () => {
@@ -105,9 +110,11 @@ export class ApplyPipeline {
     const works: GroupWork[] = [];
     let bytes = 0;
     let entries = 0;
+    let served = 0;
     for (const group of this.#queued) {
       if (bytes >= applyBatchBytesMax || entries >= applyBatchEntriesMax) break;
-      this.#queued.delete(group);
+      served++;
+      group.isQueued = false;
       if (group.closed || group.loading || group.receiving || group.committed.length === 0) continue;
       let count = 0;
       for (const entry of group.committed) {
@@ -118,9 +125,10 @@ export class ApplyPipeline {
         count++;
       }
       works.push(applyEntries(group, group.committed.splice(0, count), operations));
-      // Set iteration visits what is added again, so a group that has more comes after all others.
-      if (group.committed.length > 0) this.#queued.add(group);
+      // A group that has more comes after all others.
+      if (group.committed.length > 0) this.#queue(group);
     }
+    this.#queued.splice(0, served);
     this.bytesApplied += bytes;
     this.#context.counters.entriesApplied += entries;
     return works;

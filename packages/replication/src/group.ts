@@ -27,6 +27,9 @@ export class Group {
   log: GroupLog;
   incarnation = 0;
   closed = false;
+  /** It is in the list of the next turn, and in that of the apply pipeline. */
+  isTouched = false;
+  isQueued = false;
 
   /** The latest one that Raft asked to store, whether stored yet or not. */
   hardState: HardState;

@@ -14,7 +14,7 @@ const beatsPerLook = 3;
 
 export class Heartbeats {
   readonly #context: HostContext;
-  readonly #outgoing = new Map<number, Heartbeat[]>();
+  #outgoing = new Map<number, Heartbeat[]>();
   /** Nodes that got a heartbeats message since the last beat of this node. */
   readonly #served = new Set<number>();
   readonly #lastHeard = new Map<number, number>();
@@ -41,7 +41,8 @@ export class Heartbeats {
       this.#served.add(node);
       this.#context.send(node, { kind: "heartbeats", beats });
     }
-    this.#outgoing.clear();
+    // Not `clear`: see busy-map.ts.
+    this.#outgoing = new Map();
   }
 
   /** Once per heartbeat period: a sign of life for every node that shares a group and heard none since. */

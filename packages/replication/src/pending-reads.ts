@@ -1,6 +1,7 @@
 // The strongly consistent reads of one group on their way through ReadIndex: asked → under way in Raft →
 // confirmed at an index → applied here. One round of heartbeats is under way at a time. Reads that arrive
 // meanwhile share the next one, so the more reads there are, the more a round carries.
+import { assert } from "@azimuth/foundation/assert.ts";
 import type { ConfirmedRead } from "@azimuth/raft/types.ts";
 import type { ReadResult } from "./host-api.ts";
 
@@ -13,7 +14,7 @@ interface ConfirmedReads {
 
 export class PendingReads {
   #asked: ReadDone[] = [];
-  readonly #underWay = new Map<number, readonly ReadDone[]>();
+  #underWay: { readonly id: number; readonly waiting: readonly ReadDone[] } | undefined;
   /** Ordered by index: confirmed indexes never decrease within a term, and sorting covers the rest. */
   #confirmed: ConfirmedReads[] = [];
   #size = 0;
@@ -24,7 +25,7 @@ export class PendingReads {
 
   /** Whether reads wait for a round and none is under way. */
   get mayBegin(): boolean {
-    return this.#asked.length > 0 && this.#underWay.size === 0;
+    return this.#asked.length > 0 && this.#underWay === undefined;
   }
 
   ask(done: ReadDone): void {
@@ -34,14 +35,14 @@ export class PendingReads {
 
   /** The reads asked since the last call, to be known by `id` from now on. */
   begin(id: number): void {
-    this.#underWay.set(id, this.#asked);
+    assert(this.#underWay === undefined, "a round of reads is under way");
+    this.#underWay = { id, waiting: this.#asked };
     this.#asked = [];
   }
 
   confirm(read: ConfirmedRead, applied: number): void {
-    const waiting = this.#underWay.get(read.id);
+    const waiting = this.#endRound(read.id);
     if (waiting === undefined) return;
-    this.#underWay.delete(read.id);
     if (read.index <= applied) this.#finish(waiting, { kind: "confirmed", index: read.index });
     else {
       this.#confirmed.push({ index: read.index, waiting });
@@ -51,8 +52,7 @@ export class PendingReads {
 
   /** Leadership was lost before the read was confirmed, or Raft did not take it. */
   drop(id: number, leader: number): void {
-    const waiting = this.#underWay.get(id);
-    this.#underWay.delete(id);
+    const waiting = this.#endRound(id);
     if (waiting !== undefined) this.#finish(waiting, { kind: "not-leader", leader });
   }
 
@@ -64,11 +64,18 @@ export class PendingReads {
   }
 
   dropAll(leader: number): void {
-    const all = [...this.#underWay.values(), ...this.#confirmed.map((read) => read.waiting), this.#asked];
-    this.#underWay.clear();
+    const all = [this.#underWay?.waiting ?? [], ...this.#confirmed.map((read) => read.waiting), this.#asked];
+    this.#underWay = undefined;
     this.#confirmed = [];
     this.#asked = [];
     for (const waiting of all) this.#finish(waiting, { kind: "not-leader", leader });
+  }
+
+  #endRound(id: number): readonly ReadDone[] | undefined {
+    const round = this.#underWay;
+    if (round?.id !== id) return undefined;
+    this.#underWay = undefined;
+    return round.waiting;
   }
 
   #finish(waiting: readonly ReadDone[], result: ReadResult): void {

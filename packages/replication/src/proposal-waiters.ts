@@ -6,21 +6,20 @@
 // Invariant: at most one waiter per index. A second proposal at an index means that this replica led, lost
 // leadership together with the tail of its log, and leads again. The first entry may survive on another
 // replica, so its waiter is answered `unknown`.
+import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import type { ProposalResult } from "./host-api.ts";
 
 export type ProposalDone = (result: ProposalResult) => void;
 
 interface Waiting {
   readonly term: number;
-  done: ProposalDone;
+  readonly done: ProposalDone;
   /** Ticks left once leadership is lost. */
   ticksLeft: number;
 }
 
-const ignore: ProposalDone = () => undefined;
-
 export class ProposalWaiters {
-  readonly #byIndex = new Map<number, Waiting>();
+  readonly #byIndex = new BusyMap<number, Waiting>();
   /** Whether any waiter has a time limit. */
   #anyOrphans = false;
 
@@ -40,8 +39,6 @@ export class ProposalWaiters {
     if (waiting === undefined) return;
     this.#byIndex.delete(index);
     const { done } = waiting;
-    // A Map's earlier tables still point here, and would keep all of the write alive until a full collection.
-    waiting.done = ignore;
     if (waiting.term === term) done({ kind: "applied", index, value });
     else done({ kind: "dropped", reason: "superseded" });
   }
@@ -52,7 +49,7 @@ export class ProposalWaiters {
    */
   orphan(ticks: number): void {
     this.#anyOrphans = this.#byIndex.size > 0;
-    for (const waiting of this.#byIndex.values()) waiting.ticksLeft = Math.min(waiting.ticksLeft, ticks);
+    for (const [, waiting] of this.#byIndex) waiting.ticksLeft = Math.min(waiting.ticksLeft, ticks);
   }
 
   tick(): void {

@@ -40,7 +40,7 @@ export class Turn {
   readonly #context: HostContext;
   readonly #parts: TurnParts;
   readonly #inbox: { readonly from: number; readonly message: WireMessage }[] = [];
-  readonly #touched = new Set<Group>();
+  #touched: Group[] = [];
   #scheduled = false;
   #lastRead = 0;
   #stopped = false;
@@ -51,7 +51,8 @@ export class Turn {
   }
 
   touch(group: Group): void {
-    this.#touched.add(group);
+    if (!group.isTouched) this.#touched.push(group);
+    group.isTouched = true;
     this.schedule();
   }
 
@@ -78,8 +79,9 @@ export class Turn {
     if (this.#stopped) return;
     this.#context.counters.turns++;
     for (const { from, message } of this.#inbox.splice(0)) this.#handle(from, message);
-    const touched = [...this.#touched];
-    this.#touched.clear();
+    const touched = this.#touched;
+    this.#touched = [];
+    for (const group of touched) group.isTouched = false;
     // Only now: what the messages touched is handled by this turn, and needs no other.
     this.#scheduled = false;
     for (const group of touched) this.drain(group);

@@ -5,6 +5,7 @@
 // Timeouts are checked once per period, not by a timer per request, because thousands are under way and
 // nearly all are answered long before. A request may therefore wait up to one period longer than asked.
 import { assert } from "@azimuth/foundation/assert.ts";
+import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { RequestMessage, ResponseMessage } from "./messages.ts";
@@ -44,7 +45,7 @@ interface Waiting {
   readonly to: Address;
   readonly sentAt: number;
   readonly patience: Patience;
-  done: ((result: RequestResult) => void) | undefined;
+  readonly done: (result: RequestResult) => void;
 }
 
 export interface RequesterDoors {
@@ -60,7 +61,7 @@ export function createRequester(doors: RequesterDoors): Requester {
 class TrackedRequests implements Requester {
   readonly #transport: Transport;
   readonly #clock: Clock;
-  readonly #waitingById = new Map<number, Waiting>();
+  readonly #waitingById = new BusyMap<number, Waiting>();
   /** Begins at random, so that a response to an earlier run of this process is not taken for one of ours. */
   #nextId: number;
   readonly #heardAt = new Map<Address, number>();
@@ -91,10 +92,7 @@ class TrackedRequests implements Requester {
     const waiting = this.#waitingById.get(message.id);
     if (waiting === undefined || waiting.to !== from) return;
     this.#waitingById.delete(message.id);
-    const { done } = waiting;
-    // A Map's earlier tables still point here, and would keep all of the request alive until a full collection.
-    waiting.done = undefined;
-    done?.(message);
+    waiting.done(message);
   }
 
   handlePeerDown(peer: Address): void {
@@ -125,6 +123,6 @@ class TrackedRequests implements Requester {
       this.#waitingById.delete(id);
       ended.push(waiting);
     }
-    for (const waiting of ended) waiting.done?.(result);
+    for (const waiting of ended) waiting.done(result);
   }
 }

@@ -4,6 +4,7 @@
 // A decision reads the engine first (asynchronously) and decides later; an entry applied in between would be seen in
 // neither place if it left the overlay at once. So entries applied while a read is under way stay until that read
 // has been used: `pin` before reading, `unpin` after deciding.
+import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 
 interface OverlayValue {
@@ -14,7 +15,7 @@ interface OverlayValue {
 }
 
 export class Overlay {
-  readonly #values = new Map<string, OverlayValue>();
+  readonly #values = new BusyMap<string, OverlayValue>();
   /** What each proposal put, in log order, to drop it when applied. */
   #proposals: { index: number; keys: string[] }[] = [];
   #applied = 0;

@@ -25,7 +25,7 @@ export const mutationsOfMemory: readonly Mutation[] = [
   {
     name: "keep a read under way when all values in memory are given up",
     file: `${storage}/recall/recollection.ts`,
-    from: "    for (const asked of this.#asked.values()) asked.isSpoilt = true;\n    this.#values.clear();\n",
+    from: "    for (const [, asked] of this.#asked) asked.isSpoilt = true;\n    this.#values.clear();\n",
     to: "    this.#values.clear();\n",
   },
   {
@@ -57,6 +57,18 @@ export const mutationsOfMemory: readonly Mutation[] = [
     file: `${storage}/gather/gathering-engine.ts`,
     from: " || oldest.gets > 0",
     to: "",
+  },
+  {
+    name: "answer from the memory of a batch, which the next one uses again",
+    file: `${storage}/gather/gathered-writes.ts`,
+    from: "concatBytes(this.#value(last))",
+    to: "this.#value(last)",
+  },
+  {
+    name: "give up the memory of a batch before it is written",
+    file: `${storage}/gather/gathering-engine.ts`,
+    from: "    this.#isWriting = true;\n",
+    to: "    this.#isWriting = true;\n    this.#clock.defer(() => oldest.writes.clear());\n",
   },
   {
     name: "move writes from memory past the deletion of a range",

@@ -31,8 +31,11 @@ export interface Slot {
   data: Uint8Array | undefined;
 }
 
-/** Data stays for up to twice as many appends: even a short entry keeps alive the whole block in which it lies. */
-const appendsKeptMin = 256;
+/**
+ * Data stays for up to twice as many appends, by which time it is nearly always sent and applied. Even a short entry
+ * keeps alive the whole block in which it lies.
+ */
+const appendsKeptMin = 32;
 
 /** Bounds the entry data held in memory over all groups: first in, first out. */
 export class EntryCache {

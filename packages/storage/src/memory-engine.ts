@@ -8,6 +8,7 @@
 //
 // Invariant: the disk's image with all its unflushed batches applied equals the live map.
 import { assert } from "@azimuth/foundation/assert.ts";
+import { concatBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import {
@@ -171,8 +172,9 @@ function createEngine(disk: Disk, { clock, latencyMs, onFatal }: MemoryEngineOpt
       if (closed) return;
       writesInOrder.push(() => {
         if (fails()) return;
-        live.apply(operations);
-        disk.record(operations);
+        const copies = operations.map(copyOf);
+        live.apply(copies);
+        disk.record(copies);
         done();
       });
       // Whichever delay ends first completes the oldest write, so that latencies cannot reorder them.
@@ -270,4 +272,11 @@ function iteratorOver(
       next = openCursor(emptyImage, start, end, reverse);
     },
   };
+}
+
+function copyOf(operation: WriteOperation): WriteOperation {
+  const { kind } = operation;
+  if (kind === "delete-range") return { kind, start: concatBytes(operation.start), end: concatBytes(operation.end) };
+  const key = concatBytes(operation.key);
+  return kind === "put" ? { kind, key, value: concatBytes(operation.value) } : { kind, key };
 }

@@ -64,6 +64,25 @@ export function describeEngine(name: string, open: () => Promise<EngineUnderTest
     assert.equal(await get(engine, "k"), "39");
   });
 
+  check("a writer may use the memory of its batch again when that is done", async (engine) => {
+    const [key, value] = [utf8("a"), utf8("1")];
+    await write(engine, { kind: "put", key, value });
+    key.set(utf8("b"));
+    value.set(utf8("2"));
+    assert.deepEqual([await get(engine, "a"), await get(engine, "b")], ["1", undefined]);
+    assert.deepEqual(await texts(engine, "a", "z"), ["a=1"]);
+  });
+
+  check("a value that was read stays as it is while others are written", async (engine) => {
+    await write(engine, put("a", "1"));
+    const [value] = await help.getMany(engine, [utf8("a")]);
+    for (const later of ["2", "3", "4"]) {
+      await help.flush(engine);
+      await write(engine, put("a", later));
+    }
+    assert.equal(Buffer.from(value!).toString(), "1");
+  });
+
   check("an empty batch completes, after the batches before it", async (engine) => {
     const order: string[] = [];
     await Promise.all([

@@ -303,25 +303,25 @@ test("entries that are gone take no room in the cache from those that are there"
   subject.append({ group: 2, create: { replica: 1 }, entries: [entry(1, 1, "0-yyy")] });
   const offsetOf = (text: string): number =>
     Buffer.from(subject.disk.content("log-000000000001") as Uint8Array).indexOf(text);
-  for (let i = 1; i <= 100; i++) {
+  for (let i = 1; i <= 50; i++) {
     const compact = i > 10 ? { index: i - 10, term: 1 } : undefined;
     subject.append({ group: 1, entries: [entry(i, 1, `${i}-${"y".repeat(100)}`)], ...(compact && { compact }) });
   }
-  for (const i of [0, ...Array.from({ length: 10 }, (_, at) => 91 + at)]) {
+  for (const i of [0, ...Array.from({ length: 10 }, (_, at) => 41 + at)]) {
     subject.disk.flipByte("log-000000000001", offsetOf(`${i}-yyy`));
   }
   const found = [1, 2].map((group) => read(subject.group(group)).length);
   assert.deepEqual(found, [10, 1], "no file is read, or its damage would be found");
 });
 
-test("short entries leave the cache after some hundred appends, though it is not full", () => {
+test("short entries leave the cache after some dozen appends, though it is not full", () => {
   const subject = new Subject({ cacheBytes: 1 << 20 });
   subject.append({ group: 1, create: { replica: 1 } });
   for (let i = 1; i <= 600; i++) subject.append({ group: 1, entries: [entry(i, 1, `<${i}>`)] });
   const content = Buffer.from(subject.disk.content("log-000000000001") as Uint8Array);
-  for (const text of ["<100>", "<400>"]) subject.disk.flipByte("log-000000000001", content.indexOf(text));
-  assert.equal(subject.group(1).entries(101, 601, 1e9).length, 500);
-  assert.throws(() => subject.group(1).entries(100, 101, 1e9), /checksum/);
+  for (const text of ["<530>", "<560>"]) subject.disk.flipByte("log-000000000001", content.indexOf(text));
+  assert.equal(subject.group(1).entries(550, 601, 1e9).length, 51);
+  assert.throws(() => subject.group(1).entries(530, 531, 1e9), /checksum/);
 });
 
 test("segments are deleted once nothing in them is needed", () => {

@@ -1,31 +1,42 @@
 // The writes that go to the engine as one batch (gathering-engine.ts), and what they say about a key meanwhile. They
-// are indexed only when a read asks, so a follower that serves no reads pays for a list and no more.
-import { bytesName, compareBytes, equalBytes } from "@azimuth/foundation/bytes.ts";
+// are indexed only when a read asks, so a follower that serves no reads pays for a copy and no more.
+//
+// Keys and values are copied into memory that later batches use again. Held as they come, they would outlive small
+// collections of the heap, and with them the messages in which they lie.
+import { concatBytes } from "@azimuth/foundation/bytes.ts";
 import type { WriteOperation } from "../engine.ts";
 import { collectionOf } from "../keys/item-key.ts";
 
-type KeyOperation = Exclude<WriteOperation, { readonly kind: "delete-range" }>;
-
 /** What an operation takes besides its key and value, roughly. */
 const operationBytes = 64;
+/** Memory beyond this is not used again. */
+const keptBytesMax = 2 << 20;
+
+const [put, deletion, rangeDeletion] = [0, 1, 2];
+/** An operation is three numbers: where its key begins, where its value begins, and its kind. The next ends it. */
+const stride = 3;
+const noBytes = new Uint8Array(0);
 
 export class GatheredWrites {
-  readonly #operations: WriteOperation[] = [];
-  #bytes = 0;
-  /** How many of the operations the three indexes below cover. */
+  #memory = Buffer.alloc(0);
+  #fields = new Int32Array(16 * stride);
+  /** Where in `#fields` the next operation will be. Operations are named by such places. */
+  #end = 0;
+  /** The indexes below cover the operations before this one. */
   #indexed = 0;
-  readonly #lastByName = new Map<string, number>();
-  readonly #deletedRanges: { readonly start: string; readonly end: string; readonly position: number }[] = [];
-  readonly #collections = new Set<string | undefined>();
+  #lastByName = new Map<string, number>();
+  #deletedRanges: { readonly start: string; readonly end: string; readonly place: number }[] = [];
+  #collections = new Set<string | undefined>();
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#field(this.#end) + this.#end / stride * operationBytes;
   }
 
   add(operations: readonly WriteOperation[]): void {
     for (const operation of operations) {
-      this.#operations.push(operation);
-      this.#bytes += operationBytes + (operation.kind === "put" ? operation.key.length + operation.value.length : 0);
+      if (operation.kind === "put") this.#append(put, operation.key, operation.value);
+      else if (operation.kind === "delete") this.#append(deletion, operation.key, noBytes);
+      else this.#append(rangeDeletion, operation.start, operation.end);
     }
   }
 
@@ -33,12 +44,11 @@ export class GatheredWrites {
   find(name: string): Uint8Array | null | undefined {
     this.#index();
     const last = this.#lastByName.get(name);
-    for (const { start, end, position } of this.#deletedRanges) {
-      if (position > (last ?? -1) && name >= start && name < end) return null;
+    for (const { start, end, place } of this.#deletedRanges) {
+      if (place > (last ?? -1) && name >= start && name < end) return null;
     }
     if (last === undefined) return undefined;
-    const operation = this.#operations[last] as KeyOperation;
-    return operation.kind === "put" ? operation.value : null;
+    return this.#field(last + 2) === put ? concatBytes(this.#value(last)) : null;
   }
 
   /** False only if none of these writes touches an item of the collection. */
@@ -49,41 +59,106 @@ export class GatheredWrites {
 
   /**
    * Operations with the same effect: only the last one of each key, in the order of the keys, which RocksDB inserts
-   * faster. Nothing moves past the deletion of a range.
+   * faster. Nothing moves past the deletion of a range. They are valid until `clear`.
    */
   condensed(): readonly WriteOperation[] {
     const condensed: WriteOperation[] = [];
-    let run: KeyOperation[] = [];
+    let run: number[] = [];
     const endRun = (): void => {
       // The sort is stable.
-      run.sort((left, right) => compareBytes(left.key, right.key));
-      for (let at = 0; at < run.length; at++) {
-        const operation = run[at] as KeyOperation;
-        const isLast = at + 1 === run.length || !equalBytes(operation.key, (run[at + 1] as KeyOperation).key);
-        if (isLast) condensed.push(operation);
-      }
+      run.sort(this.#compareKeys);
+      run.forEach((place, at) => {
+        const next = run[at + 1];
+        if (next === undefined || this.#compareKeys(place, next) !== 0) condensed.push(this.#operation(place));
+      });
       run = [];
     };
-    for (const operation of this.#operations) {
-      if (operation.kind !== "delete-range") run.push(operation);
+    for (let place = 0; place < this.#end; place += stride) {
+      if (this.#field(place + 2) !== rangeDeletion) run.push(place);
       else {
         endRun();
-        condensed.push(operation);
+        condensed.push(this.#operation(place));
       }
     }
     endRun();
     return condensed;
   }
 
+  clear(): void {
+    if (this.#memory.length > keptBytesMax) {
+      this.#memory = Buffer.alloc(0);
+      this.#fields = new Int32Array(16 * stride);
+    }
+    this.#end = 0;
+    this.#indexed = 0;
+    this.#lastByName = new Map();
+    this.#deletedRanges = [];
+    this.#collections = new Set();
+  }
+
+  #append(kind: number, key: Uint8Array, value: Uint8Array): void {
+    const place = this.#end;
+    const keyAt = this.#field(place);
+    const valueAt = keyAt + key.length;
+    this.#makeRoom(valueAt + value.length);
+    this.#memory.set(key, keyAt);
+    this.#memory.set(value, valueAt);
+    this.#fields[place + 1] = valueAt;
+    this.#fields[place + 2] = kind;
+    this.#fields[place + stride] = valueAt + value.length;
+    this.#end += stride;
+  }
+
+  #makeRoom(bytes: number): void {
+    if (bytes > this.#memory.length) {
+      const grown = Buffer.allocUnsafeSlow(2 ** Math.ceil(Math.log2(bytes)));
+      grown.set(this.#memory);
+      this.#memory = grown;
+    }
+    if (this.#end + stride >= this.#fields.length) {
+      const grown = new Int32Array(2 * this.#fields.length);
+      grown.set(this.#fields);
+      this.#fields = grown;
+    }
+  }
+
+  #field(at: number): number {
+    return this.#fields[at] as number;
+  }
+
+  #value(place: number): Uint8Array {
+    return this.#memory.subarray(this.#field(place + 1), this.#field(place + stride));
+  }
+
+  #operation(place: number): WriteOperation {
+    const key = this.#memory.subarray(this.#field(place), this.#field(place + 1));
+    const kind = this.#field(place + 2);
+    if (kind === put) return { kind: "put", key, value: this.#value(place) };
+    return kind === deletion ? { kind: "delete", key } : { kind: "delete-range", start: key, end: this.#value(place) };
+  }
+
+  readonly #compareKeys = (left: number, right: number): number => {
+    const memory = this.#memory;
+    const leftEnd = this.#field(left + 1);
+    const rightEnd = this.#field(right + 1);
+    let leftAt = this.#field(left);
+    let rightAt = this.#field(right);
+    for (; leftAt < leftEnd && rightAt < rightEnd; leftAt++, rightAt++) {
+      const difference = (memory[leftAt] as number) - (memory[rightAt] as number);
+      if (difference !== 0) return difference;
+    }
+    return (leftEnd - leftAt) - (rightEnd - rightAt);
+  };
+
   #index(): void {
-    for (; this.#indexed < this.#operations.length; this.#indexed++) {
-      const position = this.#indexed;
-      const operation = this.#operations[position] as WriteOperation;
-      if (operation.kind === "delete-range") {
-        this.#deletedRanges.push({ start: bytesName(operation.start), end: bytesName(operation.end), position });
+    for (; this.#indexed < this.#end; this.#indexed += stride) {
+      const place = this.#indexed;
+      const name = this.#memory.toString("latin1", this.#field(place), this.#field(place + 1));
+      if (this.#field(place + 2) === rangeDeletion) {
+        const end = this.#memory.toString("latin1", this.#field(place + 1), this.#field(place + stride));
+        this.#deletedRanges.push({ start: name, end, place });
       } else {
-        const name = bytesName(operation.key);
-        this.#lastByName.set(name, position);
+        this.#lastByName.set(name, place);
         this.#collections.add(collectionOf(name));
       }
     }

@@ -42,6 +42,8 @@ export class GatheringEngine implements Engine {
   readonly #limits: GatherLimits;
   /** Oldest first. The last is open for writes; the others are sealed. */
   readonly #batches: Batch[] = [newBatch()];
+  /** Of the batch that was written last. */
+  #spare: GatheredWrites | undefined;
   #writers: (() => void)[] = [];
   #sealing: Timer | undefined;
   #isWriting = false;
@@ -131,7 +133,8 @@ export class GatheringEngine implements Engine {
     this.#sealing?.cancel();
     this.#sealing = undefined;
     if (this.#open().writes.bytes === 0) return;
-    this.#batches.push(newBatch());
+    this.#batches.push(newBatch(this.#spare));
+    this.#spare = undefined;
     this.#writeNext();
   }
 
@@ -141,6 +144,8 @@ export class GatheringEngine implements Engine {
     this.#isWriting = true;
     this.#engine.write(oldest.writes.condensed(), () => {
       this.#batches.shift();
+      oldest.writes.clear();
+      this.#spare = oldest.writes;
       for (const call of oldest.waiting) call();
       this.#isWriting = false;
       this.#writeNext();
@@ -164,6 +169,6 @@ export function filledIn(
   return known.map((value) => (value === undefined ? found[next++] : value ?? undefined));
 }
 
-function newBatch(): Batch {
-  return { writes: new GatheredWrites(), gets: 0, waiting: [] };
+function newBatch(writes = new GatheredWrites()): Batch {
+  return { writes, gets: 0, waiting: [] };
 }

@@ -19,13 +19,14 @@ const nodeVersion = Number(process.versions.node.split(".")[0]);
  * For nodes and routers. Their buffers lie outside the heap and are freed by small collections only, so a young
  * generation of 16 MB makes large collections rare, and takes less memory. Little survives a small collection, so
  * helper threads cost more than they do. And one bulk load must not teach V8 that requests live long. All that a
- * start loads survives, so it begins with 8 MB. Without the last flag V8 collects the whole heap for every 64 MB of
- * buffers, which a busy node makes several times a second.
+ * start loads survives, so it begins with 8 MB. The old generation is collected when it has grown by half, not
+ * to four times its size. Without the last flag V8 collects the whole heap for every 64 MB of buffers, which a busy
+ * node makes several times a second.
  */
 const heapFlags = [
   "--min-semi-space-size=8", "--max-semi-space-size=16",
   ...(isCheckout || nodeVersion <= heapFlagsKnownThrough
-    ? ["--no-parallel-scavenge", "--no-allocation-site-pretenuring"] : []),
+    ? ["--no-parallel-scavenge", "--no-allocation-site-pretenuring", "--heap-growing-percent=50"] : []),
   ...(isCheckout || nodeVersion === heapFlagsKnownThrough ? ["--external-memory-accounted-in-global-limit"] : []),
 ];
 

@@ -48,7 +48,7 @@ const presignedSecondsMax = 7 * 24 * 3600;
 const terminator = "aws4_request";
 const algorithmName = "AWS4-HMAC-SHA256";
 const regionForm = /^[a-z0-9][a-z0-9-]*$/;
-const signatureForm = /^[0-9a-f]{64}$/;
+const signatureDigits = 64;
 const partsOf = remembering((credential): readonly string[] => credential.split("/"));
 const timeOf = remembering(parseBasicTime);
 const lowerNamesIn = remembering((list): ReadonlySet<string> => new Set(list.toLowerCase().split(";")));
@@ -182,12 +182,12 @@ function findScopeErrors(
 }
 
 /** Both sides of a comparison, whose time must not tell how much of a guess is right. */
-const compared = [Buffer.alloc(64), Buffer.alloc(64)] as const;
+const compared = [Buffer.alloc(signatureDigits), Buffer.alloc(signatureDigits)] as const;
 
 function equalSignature(expected: string, claimed: string): boolean {
-  if (!signatureForm.test(claimed)) return false;
+  // In UTF-8 no other character has the byte of a digit.
+  if (claimed.length !== signatureDigits || compared[1].write(claimed, "utf8") !== signatureDigits) return false;
   compared[0].write(expected, "latin1");
-  compared[1].write(claimed, "latin1");
   return timingSafeEqual(compared[0], compared[1]);
 }
 

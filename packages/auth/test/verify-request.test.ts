@@ -231,6 +231,16 @@ test("a wrong secret is refused, also when another request with the right one wa
   assert.equal(verifyRequest(request, context()).kind, "ok");
 });
 
+test("a signature that is right but for its last character is refused, also just after the right one", async () => {
+  const request = await sign();
+  const last = String(request.headers["authorization"]).at(-1)!;
+  // The second has the right digit as its lower byte.
+  for (const ending of ["", "é", String.fromCharCode(0x100 + last.charCodeAt(0)), last + last]) {
+    assert.equal(verifyRequest(request, context()).kind, "ok");
+    assert.equal(refusal(withAuthorization(request, /.$/, ending))[1], mismatch, ending);
+  }
+});
+
 test("a mismatch is explained on demand, without the secret", async () => {
   const request = { ...(await sign()), body: Buffer.from("{}") };
   const [, message] = refusal(request, { explainMismatch: true });

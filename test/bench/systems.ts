@@ -195,7 +195,11 @@ async function prepareTables(target: DynamoTarget, points = itemCount): Promise<
     });
     await inParallel((table === pointTable ? points : itemCount) / batchItems, async (batch) => {
       const items = Array.from({ length: batchItems }, (_, each) => itemOf(batch * batchItems + each));
-      await sendOnce(target, batchOf(table, items));
+      // A large table takes minutes to fill, in which a request may be refused.
+      await untilReady(`items of ${table}`, startPatienceMs, async () => {
+        const answer = (await sendOnce(target, batchOf(table, items))) as { readonly UnprocessedItems?: object };
+        return Object.keys(answer.UnprocessedItems ?? {}).length === 0;
+      });
     });
   }
 }

@@ -1,6 +1,6 @@
-// Turns the result of a delivery into the answer for the client. An internal error names its cause: the last answer
+// Turns the results of deliveries into the answer for the client. An internal error names its cause: the last answer
 // of each process that was asked, or that it did not answer.
-import type { DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { partitionEndOf, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 
@@ -24,6 +24,27 @@ export function parseBounded<Parsed>(parse: () => Parsed): Parsed {
     if (!(error instanceof RangeError) || !error.message.includes("call stack")) throw error;
     throw new DynamoDbException("ValidationException", "Nesting Levels have exceeded supported limits");
   }
+}
+
+/** A RangeReadPlan or a StreamReadPlan. */
+interface Route<Command> {
+  readonly command: Command;
+  next(outcomes: readonly Outcome[], lastToken: string): Command | undefined;
+}
+
+/** One read after the other, each where the one before has ended. Throws what keeps one from an answer. */
+export async function readAlong<Command>(
+  route: Route<Command>, read: (command: Command, done: (result: DispatchResult) => void) => void,
+): Promise<readonly Outcome[]> {
+  const outcomes: Outcome[] = [];
+  for (let command: Command | undefined = route.command; command !== undefined;) {
+    const sent = command;
+    const result = await promised<DispatchResult>((done) => read(sent, done));
+    outcomes.push(outcomeOf(result));
+    const end = partitionEndOf(result);
+    command = end === undefined ? undefined : route.next(outcomes, end);
+  }
+  return outcomes;
 }
 
 export function outcomeOf(result: DispatchResult): Outcome {

@@ -4,9 +4,7 @@
 //
 // Every way out is a response: the operation's JSON, or a DynamoDbException as DynamoDB words it.
 import { assert } from "@azimuth/foundation/assert.ts";
-import {
-  partitionEndOf, type AnsweringReplica, type DispatchContext, type DispatchResult,
-} from "@azimuth/cluster/delivery/dispatch.ts";
+import type { AnsweringReplica, DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
@@ -15,7 +13,7 @@ import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { admitRequest, type AdmittedRequest } from "./admission.ts";
 import { withoutAnswer } from "./disturber.ts";
 import { errorAnswer, nameReplicas, type HttpAnswer } from "./http-answer.ts";
-import { failureOf, outcomeOf, parseBounded, promised, type Failure } from "./outcomes.ts";
+import { failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure } from "./outcomes.ts";
 import type { PipelineDoors } from "./pipeline-doors.ts";
 import { beginPassage, type Passage } from "./record/passage.ts";
 import { attemptsPerClientAttempt, hasClientToken, newIdentity, requestIdentity } from "./request-token.ts";
@@ -183,32 +181,24 @@ async function executeRange(
   plan: RangeReadPlan,
   context: RequestContext,
 ): Promise<string> {
-  const outcomes = await readAlong(doors, plan, context);
+  const outcomes = await readPlan(doors, plan, context);
   context.passage.returned = (outcomes as PageOutcome[]).reduce((sum, { count = 0 }) => sum + count, 0);
   return plan.reply(outcomes);
 }
 
 async function executeStreamRead(doors: PipelineDoors, plan: StreamReadPlan, context: RequestContext): Promise<string> {
-  const outcomes = await readAlong(doors, plan, context);
+  const outcomes = await readPlan(doors, plan, context);
   const body = plan.reply(outcomes);
   const { records } = outcomes[0] as StreamRecordsOutcome;
   if (plan.recordsOf !== undefined) doors.metrics.returnedRecords(plan.recordsOf, records);
   return body;
 }
 
-/** One read after the other, each where the one before has ended. */
-async function readAlong(
+function readPlan(
   { dispatcher }: PipelineDoors, plan: RangeReadPlan | StreamReadPlan, context: RequestContext,
 ): Promise<readonly Outcome[]> {
-  const outcomes: Outcome[] = [];
-  for (let command: typeof plan.command | undefined = plan.command; command !== undefined;) {
-    const sent = command;
-    const result = await promised<DispatchResult>((done) => dispatcher.read(sent, sent.token, context, done));
-    outcomes.push(outcomeOf(noted(result, context)));
-    const end = partitionEndOf(result);
-    command = end === undefined ? undefined : plan.next(outcomes, end);
-  }
-  return outcomes;
+  return readAlong<typeof plan.command>(plan, (command, done) =>
+    dispatcher.read(command, command.token, context, (result) => done(noted(result, context))));
 }
 
 async function executeBatch(

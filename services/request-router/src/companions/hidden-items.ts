@@ -3,14 +3,14 @@
 //
 // Every item has a partition key `of` and a sort key `at`, both texts.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
-import { partitionEndOf, type Dispatcher, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { hasHeld, type Attributes } from "@azimuth/consumers/kept-items.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, ParseContext, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
-import { outcomeOf, promised } from "../outcomes.ts";
+import { outcomeOf, promised, readAlong } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
 import { hiddenTable, type HiddenTableDoors } from "../table-requests.ts";
 
@@ -92,13 +92,7 @@ export class HiddenItems {
       { TableName: nameForOperations, ...input }, { ...this.#doors.parseContext, findTable: () => this.table });
     if (plan.kind === "write") return JSON.parse(plan.reply(await this.write(plan.command))) as Page;
     if (plan.kind !== "range-read") throw new Error(`${operation} is neither a write nor a query`);
-    const outcomes: Outcome[] = [];
-    for (let command: RangeReadCommand | undefined = plan.command; command !== undefined;) {
-      const result = await this.#read(command);
-      outcomes.push(outcomeOf(result));
-      const end = partitionEndOf(result);
-      command = end === undefined ? undefined : plan.next(outcomes, end);
-    }
+    const outcomes = await readAlong(plan, (command, done) => this.#read(command, done));
     return JSON.parse(plan.reply(outcomes)) as Page;
   }
 
@@ -110,11 +104,11 @@ export class HiddenItems {
 
   /** The same for a range within one partition. */
   protected async readPage(command: RangeReadCommand): Promise<Outcome> {
-    return outcomeOf(await this.#read(command));
+    return outcomeOf(await promised<DispatchResult>((done) => this.#read(command, done)));
   }
 
-  #read(command: RangeReadCommand): Promise<DispatchResult> {
-    return promised((done) => this.#doors.dispatcher.read(command, command.token, this.#context(), done));
+  #read(command: RangeReadCommand, done: (result: DispatchResult) => void): void {
+    this.#doors.dispatcher.read(command, command.token, this.#context(), done);
   }
 
   #context() {

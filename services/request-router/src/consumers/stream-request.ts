@@ -1,11 +1,11 @@
 // A request of the router's own to a change stream, in the terms of the API. It passes by authentication, admission and
 // the record, since no client sent it.
-import { partitionEndOf, type Dispatcher, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import type { Outcome, ParseContext, StreamReadCommand } from "@azimuth/operations/operation.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { streamOperations } from "@azimuth/operations/registry.ts";
-import { outcomeOf, promised } from "../outcomes.ts";
+import { readAlong } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
 
 export interface StreamRequestDoors {
@@ -31,13 +31,6 @@ export async function askStream<Answer>(
   const sending = { trace, deadline, requestToken: newIdentity(random).token, firstAttempt: 0 };
   const plan = streamOperations.get(operation)!.parse(input, context);
   if (plan.kind !== "stream-read") throw new Error(`${operation} reads no stream`);
-  const outcomes: Outcome[] = [];
-  for (let command: StreamReadCommand | undefined = plan.command; command !== undefined;) {
-    const sent: StreamReadCommand = command;
-    const result = await promised<DispatchResult>((done) => dispatcher.read(sent, sent.token, sending, done));
-    outcomes.push(outcomeOf(result));
-    const end = partitionEndOf(result);
-    command = end === undefined ? undefined : plan.next(outcomes, end);
-  }
+  const outcomes = await readAlong(plan, (command, done) => dispatcher.read(command, command.token, sending, done));
   return JSON.parse(plan.reply(outcomes)) as Answer;
 }

@@ -51,10 +51,16 @@ test("the event loop's delay is measured from the first reading on", async () =>
   const longestDelay = async () => Number(/^nodejs_eventloop_lag_max_seconds (.*)$/m.exec(await metrics.expose())![1]);
   // The measuring timer is one of the loop's: after these it has looked at least once.
   const looks = () => new Promise((resolve) => setTimeout(() => setTimeout(resolve, 15), 15));
-  await longestDelay();
-  await looks();
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120);
-  await looks();
+  const stall = async (ms: number) => {
+    await looks();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+    await looks();
+  };
+  await stall(300);
+  const began = performance.now();
+  const first = await longestDelay();
+  assert.ok(first * 1000 <= performance.now() - began + 10, `${first} s were measured before the first reading`);
+  await stall(120);
   const seconds = await longestDelay();
   assert.ok(seconds >= 0.1 && seconds < 3600, `${seconds} s`);
 });

@@ -4,7 +4,7 @@
 // A stream has a key of its own, from a random salt at the end of the file's name: inside the file, one damaged bit of
 // the salt would make a whole synced file look like a torn write. Only the process that created a file appends to it,
 // because an append behind a tail that was cut off would use a part of the stream twice.
-import { createCipheriv } from "node:crypto";
+import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteWriter, toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -30,7 +30,9 @@ export function encryptFiles(files: Files, { dataKey, random, onFatal }: FileEnc
   const plainName = (stored: string): string => stored.replace(saltedName, "");
   const storedName = (name: string): string => files.list().findLast((stored) => plainName(stored) === name) ?? name;
   const newName = (name: string): string => `${name}.${toHex(random.forSecrets().bytes(saltBytes))}`;
-  const keyOf = (stored: string) => subkey(dataKey, "log", Buffer.from(stored.slice(-2 * saltBytes), "hex"));
+  // Each read makes a cipher, which takes Node ten times as long from bytes as from a KeyObject.
+  const keyOf = (stored: string): KeyObject =>
+    createSecretKey(subkey(dataKey, "log", Buffer.from(stored.slice(-2 * saltBytes), "hex")));
   const encrypted: Files = {
     list: () => files.list().map(plainName),
     create(name, preallocateBytes) {
@@ -71,7 +73,7 @@ export function encryptFiles(files: Files, { dataKey, random, onFatal }: FileEnc
 }
 
 function encryptFile(
-  file: AppendFile, { name, key, isNew }: { readonly name: string; readonly key: Uint8Array; readonly isNew: boolean },
+  file: AppendFile, { name, key, isNew }: { readonly name: string; readonly key: KeyObject; readonly isNew: boolean },
 ): AppendFile {
   const appended = streamAt(key, 0);
   return {
@@ -97,7 +99,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
   return writer.finish();
 }
 
-function streamAt(key: Uint8Array, offset: number) {
+function streamAt(key: KeyObject, offset: number) {
   const counter = Buffer.alloc(blockBytes);
   counter.writeUIntBE(Math.floor(offset / blockBytes), blockBytes - 6, 6);
   const stream = createCipheriv("aes-256-ctr", key, counter);

@@ -4,7 +4,7 @@
 //
 // A batch is one stream under a fresh random nonce, and each pair begins at a block of it. So a whole batch takes one
 // native call, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates.
-import { createCipheriv } from "node:crypto";
+import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue } from "../engine.ts";
@@ -14,12 +14,12 @@ const nonceBytes = 12;
 const lengthBytes = 4;
 
 export class PairCipher {
-  readonly #key: Uint8Array;
+  readonly #key: KeyObject;
   readonly #random: Random;
   readonly #blocks: Blocks;
 
   constructor(key: Uint8Array, random: Random) {
-    this.#key = key;
+    this.#key = createSecretKey(key);
     this.#random = random.forSecrets();
     this.#blocks = new Blocks(key);
   }

@@ -54,6 +54,8 @@ async function openDatabase(path: string): Promise<RocksDB> {
     maxWriteBufferNumber: writeBuffersMax,
     maxBackgroundJobs: backgroundJobsMax,
     tableBlockSize: tableBlockBytes,
+    // In the cache of blocks they would stay when their file is gone, until it is full of them.
+    tableCacheIndexAndFilterBlocks: false,
     filterPolicy: new BloomFilterPolicy(bloomBitsPerKey),
   });
   await database.ready();

@@ -40,6 +40,7 @@ declare module "rocksdb-native" {
     readonly maxWriteBufferNumber: number;
     readonly maxBackgroundJobs: number;
     readonly tableBlockSize: number;
+    readonly tableCacheIndexAndFilterBlocks: boolean;
     readonly filterPolicy: BloomFilterPolicy;
   }
 
@@ -52,7 +53,7 @@ declare module "rocksdb-native" {
     ready(): Promise<void>;
     close(): Promise<void>;
     snapshot(): RocksDB;
-    read(options: BatchOptions): ReadBatch;
+    read(options: BatchOptions & { readonly fillCache: boolean }): ReadBatch;
     write(options: BatchOptions): WriteBatch;
     iterator(options: RangeOptions): NativeIterator;
     flush(): Promise<void>;

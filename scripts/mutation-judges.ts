@@ -4,8 +4,8 @@
 //
 // Mutated code may do anything: loop for ever, eat memory, end its process. So each judge's children are a process
 // group with a time limit, ended as soon as there is a verdict, and their temporary files lie inside the copy.
-import { spawn, type ChildProcess } from "node:child_process";
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { globSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { stripTypeScriptTypes } from "node:module";
 import { drawnWorkloads, type SimulationResult } from "@azimuth/simulation/run-simulation.ts";
@@ -155,7 +155,12 @@ export async function withCopies<Result>(
   const copies = Array.from({ length: count }, copyTree);
   const clean = (): void => {
     for (const child of running) end(child);
-    for (const copy of copies) rmSync(copy, { recursive: true, force: true, maxRetries: 3 });
+    for (const copy of copies) {
+      // A test that is ended midway leaves its small disk mounted.
+      const disks = globSync("tmp/azimuth-disk-*", { cwd: copy });
+      for (const disk of disks) spawnSync("umount", ["--lazy", join(copy, disk)]);
+      rmSync(copy, { recursive: true, force: true, maxRetries: 3 });
+    }
   };
   process.once("SIGINT", () => {
     clean();

@@ -53,7 +53,7 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
 test("a value is AES in counter mode from the block before it, and no counter is used twice", () => {
   const pairs = Array.from({ length: 40 }, (_, length) => ({ key: random.bytes(3), value: random.bytes(length) }));
   const cipher = new PairCipher(key, random);
-  const stored = [cipher, cipher, new PairCipher(key, random)].flatMap((each) => each.encrypt(pairs)).map((each) => Buffer.from(each));
+  const stored = [cipher, cipher, new PairCipher(key, random)].flatMap((each) => each.encrypt(pairs).values).map((each) => Buffer.from(each));
   const expected = [...pairs, ...pairs, ...pairs].map((pair) => toHex(pair.key) + toHex(pair.value));
   assert.deepEqual(
     stored.map((each) => toHex(createDecipheriv("aes-256-ctr", key, each.subarray(0, 16)).update(each.subarray(16)))),

@@ -4,6 +4,9 @@ import { createCipheriv } from "node:crypto";
 
 export const blockBytes = 16;
 
+/** So much goes through a cipher at once: Node copies it twice, and that stays within the processor's cache. */
+export const pieceBytes = 64 << 10;
+
 /** Memory that all calls use by turns; larger ones get their own. */
 const scratchBytes = 1 << 20;
 
@@ -23,6 +26,15 @@ export class Blocks {
   encrypt(room: DataView, bytes: number): Buffer {
     return this.#cipher.update(new Uint8Array(room.buffer, 0, bytes));
   }
+}
+
+/**
+ * Frees what a cipher returned, and empties every view of it. A cipher makes a new buffer for each call. Left to the
+ * garbage collector, those of a busy node would have its whole heap collected three times a second.
+ */
+export function free({ buffer }: { readonly buffer: ArrayBufferLike }): void {
+  // Node 20, on which the package runs too, lacks the method.
+  if (buffer.byteLength > 0) (buffer as Partial<ArrayBuffer>).transfer?.(0);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {

@@ -1,11 +1,13 @@
 // An engine that shows the engine behind it neither keys nor values. It stands directly in front of RocksDB, behind the
 // gathering and recalling engines, so writes arrive in large batches and items in memory cost nothing.
 //
-// The engine behind has to give each reader its own copy of a value, as RocksDB does: values are decrypted in place.
+// The engine behind has to keep and give out copies, as RocksDB does: values are freed when they are written, and
+// decrypted in place.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Engine, EngineReader, WriteOperation } from "../engine.ts";
+import { free } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
 import { OrderedCipher } from "./ordered-cipher.ts";
 import { PairCipher } from "./pair-cipher.ts";
@@ -39,13 +41,16 @@ export function encryptEngine(
     ...latest,
     write(operations, done) {
       const keys = ofKeys.encrypt(keysIn(operations));
-      const values = ofPairs.encrypt(operations.filter((operation) => operation.kind === "put"));
+      const { values, pieces } = ofPairs.encrypt(operations.filter((operation) => operation.kind === "put"));
       let [nextKey, nextValue] = [0, 0];
       engine.write(operations.map(({ kind }): WriteOperation => {
         const key = keys[nextKey++]!;
         if (kind === "put") return { kind, key, value: values[nextValue++]! };
         return kind === "delete" ? { kind, key } : { kind, start: key, end: keys[nextKey++]! };
-      }), done);
+      }), () => {
+        for (const piece of pieces) free(piece);
+        done();
+      });
     },
     snapshot() {
       const snapshot = engine.snapshot();

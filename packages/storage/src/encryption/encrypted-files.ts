@@ -10,7 +10,7 @@ import { ByteWriter, toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { AppendFile, Files } from "../files.ts";
 import { cleanCloseName, segmentNamePattern } from "../log-recovery.ts";
-import { blockBytes } from "./blocks.ts";
+import { blockBytes, free } from "./blocks.ts";
 import { isSealed, seal, subkey, unseal } from "./envelope.ts";
 
 export interface FileEncryption {
@@ -84,7 +84,11 @@ function encryptFile(
     isReadOnly: !isNew,
     appendSynced(parts, done) {
       assert(isNew, `${name} is encrypted and was created earlier, so it takes no appends`);
-      file.appendSynced([appended.update(joined(parts))], done);
+      const encrypted = appended.update(joined(parts));
+      file.appendSynced([encrypted], (error) => {
+        free(encrypted);
+        done(error);
+      });
     },
     read: (offset, length) => streamAt(key, offset).update(file.read(offset, length)),
     blankFrom: () => file.read(0, file.size).findLastIndex((byte) => byte !== 0) + 1,

@@ -5,15 +5,18 @@
 //
 // The offset is the CBC-MAC of the bytes before, in blocks of up to 15 bytes and their count. Only a last block has
 // fewer than 15, so no message begins another, as CBC-MAC requires. Nothing here decrypts: a value carries its key.
-import { blockBytes, Blocks, viewOf } from "./blocks.ts";
+import { blockBytes, Blocks, free, pieceBytes, viewOf } from "./blocks.ts";
 
 const stepBytes = blockBytes - 1;
 /** So many offsets leave room for every byte below 2¹⁶. */
 const offsets = 0x10000 - 0xff;
+/** The blocks of one step of so many keys fill a piece. */
+const keysAtOnce = pieceBytes / (stepBytes + 1) / blockBytes;
 
 interface Work {
   readonly key: Uint8Array;
-  readonly encrypted: Uint8Array;
+  /** Where the encrypted key begins in the memory of all. */
+  readonly codesAt: number;
   /** Where the last step left the state of its MAC. */
   stateAt: number;
 }
@@ -27,20 +30,37 @@ export class OrderedCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** All keys advance together, by 15 bytes for each native call. */
   encrypt(keys: readonly Uint8Array[]): readonly Uint8Array[] {
-    const all = keys.map((key): Work => ({ key, encrypted: Buffer.allocUnsafe(2 * key.length), stateAt: 0 }));
+    const { buffer, byteOffset } = Buffer.allocUnsafe(keys.reduce((sum, { length }) => sum + 2 * length, 0));
+    const codes = new DataView(buffer);
+    const encrypted: Uint8Array[] = [];
+    let codesAt = byteOffset;
+    while (encrypted.length < keys.length) {
+      const some: Work[] = [];
+      for (const key of keys.slice(encrypted.length, encrypted.length + keysAtOnce)) {
+        some.push({ key, codesAt, stateAt: 0 });
+        encrypted.push(new Uint8Array(buffer, codesAt, 2 * key.length));
+        codesAt += 2 * key.length;
+      }
+      this.#fill(codes, some);
+    }
+    return encrypted;
+  }
+
+  /** All keys advance together, by 15 bytes for each native call. */
+  #fill(codes: DataView, all: readonly Work[]): void {
+    const room = this.#blocks.room(pieceBytes);
     let states = firstStates;
     for (let from = 0, open = all; open.length > 0; from += stepBytes) {
-      const room = this.#blocks.room(open.length * (stepBytes + 1) * blockBytes);
       let at = 0;
       for (const work of open) at = writePrefixes(work, from, states, room, at);
+      if (from > 0) free(states);
       states = viewOf(this.#blocks.encrypt(room, at));
       at = 0;
-      for (const work of open) at = addOffsets(work, from, states, at);
+      for (const work of open) at = addOffsets(work, from, states, codes, at);
       open = open.filter(({ key }) => key.length > from + stepBytes);
     }
-    return all.map(({ encrypted }) => encrypted);
+    free(states);
   }
 }
 
@@ -65,14 +85,12 @@ function writePrefixes({ key, stateAt }: Work, from: number, states: DataView, r
   }
 }
 
-function addOffsets(work: Work, from: number, macs: DataView, start: number): number {
-  const { key, encrypted } = work;
+function addOffsets(work: Work, from: number, macs: DataView, codes: DataView, start: number): number {
+  const { key, codesAt } = work;
   const end = Math.min(key.length, from + stepBytes);
   let at = start;
   for (let place = from; place < end; place++, at += blockBytes) {
-    const code = (macs.getInt32(at, true) >>> 2) % offsets + key[place]!;
-    encrypted[2 * place] = code >> 8;
-    encrypted[2 * place + 1] = code;
+    codes.setUint16(codesAt + 2 * place, (macs.getInt32(at, true) >>> 2) % offsets + key[place]!);
   }
   work.stateAt = at;
   return at + blockBytes;

@@ -3,12 +3,12 @@
 //   nonce:12 · number of the first block:4 · encrypted (key length:4 · key · value)
 //
 // A batch is one stream under a fresh random nonce, and each pair begins at a block of it. So a whole batch takes one
-// native call, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates.
+// cipher, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates.
 import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue } from "../engine.ts";
-import { blockBytes, Blocks, viewOf } from "./blocks.ts";
+import { blockBytes, Blocks, free, pieceBytes, viewOf } from "./blocks.ts";
 
 const nonceBytes = 12;
 const lengthBytes = 4;
@@ -24,27 +24,30 @@ export class PairCipher {
     this.#blocks = new Blocks(key);
   }
 
-  encrypt(pairs: readonly KeyValue[]): readonly Uint8Array[] {
-    const bytes = pairs.reduce((sum, pair) => sum + inWholeBlocks(storedBytes(pair)), 0);
-    const room = this.#blocks.room(bytes);
-    const plain = new Uint8Array(room.buffer, 0, bytes);
-    let at = 0;
-    for (const pair of pairs) {
-      room.setUint32(at + blockBytes, pair.key.length);
-      plain.set(pair.key, at + blockBytes + lengthBytes);
-      plain.set(pair.value, at + blockBytes + lengthBytes + pair.key.length);
-      at += inWholeBlocks(storedBytes(pair));
-    }
+  /** The values lie in the pieces, which the caller frees when it has stored them. */
+  encrypt(pairs: readonly KeyValue[]): Record<"values" | "pieces", readonly Uint8Array[]> {
     const nonce = this.#random.bytes(nonceBytes);
-    const stream = createCipheriv("aes-256-ctr", this.#key, Buffer.concat([nonce], blockBytes)).update(plain);
-    at = 0;
-    return pairs.map((pair) => {
-      const stored = stream.subarray(at, at + storedBytes(pair));
-      stored.set(nonce);
-      stored.writeUInt32BE(at / blockBytes + 1, nonceBytes);
-      at += inWholeBlocks(stored.length);
-      return stored;
-    });
+    const stream = createCipheriv("aes-256-ctr", this.#key, Buffer.concat([nonce], blockBytes));
+    const [values, pieces]: [Uint8Array[], Uint8Array[]] = [[], []];
+    let block = 0;
+    while (values.length < pairs.length) {
+      let [to, bytes] = [values.length, 0];
+      while (to < pairs.length && bytes < pieceBytes) bytes += inWholeBlocks(storedBytes(pairs[to++]!));
+      const some = pairs.slice(values.length, to);
+      const piece = stream.update(layOut(some, this.#blocks.room(bytes), bytes));
+      const { buffer, byteOffset } = piece;
+      const heads = viewOf(piece);
+      let at = 0;
+      for (const pair of some) {
+        for (let byte = 0; byte < nonceBytes; byte++) piece[at + byte] = nonce[byte]!;
+        heads.setUint32(at + nonceBytes, block + at / blockBytes + 1);
+        values.push(new Uint8Array(buffer, byteOffset + at, storedBytes(pair)));
+        at += inWholeBlocks(storedBytes(pair));
+      }
+      block += bytes / blockBytes;
+      pieces.push(piece);
+    }
+    return { values, pieces };
   }
 
   /** Decrypts in place, so that a pair which is kept holds no memory of its neighbours. */
@@ -57,13 +60,27 @@ export class PairCipher {
     for (const stored of views) at = writeCounters(stored, room, at);
     const stream = viewOf(this.#blocks.encrypt(room, bytes));
     at = 0;
+    for (const stored of views) at = applyStream(stored, stream, at);
+    free(stream);
     return values.map((stored, place) => {
-      at = applyStream(views[place]!, stream, at);
       const valueAt = blockBytes + lengthBytes + views[place]!.getUint32(blockBytes);
       assert(valueAt <= stored.length, "a value in RocksDB was not encrypted with this node's data key");
       return { key: stored.subarray(blockBytes + lengthBytes, valueAt), value: stored.subarray(valueAt) };
     });
   }
+}
+
+/** Leaves a block in front of each pair, for its nonce and number. */
+function layOut(pairs: readonly KeyValue[], room: DataView, bytes: number): Uint8Array {
+  const plain = new Uint8Array(room.buffer, 0, bytes);
+  let at = 0;
+  for (const pair of pairs) {
+    room.setUint32(at + blockBytes, pair.key.length);
+    plain.set(pair.key, at + blockBytes + lengthBytes);
+    plain.set(pair.value, at + blockBytes + lengthBytes + pair.key.length);
+    at += inWholeBlocks(storedBytes(pair));
+  }
+  return plain;
 }
 
 function storedBytes({ key, value }: KeyValue): number {

@@ -17,15 +17,15 @@ const isTested = Number.parseInt(process.versions.node, 10) <= testedThrough && 
 const [bufferMember, callbackMember] = ["kBuffer", "kBufferCb"].map((name) =>
   Object.getOwnPropertySymbols(new Socket()).find(({ description }) => description === name));
 
-/** All sockets use these by turns: what is read is copied out at once, and what is not written at once, too. */
+/** All sockets use these by turns: what is read is taken at once, and what is not written at once is copied. */
 const arriving = Buffer.allocUnsafeSlow(256 << 10);
 const leaving = Buffer.allocUnsafeSlow(256 << 10);
 /** New memory for a shorter write costs little. */
 const spareBytesMin = 8 << 10;
 
 /**
- * From now on `take` may get what arrives without a "data" event; it must listen to those, too. The pieces are its to
- * keep. The socket cannot be given to another reader afterwards.
+ * From now on `take` may get what arrives without a "data" event; it must listen to those, too. A piece is valid
+ * only during the call. The socket cannot be given to another reader afterwards.
  */
 export function readDirectly(socket: Socket, take: (piece: Buffer) => void): void {
   const insides = socket as unknown as Insides;
@@ -33,11 +33,7 @@ export function readDirectly(socket: Socket, take: (piece: Buffer) => void): voi
   if (!isTested || !bufferMember || !callbackMember || handle?.useUserBuffer === undefined) return;
   if (socket.readableLength > 0 || insides[bufferMember] !== null) return;
   insides[bufferMember] = arriving;
-  insides[callbackMember] = (length: number): void => {
-    const piece = Buffer.allocUnsafe(length);
-    arriving.copy(piece, 0, 0, length);
-    take(piece);
-  };
+  insides[callbackMember] = (length: number): void => take(arriving.subarray(0, length));
   handle.useUserBuffer(arriving);
 }
 

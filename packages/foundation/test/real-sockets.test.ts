@@ -18,7 +18,7 @@ test("more than a socket holds arrives whole and in order, past both streams as 
   const [near, far] = await pair(context);
   const pieces: Buffer[] = [];
   far.on("data", () => assert.fail("the pinned Node reads past the stream"));
-  readDirectly(far, (piece) => pieces.push(piece));
+  readDirectly(far, (piece) => pieces.push(Buffer.from(piece)));
   const writer = new DirectWriter(near);
   const sent: Buffer[] = [];
   const counts = { atOnce: 0, later: 0 };

@@ -61,6 +61,7 @@ export class GrpcStream {
     this.#messages = new PieceReader({
       headBytes: messageHeadBytes,
       pieceBytesMax: messageHeadBytes + limits.frameBytesMax,
+      isLent: false,
       lengthAt: (bytes, at) => messageHeadBytes + bytes.readUInt32BE(at + 1),
     });
     this.#connection = new Http2Connection({

@@ -19,6 +19,7 @@ import { PieceReader } from "./piece-reader.ts";
 
 export interface Http2Handlers {
   headers(headers: Headers): void;
+  /** The bytes are valid during the call. */
   data(bytes: Buffer): void;
   /** The other side has ended the stream in good order. */
   ended(): void;
@@ -255,7 +256,7 @@ export class Http2Connection {
 
   #takeHeaderPart(flags: number, content: Buffer): string | undefined {
     const block = this.#headerBlock as HeaderBlock;
-    block.parts.push(content);
+    block.parts.push(Buffer.from(content));
     block.bytes += frameHeadBytes + content.length;
     if (block.bytes > this.#config.limits.headerBytesMax) return "headers are too long";
     if ((flags & flag.endHeaders) === 0) return undefined;

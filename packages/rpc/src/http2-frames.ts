@@ -28,6 +28,7 @@ export function frameForm(contentBytesMax: number): PieceForm {
   return {
     headBytes: frameHeadBytes,
     pieceBytesMax: frameHeadBytes + contentBytesMax,
+    isLent: true,
     lengthAt: (bytes, at) => frameHeadBytes + bytes.readUIntBE(at, 3),
   };
 }

@@ -1,11 +1,13 @@
 // Cuts bytes that arrive in chunks of any size into pieces that tell their own length in their first bytes: the frames
-// of HTTP/2, and the messages of gRPC within them. A piece that lies whole within a chunk is a view of it and costs no
-// copy; any other is put together in memory of exactly its size, however small the parts in which it arrives.
+// of HTTP/2, and the messages of gRPC within them. Chunks are only lent to it, and frames only lent on. So the one
+// new buffer for what arrives is that of the message: each further one makes V8 collect its whole heap sooner.
 
 export interface PieceForm {
   /** Bytes that are needed to know the length. */
   readonly headBytes: number;
   readonly pieceBytesMax: number;
+  /** True: a piece is valid only while it is being taken. False: it has memory of its own. */
+  readonly isLent: boolean;
   /** Length of the whole piece, its head included, that begins at `at`. */
   lengthAt(bytes: Buffer, at: number): number;
 }
@@ -16,6 +18,8 @@ export class PieceReader {
   #unfinished: Buffer | undefined;
   #filled = 0;
   #isHead = false;
+  /** In which lent pieces are put together. */
+  #spare = Buffer.alloc(0);
 
   constructor(form: PieceForm) {
     this.#form = form;
@@ -23,7 +27,7 @@ export class PieceReader {
 
   /** Calls `take` for every piece that the chunk completes. False when a piece is longer than allowed. */
   push(chunk: Buffer, take: (piece: Buffer) => void): boolean {
-    const { headBytes, pieceBytesMax } = this.#form;
+    const { headBytes, pieceBytesMax, isLent } = this.#form;
     let at = 0;
     while (at < chunk.length) {
       if (this.#unfinished !== undefined) {
@@ -39,7 +43,7 @@ export class PieceReader {
       const isHead = chunk.length - at < headBytes;
       const length = isHead ? headBytes : this.#form.lengthAt(chunk, at);
       if (length > pieceBytesMax) return false;
-      if (!isHead && at + length <= chunk.length) {
+      if (isLent && !isHead && at + length <= chunk.length) {
         take(chunk.subarray(at, at + length));
         at += length;
       } else this.#begin(length, isHead);
@@ -48,7 +52,9 @@ export class PieceReader {
   }
 
   #begin(length: number, isHead: boolean): void {
-    this.#unfinished = Buffer.allocUnsafe(length);
+    const { isLent } = this.#form;
+    if (isLent && length > this.#spare.length) this.#spare = Buffer.allocUnsafeSlow(length);
+    this.#unfinished = isLent ? this.#spare.subarray(0, length) : Buffer.allocUnsafe(length);
     this.#filled = 0;
     this.#isHead = isHead;
   }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { PieceReader } from "@azimuth/rpc/piece-reader.ts";
 
-const form = { headBytes: 2, pieceBytesMax: 100, lengthAt: (bytes: Buffer, at: number) => 2 + bytes.readUInt16BE(at) };
+const form = { headBytes: 2, pieceBytesMax: 100, isLent: false, lengthAt: (bytes: Buffer, at: number) => 2 + bytes.readUInt16BE(at) };
 
 const unexpected = (): void => assert.fail("no piece is complete");
 
@@ -14,16 +14,18 @@ function piece(length: number): Buffer {
   return bytes;
 }
 
-test("pieces are the same in whatever chunks they arrive", () => {
+test("pieces are the same in whatever chunks they arrive, and those not lent outlast their chunks", () => {
   const lengths = fc.array(fc.integer({ min: 0, max: 98 }));
-  fc.assert(fc.property(lengths, fc.array(fc.integer({ min: 1, max: 150 }), { minLength: 1 }), (sizes, cuts) => {
+  const chunkLengths = fc.array(fc.integer({ min: 1, max: 150 }), { minLength: 1 });
+  fc.assert(fc.property(lengths, chunkLengths, fc.boolean(), (sizes, cuts, isLent) => {
     const sent = sizes.map(piece);
     const all = Buffer.concat(sent);
-    const reader = new PieceReader(form);
+    const reader = new PieceReader({ ...form, isLent });
     const got: Buffer[] = [];
     for (let at = 0, turn = 0; at < all.length; turn++) {
       const end = at + (cuts[turn % cuts.length] as number);
-      assert.ok(reader.push(all.subarray(at, end), (bytes) => got.push(bytes)));
+      assert.ok(reader.push(all.subarray(at, end), (bytes) => got.push(isLent ? Buffer.from(bytes) : bytes)));
+      all.subarray(at, end).fill(0xff);
       at = end;
     }
     assert.deepEqual(got, sent);

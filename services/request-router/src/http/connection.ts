@@ -152,7 +152,7 @@ export class Connection implements Line, RequestEvents {
       return;
     }
     // Only now is it certain that the socket goes neither to TLS nor to HTTP/2.
-    if (!this.#hasServed) readDirectly(this.#socket, (piece) => this.#take(piece));
+    if (!this.#hasServed) readDirectly(this.#socket, (piece) => this.#take(Buffer.from(piece)));
     this.#hasServed = true;
     this.#underWay++;
     this.#owner.requestsUnderWay++;

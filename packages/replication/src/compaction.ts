@@ -3,8 +3,8 @@
 //
 //   cut at min(durable applied index, slowest replica's match (leader), snapshots being sent) - a tail
 //
-// The host runs it every few seconds. It flushes the engine first when much was applied since the last flush, or that
-// was long ago, because only a flush makes effects durable.
+// The host runs it every few seconds. It flushes the engine first when the last flush was long ago, because only a
+// flush makes effects durable. Once much was applied since the last flush, it does both at once.
 //
 // Every replica decides this alone, because the entries that it keeps matter only while it leads. A replica that
 // stays behind for long does not hold the log for ever: above a limit of entries or bytes, which is lower where a
@@ -48,6 +48,14 @@ export class Compaction {
     this.#applies.bytesApplied = 0;
     this.#flushedAt = this.#context.clock.now();
     this.#flusher.flush(() => this.#cut());
+  }
+
+  /**
+   * Called every tick. A flush that came late would find that RocksDB has flushed by itself, and would add a small
+   * file. RocksDB compacts after every four files, however small they are.
+   */
+  maybeRunEarly(): void {
+    if (this.#applies.bytesApplied >= this.#context.limits.flushAfterBytes) this.run();
   }
 
   #flushIsDue(): boolean {

@@ -74,7 +74,7 @@ export const defaultReplicationLimits: ReplicationLimits = {
   snapshotRetryMs: 500,
 
   compactionPeriodMs: 3000,
-  flushAfterBytes: 32 << 20,
+  flushAfterBytes: 24 << 20,
   flushAfterMs: 60_000,
   logTailEntries: 1000,
   logEntriesMax: 100_000,

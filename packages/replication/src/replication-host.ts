@@ -342,6 +342,7 @@ class Host implements NodeReplicationHost {
   }
 
   #tick(): void {
+    this.#compaction.maybeRunEarly();
     this.#ticks++;
     this.#noticeStandstill();
     for (const node of this.#heartbeats.newlySilent()) {

@@ -16,7 +16,7 @@ test("a node's limits are those that were chosen", () => {
     applyQueueBytesMax: 64 * mib, waitersPerGroupMax: 50_000, readsPerGroupMax: 50_000, proposalBytesMax: 16 * mib,
     snapshotChunkBytes: 256 * kib, snapshotWindowChunks: 4, snapshotSendsMax: 2, snapshotReceivesMax: 2,
     snapshotBytesPerSecond: 64 * mib, snapshotTimeoutMs: 10_000, snapshotRetryMs: 500,
-    compactionPeriodMs: 3000, flushAfterBytes: 32 * mib, flushAfterMs: 60_000,
+    compactionPeriodMs: 3000, flushAfterBytes: 24 * mib, flushAfterMs: 60_000,
     logTailEntries: 1000, logEntriesMax: 100_000, logBytesMax: 64 * mib, nodeLogBytesMax: 1024 * mib,
   });
 });

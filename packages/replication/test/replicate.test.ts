@@ -433,7 +433,8 @@ test("an engine is flushed after so many bytes or so long a time, and not at all
   }
   assert.equal(flushesWithin(25_000), 1);
   cluster.propose(node, 7, "x".repeat(20_000));
-  assert.equal(flushesWithin(1500), 1);
+  assert.equal(flushesWithin(300), 1, "within ticks, not at the end of the period");
+  assert.equal(flushesWithin(5000), 0);
 });
 
 test("a status tells the configuration as of what it says is applied", () => {

@@ -21,8 +21,9 @@ import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
 import { loadRocksDb } from "./rocksdb-binding.ts";
 import { createRocksDbReader, type NativeCalls } from "./rocksdb-reader.ts";
 
-const writeBufferBytes = 16 * 1024 * 1024;
-const writeBuffersMax = 3;
+/** More than is written between two flushes that the log asks for, so that each makes one file. */
+const writeBufferBytes = 32 * 1024 * 1024;
+const writeBuffersMax = 2;
 const tableBlockBytes = 8192;
 const bloomBitsPerKey = 10;
 const backgroundJobsMax = 2;

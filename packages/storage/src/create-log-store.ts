@@ -25,7 +25,7 @@ const defaultSegmentBytes = 16 * 1024 * 1024;
 /** Entries are needed until they are applied and sent. Kept longer, they outlive small collections of the heap. */
 const defaultCacheBytes = 2 * 1024 * 1024;
 /** Memory that all appends use by turns; larger ones get their own. */
-const scratchBytes = 256 * 1024;
+const scratchBytes = 2 * 1024 * 1024;
 /** Bytes of live entries that one append copies out of the oldest segment. */
 const rewriteBytesPerAppend = 256 * 1024;
 /** Live entries are copied out of the oldest segment only when the log has more segments than this. */

@@ -10,7 +10,7 @@ import { ByteWriter, toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { AppendFile, Files } from "../files.ts";
 import { cleanCloseName, segmentNamePattern } from "../log-recovery.ts";
-import { blockBytes, free } from "./blocks.ts";
+import { blockBytes, free, pieceBytes } from "./blocks.ts";
 import { isSealed, seal, subkey, unseal } from "./envelope.ts";
 
 export interface FileEncryption {
@@ -20,8 +20,7 @@ export interface FileEncryption {
 }
 
 const saltBytes = 16;
-/** Memory in which the parts of all appends are joined; larger ones get their own. */
-const scratchBytes = 256 << 10;
+/** Memory in which the parts of all short appends are joined. */
 let scratch: Buffer | undefined;
 export const saltedName = /\.[0-9a-f]{32}$/;
 
@@ -84,9 +83,9 @@ function encryptFile(
     isReadOnly: !isNew,
     appendSynced(parts, done) {
       assert(isNew, `${name} is encrypted and was created earlier, so it takes no appends`);
-      const encrypted = appended.update(joined(parts));
-      file.appendSynced([encrypted], (error) => {
-        free(encrypted);
+      const pieces = inPieces(parts).map((piece) => appended.update(piece));
+      file.appendSynced(pieces, (error) => {
+        for (const piece of pieces) free(piece);
         done(error);
       });
     },
@@ -96,11 +95,18 @@ function encryptFile(
   };
 }
 
-/** Valid until the next call. */
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const writer = new ByteWriter(scratch ??= Buffer.allocUnsafeSlow(scratchBytes));
-  for (const part of parts) writer.raw(part);
-  return writer.finish();
+/** Joins the parts of a short append and cuts those of a long one. Valid until the next call. */
+function inPieces(parts: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (parts.reduce((sum, { length }) => sum + length, 0) <= pieceBytes) {
+    const writer = new ByteWriter(scratch ??= Buffer.allocUnsafeSlow(pieceBytes));
+    for (const part of parts) writer.raw(part);
+    return [writer.finish()];
+  }
+  const pieces: Uint8Array[] = [];
+  for (const part of parts) {
+    for (let at = 0; at < part.length; at += pieceBytes) pieces.push(part.subarray(at, at + pieceBytes));
+  }
+  return pieces;
 }
 
 function streamAt(key: KeyObject, offset: number) {

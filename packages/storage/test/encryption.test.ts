@@ -10,6 +10,8 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
+import { encryptFiles } from "../src/encryption/encrypted-files.ts";
 import { seal, unseal } from "../src/encryption/envelope.ts";
 import { OrderedCipher } from "../src/encryption/ordered-cipher.ts";
 import { PairCipher } from "../src/encryption/pair-cipher.ts";
@@ -51,7 +53,9 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
 });
 
 test("a value is AES in counter mode from the block before it, and no counter is used twice", () => {
-  const pairs = Array.from({ length: 40 }, (_, length) => ({ key: random.bytes(3), value: random.bytes(length) }));
+  // The long ones make several pieces of a batch, one of them beyond the cipher's own memory.
+  const lengths = [...Array(40).keys(), 30_000, 40_000, 5, 1_100_000, 65_536 - 23, 0];
+  const pairs = lengths.map((length) => ({ key: random.bytes(3), value: random.bytes(length) }));
   const cipher = new PairCipher(key, random);
   const stored = [cipher, cipher, new PairCipher(key, random)].flatMap((each) => each.encrypt(pairs).values).map((each) => Buffer.from(each));
   const expected = [...pairs, ...pairs, ...pairs].map((pair) => toHex(pair.key) + toHex(pair.value));
@@ -62,6 +66,31 @@ test("a value is AES in counter mode from the block before it, and no counter is
     Array.from({ length: Math.ceil(each.length / 16) - 1 }, (_, at) => BigInt(`0x${each.toString("hex", 0, 16)}`) + BigInt(at)));
   assert.equal(new Set(counters).size, counters.length);
   assert.deepEqual(cipher.decrypt(stored).map((pair) => toHex(pair.key) + toHex(pair.value)), expected);
+});
+
+test("appends of every length are one stream, whose buffers are freed when they are on the disk", async () => {
+  const plain = createRealFiles({ directory: join(folder, "appends"), onFatal: assert.fail });
+  const written = [];
+  const watched = (file) => Object.create(file, {
+    appendSynced: { value: (parts, done) => file.appendSynced(parts, (error) => (written.push(...parts), done(error))) },
+  });
+  const files = { ...plain, create: (name, bytes) => watched(plain.create(name, bytes)) };
+  const file = encryptFiles(files, { dataKey: key, random, onFatal: assert.fail }).create("log", 0);
+  const appends = [[20, 4, 1000], [20, 4, 65_512], [20, 4, 65_513], [0, 200_001, 3], [7]].map((all) => all.map((length) => random.bytes(length)));
+  for (const parts of appends) assert.equal(await new Promise((done) => file.appendSynced(parts, done)), undefined);
+  assert.ok(Buffer.concat(appends.flat()).equals(file.read(0, file.size)));
+  assert.deepEqual(new Set(written.map(({ buffer }) => buffer.byteLength)), new Set([0]));
+  file.close();
+});
+
+test("the encrypted values of a batch are freed when the engine behind has them, and no sooner", () => {
+  const asked = [];
+  const behind = { write: (operations, done) => asked.push({ operations, done }) };
+  encryptEngine(behind, key, { clock: createRealClock(), random }).write([put("a", "x".repeat(70_000)), put("b", "y")], () => {});
+  const lengths = () => asked[0].operations.map(({ value }) => value.length);
+  assert.deepEqual(lengths(), [70_021, 22]);
+  asked[0].done();
+  assert.deepEqual(lengths(), [0, 0]);
 });
 
 test("an envelope opens only whole, with its key and under its label", () => {

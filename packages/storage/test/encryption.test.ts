@@ -2,7 +2,7 @@
 // suite and the log's crash tests run with encryption, too.
 import assert from "node:assert/strict";
 import { createCipheriv, createDecipheriv } from "node:crypto";
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -12,19 +12,30 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
 import { encryptFiles } from "../src/encryption/encrypted-files.ts";
-import { seal, unseal } from "../src/encryption/envelope.ts";
+import { seal, subkey, unseal } from "../src/encryption/envelope.ts";
+import { KeyCipher } from "../src/encryption/key-cipher.ts";
 import { OrderedCipher } from "../src/encryption/ordered-cipher.ts";
 import { PairCipher } from "../src/encryption/pair-cipher.ts";
 import { readClusterKey, type ClusterKey } from "../src/encryption/real-cluster-key.ts";
 import { openNodeData, type NodeData } from "../src/encryption/real-node-data.ts";
+import type { Engine, KeyValue } from "../src/engine.ts";
+import { generationsIn, idempotencyKey, idempotencyRange } from "../src/keys/idempotency-key.ts";
 import { createRealFiles } from "../src/real-files.ts";
-import { close, del, get, put, write } from "./engine-helpers.ts";
+import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
+import { close, collect, del, get, getMany, put, write } from "./engine-helpers.ts";
 import { append } from "./files-conformance.ts";
 
 const random = createSeededRandom("encryption");
 const key = random.bytes(32);
 const folder = mkdtempSync(join(tmpdir(), "azimuth-encryption-"));
 after(() => rmSync(folder, { recursive: true }));
+
+const clusterKey = { file: "the.key", key };
+const everything = { start: Buffer.of(0), end: Buffer.of(0xff) };
+const doors = { random, clock: createRealClock(), log: silentLogger };
+const openNode = (directory: string, given?: ClusterKey) =>
+  new Promise<NodeData>((done, onFatal) => openNodeData({ ...doors, directory, clusterKey: given, onFatal }, done));
+const inHex = (pairs: readonly KeyValue[]) => pairs.map((pair) => `${toHex(pair.key)} ${toHex(pair.value)}`);
 
 test("encrypted keys keep their order, with shared beginnings of every length", () => {
   const keys = [Buffer.alloc(0)];
@@ -47,9 +58,32 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
       if (part.length < 15) return (mac.readUInt32LE() >>> 2) % 65_281;
     }
   };
-  const keys = [47, 1, 15, 0, 16, 30, 31].map((length) => random.bytes(length));
+  // Neighbours that begin alike share work, within the first step and within one native call.
+  const long = random.bytes(47);
+  const alike = Array.from({ length: 300 }, () => Buffer.concat([long.subarray(0, random.integer(33)), random.bytes(random.integer(3))]));
+  const keys = [...[47, 1, 15, 0, 16, 30, 31].map((length) => random.bytes(length)), ...alike];
   assert.deepEqual(new OrderedCipher(key).encrypt(keys).map(toHex), keys.map((plain) =>
     Array.from(plain, (byte, at) => (offsetAfter(plain.subarray(0, at)) + byte).toString(16).padStart(4, "0")).join("")));
+});
+
+test("the ordered cipher gives back the beginning of a key, over any number of steps", () => {
+  const cipher = new OrderedCipher(key);
+  const keys = [Buffer.alloc(47), Buffer.alloc(47, 255), ...Array.from({ length: 50 }, () => random.bytes(47))];
+  for (const length of [1, 15, 16, 17, 30, 31, 47]) {
+    assert.deepEqual(cipher.decrypt(cipher.encrypt(keys), length).map(toHex), keys.map((each) => toHex(each.subarray(0, length))));
+  }
+});
+
+// The request token of a transaction is a hash of an item's key, so it must not stay as it is.
+test("in form 2 a record's request token is one block of AES, and other keys are as in form 1", () => {
+  const ordered = (plain: Uint8Array) => toHex(new OrderedCipher(subkey(key, "keys")).encrypt([plain])[0]!);
+  const block = (plain: Uint8Array) => toHex(createCipheriv("aes-256-ecb", subkey(key, "request tokens"), null).update(plain));
+  const records = [1, 2].map((table) => idempotencyKey(table, 9, toHex(random.bytes(8)), random.bytes(16)));
+  const others = [Buffer.alloc(33, "i"), Buffer.alloc(17, "r"), Buffer.alloc(34, "r")];
+  const keys = [...others, ...records, ...others];
+  assert.deepEqual(new KeyCipher(key, 1).encrypt(keys).map(toHex), keys.map(ordered));
+  assert.deepEqual(new KeyCipher(key, 2).encrypt(keys).map(toHex), keys.map((each) =>
+    (records.includes(each) ? ordered(each.subarray(0, 17)) + block(each.subarray(17)) : ordered(each))));
 });
 
 test("a value is AES in counter mode from the block before it, and no counter is used twice", () => {
@@ -86,7 +120,7 @@ test("appends of every length are one stream, whose buffers are freed when they 
 test("the encrypted values of a batch are freed when the engine behind has them, and no sooner", () => {
   const asked = [];
   const behind = { write: (operations, done) => asked.push({ operations, done }) };
-  encryptEngine(behind, key, { clock: createRealClock(), random }).write([put("a", "x".repeat(70_000)), put("b", "y")], () => {});
+  encryptEngine(behind, key, { ...doors, form: 2 }).write([put("a", "x".repeat(70_000)), put("b", "y")], () => {});
   const lengths = () => asked[0].operations.map(({ value }) => value.length);
   assert.deepEqual(lengths(), [70_021, 22]);
   asked[0].done();
@@ -117,9 +151,7 @@ test("a key file holds 32 bytes in hex or base64", () => {
 
 test("a conversion that a crash interrupted is finished by the next start", async () => {
   const directory = join(folder, "node");
-  const clusterKey = { file: "the.key", key };
-  const open = (given?: ClusterKey) => new Promise<NodeData>((done, onFatal) =>
-    openNodeData({ directory, clusterKey: given, random, clock: createRealClock(), log: silentLogger, onFatal }, done));
+  const open = (given?: ClusterKey) => openNode(directory, given);
   const names = Array.from({ length: 1500 }, (_, number) => `i${number}`);
   let { database } = await open();
   await write(database, ...names.map((name) => put(name, name.repeat(200))));
@@ -143,4 +175,71 @@ test("a conversion that a crash interrupted is finished by the next start", asyn
   }
   rmSync(join(directory, "data-key"));
   for (const given of [clusterKey, undefined]) await assert.rejects(open(given), /its file data-key is missing/);
+});
+
+test("a new directory keeps records short, and finds, lists and drops them by generation and token", async () => {
+  const directory = join(folder, "records");
+  const tokens = ["0000000000000000", "7fffffffffffffff", "8000000000000000", "ffffffffffffffff"] as const;
+  const recordsOf = (generation: number, of: readonly string[]) => of.flatMap((token) => Array.from({ length: 20 }, () =>
+    ({ kind: "put", key: idempotencyKey(5, generation, token, random.bytes(16)), value: random.bytes(8) } as const)));
+  const [dropped, kept] = [recordsOf(3, tokens.slice(0, 2)), [...recordsOf(3, tokens.slice(2)), ...recordsOf(700, tokens)]];
+  const others = [put("item", "before"), put("statistics", "behind")];
+  let { database } = await openNode(directory, clusterKey);
+  await write(database, ...dropped, ...others, ...kept);
+  await close(database);
+
+  ({ database } = await openNode(directory, clusterKey));
+  const generationsOf = (firstToken: string, lastToken: string) =>
+    new Promise((done) => generationsIn(database, { tableId: 5, firstToken, lastToken }, done));
+  const range = idempotencyRange(5, 3, tokens[0], tokens[1]);
+  assert.deepEqual(inHex(await collect(database, range, 500)).sort(), inHex(dropped).sort());
+  assert.throws(() => database.iterate({ ...range, start: dropped[0]!.key }), /begins or ends in a request token/);
+  await assert.rejects(write(database, { kind: "delete-range", ...range, end: kept[0]!.key }), /begins or ends in a request token/);
+  await write(database, { kind: "delete-range", ...range });
+  assert.deepEqual([await generationsOf(tokens[0], tokens[1]), await generationsOf(tokens[1], tokens[2])], [[700], [3, 700]]);
+  const found = await getMany(database, [...dropped, ...kept].map((record) => record.key));
+  assert.deepEqual(found.map((value) => value && toHex(value)),
+    [...dropped.map(() => undefined), ...kept.map(({ value }) => toHex(value))]);
+  assert.deepEqual(inHex(await collect(database, everything)).sort(), inHex([...kept, ...others] as KeyValue[]).sort());
+  await close(database);
+
+  const path = join(directory, "rocksdb-encrypted");
+  const raw = await new Promise<Engine>((done, onFatal) => openRocksDbEngine({ ...doors, path, onFatal }, done));
+  const stored = await collect(raw, { start: Buffer.of(0), end: Buffer.alloc(3, 0xff) });
+  await close(raw);
+  assert.deepEqual(stored.slice(1, -1).map((pair) => [pair.key.length, pair.value.length]), kept.map(() => [50, 28]));
+});
+
+// Commit 5692d42 brought form 1; the directory was written by the last version that knew no other.
+test("a directory of form 1 is read and written, and stays in that form", async () => {
+  const directory = join(folder, "form-1");
+  cpSync(join(import.meta.dirname, "encrypted-form-1"), directory, { recursive: true });
+  const itsKey = { file: "the.key", key: Buffer.alloc(32, 7) };
+  const record = (name: string) =>
+    ({ kind: "put", key: idempotencyKey(5, 9, "0123456789abcdef", Buffer.from(name)), value: Buffer.from("outcome") } as const);
+  const [earlier, later] = [record("a request's name"), record("the next request")];
+  const dataKey = readFileSync(join(directory, "data-key"));
+  const first = await openNode(directory, itsKey);
+  await write(first.database, later);
+  await close(first.database);
+
+  const { database, protect } = await openNode(directory, itsKey);
+  const found = await getMany(database, [earlier.key, later.key]);
+  const pairs = await collect(database, everything);
+  await close(database);
+  assert.deepEqual(found.map((value) => value && Buffer.from(value).toString()), ["outcome", "outcome"]);
+  assert.deepEqual(inHex(pairs), inHex([put("item", "its value") as KeyValue, earlier, later]));
+  const log = protect(createRealFiles({ directory: join(directory, "log"), onFatal: assert.fail })).open("log-000000000001");
+  assert.equal(Buffer.from(log.read(3, 100)).toString(), "entry of the log");
+  log.close();
+  assert.deepEqual(readFileSync(join(directory, "data-key")), dataKey);
+});
+
+test("versions that know only form 1 cannot open a new data key, and this one refuses a later form", async () => {
+  const directory = join(folder, "later");
+  const file = join(directory, "data-key");
+  await close((await openNode(directory, clusterKey)).database);
+  assert.equal(unseal(readFileSync(file), { key, label: "data-key" }), undefined);
+  writeFileSync(file, seal(Uint8Array.of(3, ...key), { key, label: "data-key with form" }, random));
+  await assert.rejects(openNode(directory, clusterKey), /was encrypted by a newer version of Azimuth/);
 });

@@ -64,7 +64,7 @@ describeEngine("memory engine behind those that gather writes and recall what wa
 describeEngine("RocksDB engine", () => rocksDbBehind((engine) => engine));
 
 describeEngine("encrypted RocksDB engine", () =>
-  rocksDbBehind((engine) => encryptEngine(engine, Buffer.alloc(32, 7), { clock, random: createSeededRandom("nonces") })));
+  rocksDbBehind((engine) => encryptEngine(engine, Buffer.alloc(32, 7), { form: 2, clock, random: createSeededRandom("nonces") })));
 
 function rocksDbBehind(wrap: (engine: Engine) => Engine): Promise<EngineUnderTest> {
   const path = mkdtempSync(join(tmpdir(), "azimuth-engine-"));

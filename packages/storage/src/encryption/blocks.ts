@@ -1,6 +1,6 @@
-// AES-256 on many single blocks by one native call, for the two ciphers of the engine. Making a cipher costs as much as
+// AES-256 on many single blocks by one native call, for the ciphers of the engine. Making a cipher costs as much as
 // encrypting 10 KB, so one is kept, and the modes of operation are built on it.
-import { createCipheriv } from "node:crypto";
+import { createCipheriv, createDecipheriv } from "node:crypto";
 
 export const blockBytes = 16;
 
@@ -12,10 +12,12 @@ const scratchBytes = 1 << 20;
 
 export class Blocks {
   readonly #cipher;
+  readonly #decipher;
   readonly #scratch = new DataView(new ArrayBuffer(scratchBytes));
 
   constructor(key: Uint8Array) {
     this.#cipher = createCipheriv("aes-256-ecb", key, null);
+    this.#decipher = createDecipheriv("aes-256-ecb", key, null).setAutoPadding(false);
   }
 
   /** For the caller to fill; it holds old content, and is valid until the next call. */
@@ -24,7 +26,11 @@ export class Blocks {
   }
 
   encrypt(room: DataView, bytes: number): Buffer {
-    return this.#cipher.update(new Uint8Array(room.buffer, 0, bytes));
+    return this.#cipher.update(new Uint8Array(room.buffer, room.byteOffset, bytes));
+  }
+
+  decrypt(blocks: Uint8Array): Buffer {
+    return this.#decipher.update(blocks);
   }
 }
 

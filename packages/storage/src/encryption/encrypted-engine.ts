@@ -6,18 +6,36 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import type { Engine, EngineReader, WriteOperation } from "../engine.ts";
+import type { Engine, EngineReader, KeyValue, WriteOperation } from "../engine.ts";
 import { free } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
-import { OrderedCipher } from "./ordered-cipher.ts";
+import { assertBounds, KeyCipher, type Form } from "./key-cipher.ts";
 import { PairCipher } from "./pair-cipher.ts";
 
-export function encryptEngine(
-  engine: Engine, dataKey: Uint8Array, { clock, random }: { readonly clock: Clock; readonly random: Random },
-): Engine {
-  const ofKeys = new OrderedCipher(subkey(dataKey, "keys"));
+export interface EngineEncryption {
+  readonly form: Form;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+const noKey = new Uint8Array(0);
+
+export function encryptEngine(engine: Engine, dataKey: Uint8Array, { form, clock, random }: EngineEncryption): Engine {
+  const ofKeys = new KeyCipher(dataKey, form);
   const ofPairs = new PairCipher(subkey(dataKey, "values"), random);
-  const range = (start: Uint8Array, end: Uint8Array) => ofKeys.encrypt([start, end]) as [Uint8Array, Uint8Array];
+  const range = (start: Uint8Array, end: Uint8Array) => {
+    assertBounds(start, end);
+    return ofKeys.encrypt([start, end]) as [Uint8Array, Uint8Array];
+  };
+  const decrypt = (stored: readonly KeyValue[]): readonly KeyValue[] => {
+    const pairs = ofPairs.decrypt(stored.map(({ value }) => value));
+    // A value that carries no key has a short one, unless its key is the empty one.
+    const short = stored.filter(({ key }, place) => pairs[place]!.key.length === 0 && key.length > 0);
+    if (short.length === 0) return pairs;
+    const keys = ofKeys.decrypt(short.map(({ key }) => key));
+    let next = 0;
+    return pairs.map((pair, place) => (stored[place] === short[next] ? { ...pair, key: keys[next++]! } : pair));
+  };
 
   const readerOf = (reader: EngineReader): EngineReader & JoinedGets => ({
     ...joinGets(clock, (keys, done) => reader.get(ofKeys.encrypt(keys), (stored) => {
@@ -29,8 +47,7 @@ export function encryptEngine(
       const [start, end] = range(options.start, options.end);
       const iterator = reader.iterate({ ...options, start, end });
       return {
-        next: (bytesMax, done) =>
-          iterator.next(bytesMax, (pairs, isLast) => done(ofPairs.decrypt(pairs.map(({ value }) => value)), isLast)),
+        next: (bytesMax, done) => iterator.next(bytesMax, (pairs, isLast) => done(decrypt(pairs), isLast)),
         close: () => iterator.close(),
       };
     },
@@ -41,7 +58,8 @@ export function encryptEngine(
     ...latest,
     write(operations, done) {
       const keys = ofKeys.encrypt(keysIn(operations));
-      const { values, pieces } = ofPairs.encrypt(operations.filter((operation) => operation.kind === "put"));
+      const { values, pieces } = ofPairs.encrypt(operations.filter((operation) => operation.kind === "put")
+        .map((put) => (ofKeys.isShort(put.key) ? { key: noKey, value: put.value } : put)));
       let [nextKey, nextValue] = [0, 0];
       engine.write(operations.map(({ kind }): WriteOperation => {
         const key = keys[nextKey++]!;
@@ -109,8 +127,10 @@ function joinGets(clock: Clock, get: EngineReader["get"]): JoinedGets {
 function keysIn(operations: readonly WriteOperation[]): readonly Uint8Array[] {
   const keys: Uint8Array[] = [];
   for (const operation of operations) {
-    if (operation.kind === "delete-range") keys.push(operation.start, operation.end);
-    else keys.push(operation.key);
+    if (operation.kind === "delete-range") {
+      assertBounds(operation.start, operation.end);
+      keys.push(operation.start, operation.end);
+    } else keys.push(operation.key);
   }
   return keys;
 }

@@ -4,6 +4,7 @@
 //
 // A batch is one stream under a fresh random nonce, and each pair begins at a block of it. So a whole batch takes one
 // cipher, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates.
+// The key is empty where it can be decrypted itself (key-cipher.ts).
 import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";

@@ -1,33 +1,51 @@
 // A node's data key: random, and kept in its directory in an envelope under the cluster key. The file's presence is
-// what makes a directory an encrypted one.
+// what makes a directory an encrypted one, and it says in which form the engine's keys are (key-cipher.ts):
+//
+//   form 1       key:32, under the label "data-key"
+//   later forms  form:1 · key:32, under another label, so that versions which know only form 1 cannot open it
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { saltedName } from "./encrypted-files.ts";
 import { keyBytes, seal, unseal } from "./envelope.ts";
+import type { Form } from "./key-cipher.ts";
 import { KeyProblem, replaceFile, type ClusterKey } from "./real-cluster-key.ts";
 
+export interface DataKey {
+  readonly key: Uint8Array;
+  readonly form: Form;
+}
+
 const fileName = "data-key";
+const labelWithForm = "data-key with form";
+const newestForm = 2;
 
 export function hasDataKey(directory: string): boolean {
   return existsSync(join(directory, fileName));
 }
 
 /** Undefined when the directory is not encrypted. Throws a KeyProblem, and writes nothing. */
-export function readDataKey(directory: string, clusterKey: ClusterKey | undefined): Uint8Array | undefined {
+export function readDataKey(directory: string, clusterKey: ClusterKey | undefined): DataKey | undefined {
   if (!hasDataKey(directory)) {
     const log = join(directory, "log");
     if (!existsSync(log) || !readdirSync(log).some((name) => saltedName.test(name))) return undefined;
     throw new KeyProblem(`${directory} is encrypted, and its file ${fileName} is missing.`);
   }
   if (clusterKey === undefined) throw new KeyProblem(`${directory} is encrypted: name its key with --key-file.`);
-  const dataKey = unseal(readFileSync(join(directory, fileName)), { key: clusterKey.key, label: fileName });
-  if (dataKey !== undefined) return dataKey;
-  throw new KeyProblem(`The key in ${clusterKey.file} is not the one that ${directory} is encrypted with.`);
+  const envelope = readFileSync(join(directory, fileName));
+  const ofFirstForm = unseal(envelope, { key: clusterKey.key, label: fileName });
+  if (ofFirstForm !== undefined) return { key: ofFirstForm, form: 1 };
+  const content = unseal(envelope, { key: clusterKey.key, label: labelWithForm });
+  if (content === undefined) {
+    throw new KeyProblem(`The key in ${clusterKey.file} is not the one that ${directory} is encrypted with.`);
+  }
+  if (content[0] !== newestForm) throw new KeyProblem(`${directory} was encrypted by a newer version of Azimuth.`);
+  return { key: content.subarray(1), form: newestForm };
 }
 
-export function makeDataKey(directory: string, { key }: ClusterKey, random: Random): Uint8Array {
+export function makeDataKey(directory: string, { key }: ClusterKey, random: Random): DataKey {
   const dataKey = random.forSecrets().bytes(keyBytes);
-  replaceFile(join(directory, fileName), seal(dataKey, { key, label: fileName }, random));
-  return dataKey;
+  const content = Uint8Array.of(newestForm, ...dataKey);
+  replaceFile(join(directory, fileName), seal(content, { key, label: labelWithForm }, random));
+  return { key: dataKey, form: newestForm };
 }

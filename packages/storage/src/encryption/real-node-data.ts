@@ -54,8 +54,8 @@ async function openEncrypted(options: NodeDataOptions, clusterKey: ClusterKey): 
   // Both locks are held before the data key is made, whichever of the two another process may use.
   const plain = existsSync(plainPath) ? await open(plainPath) : undefined;
   const stored = await open(databasePath);
-  const dataKey = readDataKey(directory, clusterKey) ?? makeDataKey(directory, clusterKey, random);
-  const database = encryptEngine(stored, dataKey, options);
+  const { key: dataKey, form } = readDataKey(directory, clusterKey) ?? makeDataKey(directory, clusterKey, random);
+  const database = encryptEngine(stored, dataKey, { ...options, form });
   if (plain !== undefined) {
     log.info("encrypting this node's data");
     await copy({ from: plain, to: database });

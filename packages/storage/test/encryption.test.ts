@@ -19,6 +19,7 @@ import { PairCipher } from "../src/encryption/pair-cipher.ts";
 import { readClusterKey, type ClusterKey } from "../src/encryption/real-cluster-key.ts";
 import { openNodeData, type NodeData } from "../src/encryption/real-node-data.ts";
 import type { Engine, KeyValue } from "../src/engine.ts";
+import type { AppendFile, Files } from "../src/files.ts";
 import { generationsIn, idempotencyKey, idempotencyRange } from "../src/keys/idempotency-key.ts";
 import { createRealFiles } from "../src/real-files.ts";
 import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
@@ -91,7 +92,8 @@ test("a value is AES in counter mode from the block before it, and no counter is
   const lengths = [...Array(40).keys(), 30_000, 40_000, 5, 1_100_000, 65_536 - 23, 0];
   const pairs = lengths.map((length) => ({ key: random.bytes(3), value: random.bytes(length) }));
   const cipher = new PairCipher(key, random);
-  const stored = [cipher, cipher, new PairCipher(key, random)].flatMap((each) => each.encrypt(pairs).values).map((each) => Buffer.from(each));
+  const stored = [cipher, cipher, new PairCipher(key, random)]
+    .flatMap((each) => each.encrypt(pairs).values).map((each) => Buffer.from(each));
   const expected = [...pairs, ...pairs, ...pairs].map((pair) => toHex(pair.key) + toHex(pair.value));
   assert.deepEqual(
     stored.map((each) => toHex(createDecipheriv("aes-256-ctr", key, each.subarray(0, 16)).update(each.subarray(16)))),
@@ -104,13 +106,17 @@ test("a value is AES in counter mode from the block before it, and no counter is
 
 test("appends of every length are one stream, whose buffers are freed when they are on the disk", async () => {
   const plain = createRealFiles({ directory: join(folder, "appends"), onFatal: assert.fail });
-  const written = [];
-  const watched = (file) => Object.create(file, {
-    appendSynced: { value: (parts, done) => file.appendSynced(parts, (error) => (written.push(...parts), done(error))) },
+  const written: Uint8Array[] = [];
+  const watched = (file: AppendFile): AppendFile => Object.assign(Object.create(file), {
+    appendSynced(parts: Uint8Array[], done: () => void) {
+      written.push(...parts);
+      file.appendSynced(parts, done);
+    },
   });
-  const files = { ...plain, create: (name, bytes) => watched(plain.create(name, bytes)) };
+  const files: Files = { ...plain, create: (name, bytes) => watched(plain.create(name, bytes)) };
   const file = encryptFiles(files, { dataKey: key, random, onFatal: assert.fail }).create("log", 0);
-  const appends = [[20, 4, 1000], [20, 4, 65_512], [20, 4, 65_513], [0, 200_001, 3], [7]].map((all) => all.map((length) => random.bytes(length)));
+  const appends = [[20, 4, 1000], [20, 4, 65_512], [20, 4, 65_513], [0, 200_001, 3], [7]]
+    .map((all) => all.map((length) => random.bytes(length)));
   for (const parts of appends) assert.equal(await new Promise((done) => file.appendSynced(parts, done)), undefined);
   assert.ok(Buffer.concat(appends.flat()).equals(file.read(0, file.size)));
   assert.deepEqual(new Set(written.map(({ buffer }) => buffer.byteLength)), new Set([0]));
@@ -118,12 +124,12 @@ test("appends of every length are one stream, whose buffers are freed when they 
 });
 
 test("the encrypted values of a batch are freed when the engine behind has them, and no sooner", () => {
-  const asked = [];
-  const behind = { write: (operations, done) => asked.push({ operations, done }) };
-  encryptEngine(behind, key, { ...doors, form: 2 }).write([put("a", "x".repeat(70_000)), put("b", "y")], () => {});
-  const lengths = () => asked[0].operations.map(({ value }) => value.length);
+  const asked: { operations: KeyValue[]; done: () => void }[] = [];
+  const behind = { write: (operations: KeyValue[], done: () => void) => asked.push({ operations, done }) };
+  encryptEngine(behind as unknown as Engine, key, { ...doors, form: 2 }).write([put("a", "x".repeat(70_000)), put("b", "y")], () => {});
+  const lengths = () => asked[0]!.operations.map(({ value }) => value.length);
   assert.deepEqual(lengths(), [70_021, 22]);
-  asked[0].done();
+  asked[0]!.done();
   assert.deepEqual(lengths(), [0, 0]);
 });
 

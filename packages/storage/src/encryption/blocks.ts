@@ -39,8 +39,8 @@ export class Blocks {
  * garbage collector, those of a busy node would have its whole heap collected three times a second.
  */
 export function free({ buffer }: { readonly buffer: ArrayBufferLike }): void {
-  // Node 20, on which the package runs too, lacks the method.
-  if (buffer.byteLength > 0) (buffer as Partial<ArrayBuffer>).transfer?.(0);
+  // Node 18 and 20, on which the package runs too, lack the method.
+  if (buffer.byteLength > 0) (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {

@@ -34,7 +34,7 @@ export class OrderedCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** The last `tailBytesOf(key)` bytes are left out, and as many at the end of the result are for the caller to fill. */
+  /** The last `tailBytesOf(key)` bytes are left out; as many at the end of the result are for the caller to fill. */
   encrypt(keys: readonly Uint8Array[], tailBytesOf = (_key: Uint8Array): number => 0): readonly Uint8Array[] {
     const { buffer, byteOffset } = Buffer.allocUnsafe(keys.reduce((sum, { length }) => sum + 2 * length, 0));
     const codes = new DataView(buffer);

@@ -6,8 +6,8 @@
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    what authorization costs
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
 //   npm run bench -- --soak 60 [--pause 0]                   its memory over so many minutes; seconds between turns
-//   npm run bench -- --encryption [--items 200000]           what encryption at rest costs
-//   npm run bench -- --tls                                   what closed links cost: Unix sockets, and mutual TLS
+//   npm run bench -- --encryption [--starts 5] [--items N]   what encryption at rest costs, in so many new clusters
+//   npm run bench -- --tls [--starts 5]                      what closed links cost: Unix sockets, and mutual TLS
 //   npm run bench -- --start                                 the time from `npm start` to a first write
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other work
@@ -26,7 +26,7 @@ import { asUser } from "../test/bench/as-user.ts";
 import { syncedAppends } from "../test/bench/disk.ts";
 import type { LoadAnswer, LoadOrder, LoadResult } from "../test/bench/load-generator.ts";
 import { operationNames, type OperationName } from "../test/bench/operations.ts";
-import { pairedCost } from "../test/bench/paired-cost.ts";
+import { lineOfStart, linesOfStarts, pairedCost, type PairedCost } from "../test/bench/paired-cost.ts";
 import { cpuMicroseconds, memoryMegabytes, stopChild } from "../test/bench/processes.ts";
 import { profileTable, sumProfile, type ProfileSum } from "../test/bench/profile-summary.ts";
 import { inspectorAddress, inspectorOptions, Profiler } from "../test/bench/profiler.ts";
@@ -39,7 +39,7 @@ import {
 
 /** `label` names it in the results. */
 type Labelled = System & { readonly label: string };
-type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause";
+type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts";
 
 const text = { type: "string" } as const;
 const flagTypes = {
@@ -50,7 +50,7 @@ const flagTypes = {
   encryption: { type: "boolean", default: false },
   tls: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
-  partitions: text, items: text, soak: text, pause: text,
+  partitions: text, items: text, soak: text, pause: text, starts: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text,
 } as const;
@@ -130,8 +130,8 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 
 async function bench(): Promise<void> {
   if (flags.start) return measureStart();
-  if (flags.tls) return measureLinks();
-  if (flags.encryption) return measureEncryption();
+  if (flags.tls) return compareWithFirst(startForLinks);
+  if (flags.encryption) return compareWithFirst(startForEncryption);
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
   if (systems.length === 0) return;
@@ -167,28 +167,40 @@ async function measureRecord(system: System): Promise<void> {
   }));
 }
 
-async function measureEncryption(): Promise<void> {
+async function startForEncryption(): Promise<void> {
   const [items] = numbersOf("items");
   await start("azimuth", "plain", { items });
   await start("azimuth", "encrypted", { items, keyFile: join(directory, "key") });
-  await compareWithFirst();
 }
 
-async function measureLinks(): Promise<void> {
+async function startForLinks(): Promise<void> {
   for (const [label, isPlain, isTcp] of [["plain", "1", "1"], ["Unix sockets", "0", "0"], ["mutual TLS", "0", "1"]]) {
     Object.assign(process.env, { AZIMUTH_PLAIN_PEERS: isPlain, AZIMUTH_TCP_PEERS: isTcp });
     await start("azimuth", label);
   }
-  await compareWithFirst();
 }
 
-async function compareWithFirst(): Promise<void> {
+async function compareWithFirst(startAll: () => Promise<void>): Promise<void> {
   const turn = (system: System, name: OperationName) => load(system, name, connections, numberOf("seconds", 0.5));
   const pairs = numberOf("rounds", 40);
-  for (const operation of chosenOperations.filter((name) => systems[0]?.operations.includes(name))) {
-    for (const system of systems) await load(system, operation, connections, warmUpSeconds);
-    for (const line of await pairedCost({ systems, pairs, load: turn }, operation)) say(line);
+  const starts = numberOf("starts", 1);
+  const costs: PairedCost[] = [];
+  for (let started = 0; started < starts; started++) {
+    await startAll();
+    for (const operation of chosenOperations.filter((name) => systems[0]?.operations.includes(name))) {
+      for (const system of systems) await load(system, operation, connections, warmUpSeconds);
+      for (const cost of await pairedCost({ systems, pairs, load: turn }, operation)) {
+        costs.push(cost);
+        say(lineOfStart(cost));
+      }
+    }
+    while (systems.length > 0) {
+      const system = systems.pop() as Labelled;
+      await system.stop();
+      rmSync(join(directory, system.label), { recursive: true, force: true });
+    }
   }
+  if (starts > 1) for (const line of linesOfStarts(costs)) say(line);
 }
 
 async function measureStart(): Promise<void> {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest } from "@azimuth/auth/verify-request.ts";
+import { linesOfStarts } from "./paired-cost.ts";
 import { profileTable, sumProfile } from "./profile-summary.ts";
 import { medianInterval } from "./record-cost.ts";
 import { compare, median } from "./report.ts";
@@ -50,6 +51,14 @@ test("the interval of a median grows with what the values differ by, and shrinks
   assert.deepEqual(medianInterval(upTo(100)), [40, 59]);
   assert.deepEqual(medianInterval([3, 1, 2]), [1, 3]);
   assert.deepEqual(medianInterval([5]), [5, 5]);
+});
+
+test("the cost of a setting is the median of its starts, operation by operation", () => {
+  const starts = [["put", 200, 1.2], ["get", 90, 1], ["put", 180, 0.99], ["put", 190, 1.05]] as const;
+  assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] }))), [
+    "put, median of 3 starts: 190 µs without; it adds 5.0% (from -1.0% to 20.0%)",
+    "get, median of 1 starts: 90 µs without; it adds 0.0% (from 0.0% to 0.0%)",
+  ]);
 });
 
 test("a difference between two systems is noise unless all rounds agree on it", () => {

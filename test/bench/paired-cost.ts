@@ -1,5 +1,7 @@
 // Measures what a setting of a whole cluster costs (`npm run bench -- --encryption`). A cluster without it and one for
 // each setting take short turns, so all are equally warm. The cost is the median ratio of their CPU time per operation.
+// Equal clusters differ by several per cent for as long as they run, by how V8 has compiled them. Only new starts even
+// that out.
 import type { LoadResult } from "./load-generator.ts";
 import type { OperationName } from "./operations.ts";
 import { cpuMicrosecondsOfThreads } from "./processes.ts";
@@ -15,8 +17,21 @@ export interface PairedCostOptions {
   load(system: System, operation: OperationName): Promise<LoadResult>;
 }
 
-/** A line for each setting. Its last figure also has the work after a turn, such as RocksDB's compactions. */
-export async function pairedCost({ systems, pairs, load }: PairedCostOptions, operation: OperationName): Promise<string[]> {
+export interface PairedCost {
+  /** The setting and the operation. */
+  readonly what: string;
+  /** CPU µs per operation without the setting. */
+  readonly without: number;
+  /** Of each pair of turns. */
+  readonly ratios: readonly number[];
+  /** The ratio with the work after the turns, such as RocksDB's compactions. */
+  readonly overall: number;
+}
+
+/** One for each setting. */
+export async function pairedCost(
+  { systems, pairs, load }: PairedCostOptions, operation: OperationName,
+): Promise<readonly PairedCost[]> {
   const sides = systems.map((system) => {
     const used = (): number => cpuMicrosecondsOfThreads(system.processes.map(({ pid }) => pid));
     return { system, used, usedAtFirst: used(), operations: 0, turns: [] as number[] };
@@ -31,10 +46,28 @@ export async function pairedCost({ systems, pairs, load }: PairedCostOptions, op
   }
   const off = sides[0]!;
   const overall = ({ used, usedAtFirst, operations }: typeof off): number => (used() - usedAtFirst) / operations;
-  const added = (ratio: number): string => `${(100 * (ratio - 1)).toFixed(1)}%`;
-  return sides.slice(1).map((on) => {
-    const ratios = on.turns.map((cost, pair) => cost / off.turns[pair]!);
-    return `${on.system.label}, ${operation}: ${median(off.turns).toFixed(0)} µs without; it adds ${added(median(ratios))} ` +
-      `(95% between ${medianInterval(ratios).map(added).join(" and ")}), over the whole time ${added(overall(on) / overall(off))}`;
+  return sides.slice(1).map((on) => ({
+    what: `${on.system.label}, ${operation}`,
+    without: median(off.turns),
+    ratios: on.turns.map((cost, pair) => cost / off.turns[pair]!),
+    overall: overall(on) / overall(off),
+  }));
+}
+
+export function lineOfStart({ what, without, ratios, overall }: PairedCost): string {
+  return `${what}: ${without.toFixed(0)} µs without; it adds ${added(median(ratios))} ` +
+    `(95% between ${medianInterval(ratios).map(added).join(" and ")}), over the whole time ${added(overall)}`;
+}
+
+/** A line for each setting and operation, by the ratios over the whole time. */
+export function linesOfStarts(costs: readonly PairedCost[]): readonly string[] {
+  return Array.from(Map.groupBy(costs, ({ what }) => what), ([what, starts]) => {
+    const ratios = starts.map(({ overall }) => overall);
+    return `${what}, median of ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs without; ` +
+      `it adds ${added(median(ratios))} (from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))})`;
   });
+}
+
+function added(ratio: number): string {
+  return `${(100 * (ratio - 1)).toFixed(1)}%`;
 }

@@ -38,9 +38,11 @@ export class Blocks {
  * Frees what a cipher returned, and empties every view of it. A cipher makes a new buffer for each call. Left to the
  * garbage collector, those of a busy node would have its whole heap collected three times a second.
  */
-export function free({ buffer }: { readonly buffer: ArrayBufferLike }): void {
+export function free({ buffer, byteLength }: ArrayBufferView): void {
+  // Memory that is shared with anything else must stay.
+  if (byteLength === 0 || byteLength !== buffer.byteLength) return;
   // Node 18 and 20, on which the package runs too, lack the method.
-  if (buffer.byteLength > 0) (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
+  (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {

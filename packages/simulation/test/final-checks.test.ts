@@ -76,6 +76,20 @@ test("what all copies hold and none counts is told of", async () => {
   assert.match(found[0] as string, /^partition \d+ counts (\d+) items of \d+ bytes and has (?!\1 )\d+ of \d+$/);
 });
 
+// Seed 826050 counted a partition between its split and the control plane's record of it.
+test("a partition that has split is counted once the map knows, and told of if the map never does", async () => {
+  const { world, operator, tableId } = await startSmallCluster();
+  const map = operator.map();
+  const partitions = map.partitions.filter((each) => each.tableId !== tableId || each.firstToken === "0".repeat(16))
+    .map((each) => (each.tableId === tableId ? { ...each, lastToken: "f".repeat(16) } : each));
+  const lateBy = (milliseconds: number): typeof operator => {
+    const knowsAt = world.time.now() + milliseconds;
+    return Object.create(operator, { map: { value: () => (world.time.now() < knowsAt ? { ...map, partitions } : map) } });
+  };
+  assert.deepEqual(await checkCopies(world, lateBy(1000)), []);
+  assert.match(String(await checkCopies(world, lateBy(Infinity))), /^partition \d+ counts/);
+});
+
 test("a copy that does not come is told of", async () => {
   const { world, operator } = await startSmallCluster();
   world.crashNode("node-3");

@@ -66,10 +66,21 @@ function lookAt(world: World, operator: Operator, group: number) {
   return { record, copies: record === undefined ? [] : copiesOf(world, map, record) };
 }
 
+/** Replicas split before the map says so, and a range that the map gives meanwhile holds the child's data too. */
+async function lookOnceRecorded(world: World, operator: Operator, group: number) {
+  const deadline = world.time.now() + comparisonLimitMs;
+  for (;;) {
+    const { record, copies } = lookAt(world, operator, group);
+    const isRecorded = copies.every(({ status }) => group === controlGroup || status.lastToken === record?.lastToken);
+    if (isRecorded || world.time.now() >= deadline) return { record, copies };
+    await world.advance(world.time.now() + lookPeriodMs);
+  }
+}
+
 /** Copies are compared at the same applied index; a group that moves on, or elsewhere, is looked at again. */
 async function compareCopies(world: World, operator: Operator, group: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
-    const { record, copies: before } = lookAt(world, operator, group);
+    const { record, copies: before } = await lookOnceRecorded(world, operator, group);
     if (record === undefined) return undefined;
     const digesting = Promise.all(before.map((copy) => digestOf(copy, record)));
     const digests = await within(world, comparisonLimitMs, digesting, `reading group ${group} ended not`);
@@ -86,7 +97,7 @@ async function compareCopies(world: World, operator: Operator, group: number): P
 /** A partition that is written to meanwhile is counted again. */
 async function compareCount(world: World, operator: Operator, partition: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
-    const { record, copies: [copy] } = lookAt(world, operator, partition);
+    const { record, copies: [copy] } = await lookOnceRecorded(world, operator, partition);
     if (record === undefined || copy === undefined) return undefined;
     const { items, bytes, applied } = copy.status;
     const counting = countOf(copy, record);

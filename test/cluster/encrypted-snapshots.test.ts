@@ -46,14 +46,7 @@ test("requests are recognised by replicas that got their records from encrypted 
     return answers;
   }
 
-  async function holders(): Promise<readonly string[]> {
-    const { nodes, partitions } = await (await fetch(`http://${cluster.cluster.routerHttp}/status`)).json() as {
-      nodes: { number: number; name: string }[]; partitions: { partition: number; voters: number[] }[];
-    };
-    const { voters } = partitions.reduce((newest, each) => (each.partition > newest.partition ? each : newest));
-    return voters.map((replica) => nodes.find(({ number }) => number === replica % 4096)!.name);
-  }
-
+  const holders = async (): Promise<readonly string[]> => (await cluster.voters()).at(-1)!;
   const first = await count(1);
   assert.deepEqual(first, first.map((_, number) => 1 + Math.floor(number / 10)));
   const old = await holders();

@@ -7,6 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
 import type { LocalCluster } from "@azimuth/cli/local-plan.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Endpoint } from "./load.ts";
 
 export type SwitchAction = "kill" | "restart" | "pause" | "resume" | "cut" | "heal";
@@ -19,6 +20,11 @@ interface StatusGroup {
   readonly initialised: boolean;
 }
 
+interface RouterStatus {
+  readonly nodes: readonly { readonly number: number; readonly name: string }[];
+  readonly partitions: readonly { readonly partition: number; readonly voters: readonly number[] }[];
+}
+
 export interface TestCluster {
   readonly cluster: LocalCluster;
   readonly directory: string;
@@ -29,6 +35,8 @@ export interface TestCluster {
   status(node: string): Promise<{ readonly groups: readonly StatusGroup[] } | undefined>;
   /** What the console shows. */
   overview(): Promise<ClusterStatus>;
+  /** Node names of each partition's voters, by the router's map; the newest partition is the last. */
+  voters(): Promise<readonly (readonly string[])[]>;
   /** The running node that leads most groups. */
   busiestLeader(): Promise<string>;
   /** Waits until every node answers and every group's replicas have applied what their leader has committed. */
@@ -82,6 +90,12 @@ export async function startTestCluster(
     return (await response.json()) as ClusterStatus;
   }
 
+  async function voters(): Promise<readonly (readonly string[])[]> {
+    const map = (await (await fetch(`http://${cluster.routerHttp}/status`)).json()) as RouterStatus;
+    const nameOf = (replica: number): string => map.nodes.find(({ number }) => number === nodeOfReplica(replica))?.name ?? `${replica}`;
+    return map.partitions.toSorted((one, other) => one.partition - other.partition).map((each) => each.voters.map(nameOf));
+  }
+
   async function busiestLeader(): Promise<string> {
     let best = { node: nodes[0] as string, leads: -1 };
     for (const node of nodes) {
@@ -114,6 +128,7 @@ export async function startTestCluster(
     act,
     status,
     overview,
+    voters,
     busiestLeader,
     async caughtUp(limitMs) {
       const deadline = performance.now() + limitMs;

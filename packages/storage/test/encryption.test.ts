@@ -10,6 +10,7 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { free } from "../src/encryption/blocks.ts";
 import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
 import { encryptFiles } from "../src/encryption/encrypted-files.ts";
 import { seal, subkey, unseal } from "../src/encryption/envelope.ts";
@@ -131,6 +132,14 @@ test("the encrypted values of a batch are freed when the engine behind has them,
   assert.deepEqual(lengths(), [70_021, 22]);
   asked[0]!.done();
   assert.deepEqual(lengths(), [0, 0]);
+});
+
+test("memory that a view shares with others is not freed", () => {
+  const whole = new Uint8Array(8);
+  free(whole.subarray(0, 7));
+  assert.equal(whole.length, 8);
+  free(whole);
+  assert.equal(whole.length, 0);
 });
 
 test("an envelope opens only whole, with its key and under its label", () => {

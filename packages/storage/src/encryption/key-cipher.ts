@@ -6,16 +6,13 @@
 // itself. Its request token is one block of AES, which hides more than the ordered cipher in half the room. So records
 // that differ only in the request token lie in no particular order, and no range may begin or end among them.
 import { assert } from "@azimuth/foundation/assert.ts";
-import { requestTokenBytes } from "../keys/idempotency-key.ts";
+import { requestTokenAt, requestTokenBytes } from "../keys/idempotency-key.ts";
 import { idempotencySpace } from "../keys/spaces.ts";
 import { blockBytes, Blocks, free } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
 import { OrderedCipher } from "./ordered-cipher.ts";
 
 export type Form = 1 | 2;
-
-/** Of a record's key, before the request token: space, generation, table and token. */
-const orderedBytes = 17;
 
 export class KeyCipher {
   readonly #form: Form;
@@ -30,7 +27,7 @@ export class KeyCipher {
 
   /** True: `decrypt` gives the key back, so its value needs no copy. */
   isShort(key: Uint8Array): boolean {
-    return this.#form === 2 && key[0] === idempotencySpace && key.length === orderedBytes + requestTokenBytes;
+    return this.#form === 2 && key[0] === idempotencySpace && key.length === requestTokenAt + requestTokenBytes;
   }
 
   encrypt(keys: readonly Uint8Array[]): readonly Uint8Array[] {
@@ -41,13 +38,13 @@ export class KeyCipher {
       const key = keys[place]!;
       if (!this.isShort(key)) continue;
       const start = short.length * blockBytes;
-      for (let at = 0; at < blockBytes; at++) room.setUint8(start + at, key[orderedBytes + at]!);
+      for (let at = 0; at < blockBytes; at++) room.setUint8(start + at, key[requestTokenAt + at]!);
       short.push(encrypted[place]!);
     }
     if (short.length === 0) return encrypted;
     const tokens = this.#ofTokens.encrypt(room, short.length * blockBytes);
     short.forEach((key, place) => {
-      for (let at = 0; at < blockBytes; at++) key[2 * orderedBytes + at] = tokens[place * blockBytes + at]!;
+      for (let at = 0; at < blockBytes; at++) key[2 * requestTokenAt + at] = tokens[place * blockBytes + at]!;
     });
     free(tokens);
     return encrypted;
@@ -57,14 +54,14 @@ export class KeyCipher {
 
   /** Only for keys that were short. */
   decrypt(encrypted: readonly Uint8Array[]): readonly Uint8Array[] {
-    const tokens = this.#ofTokens.decrypt(Buffer.concat(encrypted.map((key) => key.subarray(2 * orderedBytes))));
-    return this.#ordered.decrypt(encrypted, orderedBytes).map((ordered, place) =>
+    const tokens = this.#ofTokens.decrypt(Buffer.concat(encrypted.map((key) => key.subarray(2 * requestTokenAt))));
+    return this.#ordered.decrypt(encrypted, requestTokenAt).map((ordered, place) =>
       Buffer.concat([ordered, tokens.subarray(place * blockBytes, (place + 1) * blockBytes)]));
   }
 }
 
 /** A range that began or ended among the records of one token would hold a random part of them. */
 export function assertBounds(start: Uint8Array, end: Uint8Array): void {
-  const isAmongRecords = (key: Uint8Array): boolean => key[0] === idempotencySpace && key.length > orderedBytes;
+  const isAmongRecords = (key: Uint8Array): boolean => key[0] === idempotencySpace && key.length > requestTokenAt;
   assert(!isAmongRecords(start) && !isAmongRecords(end), "a range of records begins or ends in a request token");
 }

@@ -12,6 +12,8 @@ import { tokenBytes, tokenRange, writeToken } from "./token-bytes.ts";
 export const requestTokenBytes = 16;
 
 const prefixBytes = 9;
+/** Where in a key the request token begins. */
+export const requestTokenAt = prefixBytes + tokenBytes;
 const wordMax = 0xffffffff;
 
 export function idempotencyKey(
@@ -23,7 +25,7 @@ export function idempotencyKey(
   assert(requestToken.length === requestTokenBytes, "a request token has another length");
   const key = recordPrefix(tableId, generation, tokenBytes + requestTokenBytes);
   writeToken(key, token, prefixBytes);
-  key.set(requestToken, prefixBytes + tokenBytes);
+  key.set(requestToken, requestTokenAt);
   return key;
 }
 

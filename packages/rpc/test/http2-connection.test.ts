@@ -76,6 +76,22 @@ sentence("headers in parts, with padding and a priority, are understood", async 
   assert.deepEqual(events, ["up caller", "down caller"]);
 });
 
+sentence("headers whose parts come in several reads are understood, though each read uses the same memory", async () => {
+  const ping = (text: string): Buffer => controlFrame(frameType.ping, 0, 0, Buffer.from(text));
+  const first = controlFrame(frameType.headers, 0, 1, call.subarray(0, 20));
+  const second = controlFrame(frameType.continuation, flag.endHeaders, 1, call.subarray(20));
+  const reset = controlFrame(frameType.resetStream, 0, 1, Buffer.alloc(4));
+  const events = await ends({}, (socket) => {
+    // The answer to a ping shows that what came with it was read.
+    socket.on("data", (answer: Buffer) => {
+      if (answer.includes("read one")) socket.write(Buffer.concat([ping("read two"), first]));
+      if (answer.includes("read two")) socket.write(Buffer.concat([second, reset]));
+    });
+    socket.write(Buffer.concat([...opening, ping("read one")]));
+  });
+  assert.deepEqual(events, ["up caller", "down caller"]);
+});
+
 sentence("a caller that asks for answers and takes none is cut off", async () => {
   const pings = Buffer.concat(Array.from({ length: 5000 }, () => controlFrame(frameType.ping, 0, 0, Buffer.alloc(8))));
   await ends({ waitingAnswersMax: 100 }, (socket) => {

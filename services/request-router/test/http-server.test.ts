@@ -71,6 +71,15 @@ test("every request has an id of its own", patience, async () => {
   });
 });
 
+test("a request keeps its body while later ones are read", patience, async () => {
+  await withServer({}, async ({ connect, handled }) => {
+    const bodies = ['{"a":1}', '{"b":2}', '{"c":3}'];
+    const client = connect();
+    for (const body of bodies) await client.send(post(body)).response();
+    assert.deepEqual(handled.map(({ body }) => String(body)), bodies);
+  });
+});
+
 test("a body in many pieces, and one without a length, arrive whole", patience, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();

@@ -13,14 +13,18 @@ import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { free } from "../src/encryption/blocks.ts";
 import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
 import { encryptFiles } from "../src/encryption/encrypted-files.ts";
+import { EngineCipher } from "../src/encryption/engine-cipher.ts";
 import { seal, subkey, unseal } from "../src/encryption/envelope.ts";
 import { KeyCipher } from "../src/encryption/key-cipher.ts";
 import { OrderedCipher } from "../src/encryption/ordered-cipher.ts";
-import { PairCipher } from "../src/encryption/pair-cipher.ts";
+import { packKeys } from "../src/encryption/packed-keys.ts";
+import { PairCipher, pairSpacing } from "../src/encryption/pair-cipher.ts";
 import { readClusterKey, type ClusterKey } from "../src/encryption/real-cluster-key.ts";
+import { readDataKey } from "../src/encryption/real-data-key.ts";
 import { openNodeData, type NodeData } from "../src/encryption/real-node-data.ts";
 import type { Engine, KeyValue } from "../src/engine.ts";
 import type { AppendFile, Files } from "../src/files.ts";
+import { GatheredWrites } from "../src/gather/gathered-writes.ts";
 import { generationsIn, idempotencyKey, idempotencyRange } from "../src/keys/idempotency-key.ts";
 import { createRealFiles } from "../src/real-files.ts";
 import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
@@ -46,7 +50,7 @@ test("encrypted keys keep their order, with shared beginnings of every length", 
     const more = Array.from({ length: random.integer(4) }, () => [0, 1, 254, 255, random.integer(256)][random.integer(5)]!);
     keys.push(Buffer.from([...before.subarray(0, Math.max(0, before.length - random.integer(3))), ...more]));
   }
-  const encrypted = new OrderedCipher(key).encrypt(keys.sort(Buffer.compare));
+  const encrypted = new OrderedCipher(key).encrypt(packKeys(keys.sort(Buffer.compare)));
   const order = (all: readonly Uint8Array[]) => all.slice(1).map((each, at) => Buffer.compare(all[at]!, each));
   assert.deepEqual(order(encrypted), order(keys));
 });
@@ -64,7 +68,7 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
   const long = random.bytes(47);
   const alike = Array.from({ length: 300 }, () => Buffer.concat([long.subarray(0, random.integer(33)), random.bytes(random.integer(3))]));
   const keys = [...[47, 1, 15, 0, 16, 30, 31].map((length) => random.bytes(length)), ...alike];
-  assert.deepEqual(new OrderedCipher(key).encrypt(keys).map(toHex), keys.map((plain) =>
+  assert.deepEqual(new OrderedCipher(key).encrypt(packKeys(keys)).map(toHex), keys.map((plain) =>
     Array.from(plain, (byte, at) => (offsetAfter(plain.subarray(0, at)) + byte).toString(16).padStart(4, "0")).join("")));
 });
 
@@ -72,29 +76,33 @@ test("the ordered cipher gives back the beginning of a key, over any number of s
   const cipher = new OrderedCipher(key);
   const keys = [Buffer.alloc(47), Buffer.alloc(47, 255), ...Array.from({ length: 50 }, () => random.bytes(47))];
   for (const length of [1, 15, 16, 17, 30, 31, 47]) {
-    assert.deepEqual(cipher.decrypt(cipher.encrypt(keys), length).map(toHex), keys.map((each) => toHex(each.subarray(0, length))));
+    assert.deepEqual(cipher.decrypt(cipher.encrypt(packKeys(keys)), length).map(toHex),
+      keys.map((each) => toHex(each.subarray(0, length))));
   }
 });
 
 // The request token of a transaction is a hash of an item's key, so it must not stay as it is.
-test("in form 2 a record's request token is one block of AES, and other keys are as in form 1", () => {
-  const ordered = (plain: Uint8Array) => toHex(new OrderedCipher(subkey(key, "keys")).encrypt([plain])[0]!);
+test("from form 2 on a record's request token is one block of AES, and other keys are as in form 1", () => {
+  const ordered = (plain: Uint8Array) => toHex(new OrderedCipher(subkey(key, "keys")).encrypt(packKeys([plain]))[0]!);
   const block = (plain: Uint8Array) => toHex(createCipheriv("aes-256-ecb", subkey(key, "request tokens"), null).update(plain));
   const records = [1, 2].map((table) => idempotencyKey(table, 9, toHex(random.bytes(8)), random.bytes(16)));
   const others = [Buffer.alloc(33, "i"), Buffer.alloc(17, "r"), Buffer.alloc(34, "r")];
   const keys = [...others, ...records, ...others];
-  assert.deepEqual(new KeyCipher(key, 1).encrypt(keys).map(toHex), keys.map(ordered));
-  assert.deepEqual(new KeyCipher(key, 2).encrypt(keys).map(toHex), keys.map((each) =>
+  assert.deepEqual(new KeyCipher(key, 1).encrypt(packKeys(keys)).map(toHex), keys.map(ordered));
+  assert.deepEqual(new KeyCipher(key, 3).encrypt(packKeys(keys)).map(toHex), keys.map((each) =>
     (records.includes(each) ? ordered(each.subarray(0, 17)) + block(each.subarray(17)) : ordered(each))));
 });
 
 test("a value is AES in counter mode from the block before it, and no counter is used twice", () => {
-  // The long ones make several pieces of a batch, one of them beyond the cipher's own memory.
+  // The long ones lie across the pieces of a batch.
   const lengths = [...Array(40).keys(), 30_000, 40_000, 5, 1_100_000, 65_536 - 23, 0];
-  const pairs = lengths.map((length) => ({ key: random.bytes(3), value: random.bytes(length) }));
+  const pairs = lengths.map((length, at) => ({ kind: "put", key: Buffer.of(at, 1, 2), value: random.bytes(length) } as const));
+  const writes = new GatheredWrites(pairSpacing);
+  writes.add(pairs.toReversed());
   const cipher = new PairCipher(key, random);
   const stored = [cipher, cipher, new PairCipher(key, random)]
-    .flatMap((each) => each.encrypt(pairs).values).map((each) => Buffer.from(each));
+    .flatMap((each) => each.encrypt(writes, writes.condensedPlaces(), Buffer.alloc(2 << 20).subarray(8)))
+    .map((each) => Buffer.from(each));
   const expected = [...pairs, ...pairs, ...pairs].map((pair) => toHex(pair.key) + toHex(pair.value));
   assert.deepEqual(
     stored.map((each) => toHex(createDecipheriv("aes-256-ctr", key, each.subarray(0, 16)).update(each.subarray(16)))),
@@ -124,14 +132,36 @@ test("appends of every length are one stream, whose buffers are freed when they 
   file.close();
 });
 
-test("the encrypted values of a batch are freed when the engine behind has them, and no sooner", () => {
+test("an outcome of up to 15 bytes is one block of AES in CBC mode from its record's encrypted token", () => {
+  const cipher = new EngineCipher(key, 3, random);
+  const records = Array.from({ length: 18 }, (_, length) =>
+    ({ kind: "put", key: idempotencyKey(5, length, "0123456789abcdef", random.bytes(16)), value: random.bytes(length) } as const));
+  const writes = new GatheredWrites(pairSpacing);
+  writes.add(records);
+  const stored = cipher.encryptWrites(writes).operations as readonly KeyValue[];
+  assert.deepEqual(stored.slice(0, 16).map(({ value }) => toHex(value)), records.slice(0, 16).map(({ value }, at) =>
+    toHex(createCipheriv("aes-256-cbc", subkey(key, "outcomes"), stored[at]!.key.subarray(-16))
+      .update(Buffer.concat([value, Buffer.alloc(15 - value.length), Buffer.of(value.length)])))));
+  const copies = () => stored.map((pair) => ({ key: pair.key, value: Buffer.from(pair.value) }));
+  assert.deepEqual(inHex(cipher.decryptPairs(copies())), inHex(records));
+  const found = cipher.decryptValues([key, ...stored.map((pair) => pair.key)], [undefined, ...copies().map(({ value }) => value)]);
+  assert.deepEqual(found.map((value) => value && toHex(value)), [undefined, ...records.map(({ value }) => toHex(value))]);
+});
+
+test("the memory of a batch's encrypted values is used again when the engine behind has them, and no sooner", () => {
   const asked: { operations: KeyValue[]; done: () => void }[] = [];
   const behind = { write: (operations: KeyValue[], done: () => void) => asked.push({ operations, done }) };
-  encryptEngine(behind as unknown as Engine, key, { ...doors, form: 2 }).write([put("a", "x".repeat(70_000)), put("b", "y")], () => {});
-  const lengths = () => asked[0]!.operations.map(({ value }) => value.length);
-  assert.deepEqual(lengths(), [70_021, 22]);
+  const engine = encryptEngine(behind as unknown as Engine, key, { ...doors, form: 3 });
+  const memoryOfNext = (bytes: number) => {
+    engine.write([put("a", "x".repeat(bytes))], () => {});
+    return asked.at(-1)!.operations[0]!.value.buffer;
+  };
+  const first = memoryOfNext(1);
+  assert.ok(memoryOfNext(1) !== first);
   asked[0]!.done();
-  assert.deepEqual(lengths(), [0, 0]);
+  const large = memoryOfNext(3 << 20);
+  asked[2]!.done();
+  assert.ok(large !== first && memoryOfNext(1) === first && memoryOfNext(1) !== first);
 });
 
 test("memory that a view shares with others is not freed", () => {
@@ -222,39 +252,42 @@ test("a new directory keeps records short, and finds, lists and drops them by ge
   const raw = await new Promise<Engine>((done, onFatal) => openRocksDbEngine({ ...doors, path, onFatal }, done));
   const stored = await collect(raw, { start: Buffer.of(0), end: Buffer.alloc(3, 0xff) });
   await close(raw);
-  assert.deepEqual(stored.slice(1, -1).map((pair) => [pair.key.length, pair.value.length]), kept.map(() => [50, 28]));
+  assert.deepEqual(stored.slice(1, -1).map((pair) => [pair.key.length, pair.value.length]), kept.map(() => [50, 16]));
 });
 
-// Commit 5692d42 brought form 1; the directory was written by the last version that knew no other.
-test("a directory of form 1 is read and written, and stays in that form", async () => {
-  const directory = join(folder, "form-1");
-  cpSync(join(import.meta.dirname, "encrypted-form-1"), directory, { recursive: true });
-  const itsKey = { file: "the.key", key: Buffer.alloc(32, 7) };
-  const record = (name: string) =>
-    ({ kind: "put", key: idempotencyKey(5, 9, "0123456789abcdef", Buffer.from(name)), value: Buffer.from("outcome") } as const);
-  const [earlier, later] = [record("a request's name"), record("the next request")];
-  const dataKey = readFileSync(join(directory, "data-key"));
-  const first = await openNode(directory, itsKey);
-  await write(first.database, later);
-  await close(first.database);
+// Commits 5692d42 and e84b8dc brought the forms; each directory was written by the last version that knew no later one.
+for (const [form, formAfter] of [[1, 1], [2, 3]]) {
+  test(`a directory of form ${form} is read and written, and is then of form ${formAfter}`, async () => {
+    const directory = join(folder, `form-${form}`);
+    cpSync(join(import.meta.dirname, `encrypted-form-${form}`), directory, { recursive: true });
+    const itsKey = { file: "the.key", key: Buffer.alloc(32, 7) };
+    const record = (name: string) =>
+      ({ kind: "put", key: idempotencyKey(5, 9, "0123456789abcdef", Buffer.from(name)), value: Buffer.from("outcome") } as const);
+    const [earlier, later] = [record("a request's name"), record("the next request")];
+    const before = readDataKey(directory, itsKey)!;
+    assert.equal(before.form, form);
+    const first = await openNode(directory, itsKey);
+    await write(first.database, later);
+    await close(first.database);
 
-  const { database, protect } = await openNode(directory, itsKey);
-  const found = await getMany(database, [earlier.key, later.key]);
-  const pairs = await collect(database, everything);
-  await close(database);
-  assert.deepEqual(found.map((value) => value && Buffer.from(value).toString()), ["outcome", "outcome"]);
-  assert.deepEqual(inHex(pairs), inHex([put("item", "its value") as KeyValue, earlier, later]));
-  const log = protect(createRealFiles({ directory: join(directory, "log"), onFatal: assert.fail })).open("log-000000000001");
-  assert.equal(Buffer.from(log.read(3, 100)).toString(), "entry of the log");
-  log.close();
-  assert.deepEqual(readFileSync(join(directory, "data-key")), dataKey);
-});
+    const { database, protect } = await openNode(directory, itsKey);
+    const found = await getMany(database, [earlier.key, later.key]);
+    const pairs = await collect(database, everything);
+    await close(database);
+    assert.deepEqual(found.map((value) => value && Buffer.from(value).toString()), ["outcome", "outcome"]);
+    assert.deepEqual(inHex(pairs).sort(), inHex([put("item", "its value") as KeyValue, earlier, later]).sort());
+    const log = protect(createRealFiles({ directory: join(directory, "log"), onFatal: assert.fail })).open("log-000000000001");
+    assert.equal(Buffer.from(log.read(3, 100)).toString(), "entry of the log");
+    log.close();
+    assert.deepEqual(readDataKey(directory, itsKey), { key: before.key, form: formAfter });
+  });
+}
 
 test("versions that know only form 1 cannot open a new data key, and this one refuses a later form", async () => {
   const directory = join(folder, "later");
   const file = join(directory, "data-key");
   await close((await openNode(directory, clusterKey)).database);
   assert.equal(unseal(readFileSync(file), { key, label: "data-key" }), undefined);
-  writeFileSync(file, seal(Uint8Array.of(3, ...key), { key, label: "data-key with form" }, random));
+  writeFileSync(file, seal(Uint8Array.of(4, ...key), { key, label: "data-key with form" }, random));
   await assert.rejects(openNode(directory, clusterKey), /was encrypted by a newer version of Azimuth/);
 });

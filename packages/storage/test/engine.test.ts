@@ -63,8 +63,12 @@ describeEngine("memory engine behind those that gather writes and recall what wa
 
 describeEngine("RocksDB engine", () => rocksDbBehind((engine) => engine));
 
-describeEngine("encrypted RocksDB engine", () =>
-  rocksDbBehind((engine) => encryptEngine(engine, Buffer.alloc(32, 7), { form: 2, clock, random: createSeededRandom("nonces") })));
+const encrypted = (engine: Engine) => encryptEngine(engine, Buffer.alloc(32, 7), { form: 3, clock, random: createSeededRandom("nonces") });
+
+describeEngine("encrypted RocksDB engine", () => rocksDbBehind(encrypted));
+
+describeEngine("encrypted RocksDB engine behind the one that gathers writes", () =>
+  rocksDbBehind((engine) => new GatheringEngine(encrypted(engine), clock)));
 
 function rocksDbBehind(wrap: (engine: Engine) => Engine): Promise<EngineUnderTest> {
   const path = mkdtempSync(join(tmpdir(), "azimuth-engine-"));

@@ -1,16 +1,17 @@
 // An engine that shows the engine behind it neither keys nor values. It stands directly in front of RocksDB, behind the
 // gathering and recalling engines, so writes arrive in large batches and items in memory cost nothing.
 //
-// The engine behind has to keep and give out copies, as RocksDB does: values are freed when they are written, and
-// decrypted in place.
+// The engine behind has to keep and give out copies, as RocksDB does: the memory of written values is used again,
+// and values are decrypted in place.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import type { Engine, EngineReader, KeyValue, WriteOperation } from "../engine.ts";
-import { free } from "./blocks.ts";
-import { subkey } from "./envelope.ts";
-import { assertBounds, KeyCipher, type Form } from "./key-cipher.ts";
-import { PairCipher } from "./pair-cipher.ts";
+import type { Engine, EngineReader } from "../engine.ts";
+import { GatheredWrites } from "../gather/gathered-writes.ts";
+import type { TakesGathered } from "../gather/gathering-engine.ts";
+import { EngineCipher } from "./engine-cipher.ts";
+import { assertBounds, type Form } from "./key-cipher.ts";
+import { pairSpacing } from "./pair-cipher.ts";
 
 export interface EngineEncryption {
   readonly form: Form;
@@ -18,36 +19,32 @@ export interface EngineEncryption {
   readonly random: Random;
 }
 
-const noKey = new Uint8Array(0);
-
-export function encryptEngine(engine: Engine, dataKey: Uint8Array, { form, clock, random }: EngineEncryption): Engine {
-  const ofKeys = new KeyCipher(dataKey, form);
-  const ofPairs = new PairCipher(subkey(dataKey, "values"), random);
+export function encryptEngine(
+  engine: Engine, dataKey: Uint8Array, { form, clock, random }: EngineEncryption,
+): Engine & TakesGathered {
+  const cipher = new EngineCipher(dataKey, form, random);
   const range = (start: Uint8Array, end: Uint8Array) => {
     assertBounds(start, end);
-    return ofKeys.encrypt([start, end]) as [Uint8Array, Uint8Array];
+    return cipher.encryptKeys([start, end]) as [Uint8Array, Uint8Array];
   };
-  const decrypt = (stored: readonly KeyValue[]): readonly KeyValue[] => {
-    const pairs = ofPairs.decrypt(stored.map(({ value }) => value));
-    // A value that carries no key has a short one, unless its key is the empty one.
-    const short = stored.filter(({ key }, place) => pairs[place]!.key.length === 0 && key.length > 0);
-    if (short.length === 0) return pairs;
-    const keys = ofKeys.decrypt(short.map(({ key }) => key));
-    let next = 0;
-    return pairs.map((pair, place) => (stored[place] === short[next] ? { ...pair, key: keys[next++]! } : pair));
+  const writeGathered = (writes: GatheredWrites, done: () => void): void => {
+    const { operations, release } = cipher.encryptWrites(writes);
+    engine.write(operations, () => {
+      release();
+      done();
+    });
   };
 
   const readerOf = (reader: EngineReader): EngineReader & JoinedGets => ({
-    ...joinGets(clock, (keys, done) => reader.get(ofKeys.encrypt(keys), (stored) => {
-      const pairs = ofPairs.decrypt(stored.filter((value) => value !== undefined));
-      let next = 0;
-      done(stored.map((value) => value && pairs[next++]!.value));
-    })),
+    ...joinGets(clock, (plainKeys, done) => {
+      const keys = cipher.encryptKeys(plainKeys);
+      reader.get(keys, (stored) => done(cipher.decryptValues(keys, stored)));
+    }),
     iterate(options) {
       const [start, end] = range(options.start, options.end);
       const iterator = reader.iterate({ ...options, start, end });
       return {
-        next: (bytesMax, done) => iterator.next(bytesMax, (pairs, isLast) => done(decrypt(pairs), isLast)),
+        next: (bytesMax, done) => iterator.next(bytesMax, (pairs, isLast) => done(cipher.decryptPairs(pairs), isLast)),
         close: () => iterator.close(),
       };
     },
@@ -56,19 +53,12 @@ export function encryptEngine(engine: Engine, dataKey: Uint8Array, { form, clock
   const latest = readerOf(engine);
   return {
     ...latest,
+    spacing: pairSpacing,
+    writeGathered,
     write(operations, done) {
-      const keys = ofKeys.encrypt(keysIn(operations));
-      const { values, pieces } = ofPairs.encrypt(operations.filter((operation) => operation.kind === "put")
-        .map((put) => (ofKeys.isShort(put.key) ? { key: noKey, value: put.value } : put)));
-      let [nextKey, nextValue] = [0, 0];
-      engine.write(operations.map(({ kind }): WriteOperation => {
-        const key = keys[nextKey++]!;
-        if (kind === "put") return { kind, key, value: values[nextValue++]! };
-        return kind === "delete" ? { kind, key } : { kind, start: key, end: keys[nextKey++]! };
-      }), () => {
-        for (const piece of pieces) free(piece);
-        done();
-      });
+      const writes = new GatheredWrites(pairSpacing);
+      writes.add(operations);
+      writeGathered(writes, done);
     },
     snapshot() {
       const snapshot = engine.snapshot();
@@ -122,15 +112,4 @@ function joinGets(clock: Clock, get: EngineReader["get"]): JoinedGets {
       for (const key of more) keys.push(key);
     },
   };
-}
-
-function keysIn(operations: readonly WriteOperation[]): readonly Uint8Array[] {
-  const keys: Uint8Array[] = [];
-  for (const operation of operations) {
-    if (operation.kind === "delete-range") {
-      assertBounds(operation.start, operation.end);
-      keys.push(operation.start, operation.end);
-    } else keys.push(operation.key);
-  }
-  return keys;
 }

@@ -48,7 +48,7 @@ export function isSealed(bytes: Uint8Array): boolean {
 /** HKDF with SHA-256. No key serves two purposes. */
 export function subkey(
   key: Uint8Array,
-  purpose: "envelope" | "log" | "keys" | "request tokens" | "values",
+  purpose: "envelope" | "log" | "outcomes" | "keys" | "request tokens" | "values",
   salt: Uint8Array = new Uint8Array(0),
 ): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", key, salt, purpose, keyBytes));

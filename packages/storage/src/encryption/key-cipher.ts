@@ -1,18 +1,19 @@
 // Encrypts the keys of the engine, in the form of the node's directory. In form 1 every key goes through the ordered
 // cipher, and its value carries a copy for iterators.
 //
-// Form 2 makes the records of answered requests (keys/idempotency-key.ts) short, because every write leaves one and
-// every compaction copies it. A record's value carries no key: iterators, which seldom meet one, decrypt the key
-// itself. Its request token is one block of AES, which hides more than the ordered cipher in half the room. So records
-// that differ only in the request token lie in no particular order, and no range may begin or end among them.
+// Later forms make the records of answered requests (keys/idempotency-key.ts) short, because every write leaves one and
+// every compaction copies it. A record's value need not carry its key: iterators, which seldom meet one, decrypt the
+// key itself. Its request token is one block of AES, which hides more than the ordered cipher in half the room. So
+// records that differ only in the request token lie in no particular order, and no range may begin or end among them.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { requestTokenAt, requestTokenBytes } from "../keys/idempotency-key.ts";
 import { idempotencySpace } from "../keys/spaces.ts";
-import { blockBytes, Blocks, free } from "./blocks.ts";
+import { blockBytes, Blocks, free, viewOf } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
 import { OrderedCipher } from "./ordered-cipher.ts";
+import type { PackedKeys } from "./packed-keys.ts";
 
-export type Form = 1 | 2;
+export type Form = 1 | 2 | 3;
 
 export class KeyCipher {
   readonly #form: Form;
@@ -26,31 +27,33 @@ export class KeyCipher {
   }
 
   /** True: `decrypt` gives the key back, so its value needs no copy. */
-  isShort(key: Uint8Array): boolean {
-    return this.#form === 2 && key[0] === idempotencySpace && key.length === requestTokenAt + requestTokenBytes;
+  isShort(memory: Uint8Array, start: number, end: number): boolean {
+    return this.#form > 1 && end - start === requestTokenAt + requestTokenBytes && memory[start] === idempotencySpace;
   }
 
-  encrypt(keys: readonly Uint8Array[]): readonly Uint8Array[] {
-    const encrypted = this.#ordered.encrypt(keys, this.#tailBytesOf);
-    const room = this.#ofTokens.room(keys.length * blockBytes);
-    const short: Uint8Array[] = [];
-    for (let place = 0; place < keys.length; place++) {
-      const key = keys[place]!;
-      if (!this.isShort(key)) continue;
-      const start = short.length * blockBytes;
-      for (let at = 0; at < blockBytes; at++) room.setUint8(start + at, key[requestTokenAt + at]!);
-      short.push(encrypted[place]!);
+  encrypt(keys: PackedKeys): readonly Uint8Array[] {
+    const { memory, starts, ends } = keys;
+    const tails = starts.map((start, each) => (this.isShort(memory, start, ends[each]!) ? requestTokenBytes : 0));
+    const encrypted = this.#ordered.encrypt(keys, tails);
+    const [plain, room] = [viewOf(memory), this.#ofTokens.room(starts.length * blockBytes)];
+    let at = 0;
+    for (let each = 0; each < tails.length; each++) {
+      if (tails[each] === 0) continue;
+      for (let from = ends[each]! - blockBytes; from < ends[each]!; from += 4, at += 4) {
+        room.setInt32(at, plain.getInt32(from, true), true);
+      }
     }
-    if (short.length === 0) return encrypted;
-    const tokens = this.#ofTokens.encrypt(room, short.length * blockBytes);
-    short.forEach((key, place) => {
-      for (let at = 0; at < blockBytes; at++) key[2 * requestTokenAt + at] = tokens[place * blockBytes + at]!;
-    });
+    if (at === 0) return encrypted;
+    const tokens = this.#ofTokens.encrypt(room, at);
+    at = 0;
+    for (let each = 0; each < tails.length; each++) {
+      if (tails[each] === 0) continue;
+      const key = encrypted[each]!;
+      for (let byte = 0; byte < blockBytes; byte++) key[2 * requestTokenAt + byte] = tokens[at++]!;
+    }
     free(tokens);
     return encrypted;
   }
-
-  readonly #tailBytesOf = (key: Uint8Array): number => (this.isShort(key) ? requestTokenBytes : 0);
 
   /** Only for keys that were short. */
   decrypt(encrypted: readonly Uint8Array[]): readonly Uint8Array[] {

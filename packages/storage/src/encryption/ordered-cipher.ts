@@ -6,6 +6,7 @@
 // The offset is the CBC-MAC of the bytes before, in blocks of up to 15 bytes and their count. Only a last block has
 // fewer than 15, so no message begins another, as CBC-MAC requires.
 import { blockBytes, Blocks, free, pieceBytes, viewOf } from "./blocks.ts";
+import type { PackedKeys } from "./packed-keys.ts";
 
 const stepBytes = blockBytes - 1;
 /** So many offsets leave room for every byte below 2¹⁶. */
@@ -14,15 +15,25 @@ const offsets = 0x10000 - 0xff;
 const keysAtOnce = pieceBytes / (stepBytes + 1) / blockBytes;
 
 interface Work {
-  readonly key: Uint8Array;
+  /** Where the key begins in the memory of all. */
+  readonly keyAt: number;
   /** How many bytes of the key are encrypted here. */
   readonly length: number;
   /** So many bytes of its first step are those of the key before it, and get that key's codes. */
   readonly shared: number;
-  /** Where the encrypted key begins in the memory of all. */
+  /** Where the encrypted key begins in the memory of all, and where that of the key before it does. */
   readonly codesAt: number;
+  readonly sharedAt: number;
   /** Where the last step left the state of its MAC. */
   stateAt: number;
+}
+
+interface Step {
+  readonly memory: Uint8Array;
+  /** The place in each key at which the step begins. */
+  readonly from: number;
+  readonly room: DataView;
+  readonly codes: DataView;
 }
 
 const firstStates: DataView = new DataView(new ArrayBuffer(blockBytes));
@@ -34,40 +45,46 @@ export class OrderedCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** The last `tailBytesOf(key)` bytes are left out; as many at the end of the result are for the caller to fill. */
-  encrypt(keys: readonly Uint8Array[], tailBytesOf = (_key: Uint8Array): number => 0): readonly Uint8Array[] {
-    const { buffer, byteOffset } = Buffer.allocUnsafe(keys.reduce((sum, { length }) => sum + 2 * length, 0));
+  /** The last `tails[n]` bytes of key n are left out; as many at the end of its result are for the caller to fill. */
+  encrypt({ memory, starts, ends }: PackedKeys, tails: readonly number[] = []): readonly Uint8Array[] {
+    let bytes = 0;
+    for (let each = 0; each < starts.length; each++) bytes += 2 * (ends[each]! - starts[each]!) - (tails[each] ?? 0);
+    const { buffer, byteOffset } = Buffer.allocUnsafe(bytes);
     const codes = new DataView(buffer);
     const encrypted: Uint8Array[] = [];
     let codesAt = byteOffset;
-    while (encrypted.length < keys.length) {
+    for (let first = 0; first < starts.length; first += keysAtOnce) {
       const some: Work[] = [];
-      for (const key of keys.slice(encrypted.length, encrypted.length + keysAtOnce)) {
-        const length = key.length - tailBytesOf(key);
-        some.push({ key, length, shared: sharedBytes(some.at(-1), key, length), codesAt, stateAt: 0 });
-        encrypted.push(new Uint8Array(buffer, codesAt, key.length + length));
-        codesAt += key.length + length;
+      let before: Work | undefined;
+      for (let each = first; each < Math.min(starts.length, first + keysAtOnce); each++) {
+        const [keyAt, tail] = [starts[each]!, tails[each] ?? 0];
+        const length = ends[each]! - keyAt - tail;
+        const shared = before === undefined ? 0 : sharedBytes(memory, before, keyAt, length);
+        before = { keyAt, length, shared, codesAt, sharedAt: before?.codesAt ?? 0, stateAt: 0 };
+        some.push(before);
+        encrypted.push(new Uint8Array(buffer, codesAt, 2 * length + tail));
+        codesAt += 2 * length + tail;
       }
-      this.#fill(codes, some);
+      this.#fill(memory, codes, some);
     }
     return encrypted;
   }
 
   /** All keys advance together, by 15 bytes for each native call. */
-  #fill(codes: DataView, all: readonly Work[]): void {
+  #fill(memory: Uint8Array, codes: DataView, all: readonly Work[]): void {
     const room = this.#blocks.room(pieceBytes);
     let states = firstStates;
     for (let from = 0, open = all; open.length > 0; from += stepBytes) {
       let at = 0;
-      for (const work of open) at = writePrefixes(work, from, states, room, at);
+      const step = { memory, from, room, codes };
+      for (const work of open) at = writePrefixes(work, step, states, at);
       if (from > 0) free(states);
       states = viewOf(this.#blocks.encrypt(room, at));
       at = 0;
-      for (const work of open) at = addOffsets(work, from, states, codes, at);
+      for (const work of open) at = addOffsets(work, step, states, at);
       open = open.filter(({ length }) => length > from + stepBytes);
     }
     free(states);
-    for (let at = 1; at < all.length; at++) copyShared(all[at - 1]!, all[at]!, codes);
   }
 
   /** The first `length` bytes of each key. An offset needs the byte before it, so each byte takes a native call. */
@@ -91,17 +108,17 @@ export class OrderedCipher {
   }
 }
 
-function sharedBytes(before: Work | undefined, key: Uint8Array, length: number): number {
-  if (before === undefined) return 0;
+function sharedBytes(memory: Uint8Array, before: Work, keyAt: number, length: number): number {
   const most = Math.min(before.length, length, stepBytes);
   let shared = 0;
-  while (shared < most && before.key[shared] === key[shared]) shared++;
+  while (shared < most && memory[before.keyAt + shared] === memory[keyAt + shared]) shared++;
   return shared;
 }
 
 /** Writes a block for each prefix of the step's bytes, from the shared ones to all of them. Returns where they end. */
-function writePrefixes(work: Work, from: number, states: DataView, room: DataView, start: number): number {
-  const { key, stateAt } = work;
+function writePrefixes(work: Work, { memory, from, room }: Step, states: DataView, start: number): number {
+  const { stateAt } = work;
+  const keyAt = work.keyAt + from;
   const length = Math.min(stepBytes, work.length - from);
   const shared = from === 0 ? work.shared : 0;
   let first = states.getInt32(stateAt, true);
@@ -117,7 +134,7 @@ function writePrefixes(work: Work, from: number, states: DataView, room: DataVie
       at += blockBytes;
     }
     if (count === length) return at;
-    const byte = key[from + count]! << (8 * (count & 3));
+    const byte = memory[keyAt + count]! << (8 * (count & 3));
     if (count < 4) first ^= byte;
     else if (count < 8) second ^= byte;
     else if (count < 12) third ^= byte;
@@ -125,12 +142,14 @@ function writePrefixes(work: Work, from: number, states: DataView, room: DataVie
   }
 }
 
-function addOffsets(work: Work, from: number, macs: DataView, codes: DataView, start: number): number {
-  const { key, codesAt } = work;
+function addOffsets(work: Work, { memory, from, codes }: Step, macs: DataView, start: number): number {
+  const { keyAt, codesAt, sharedAt } = work;
   const end = Math.min(work.length, from + stepBytes);
+  let place = from;
+  for (; place < work.shared; place++) codes.setUint16(codesAt + 2 * place, codes.getUint16(sharedAt + 2 * place));
   let at = start;
-  for (let place = from === 0 ? work.shared : from; place < end; place++, at += blockBytes) {
-    codes.setUint16(codesAt + 2 * place, offsetAt(macs, at) + key[place]!);
+  for (; place < end; place++, at += blockBytes) {
+    codes.setUint16(codesAt + 2 * place, offsetAt(macs, at) + memory[keyAt + place]!);
   }
   work.stateAt = at;
   return at + blockBytes;
@@ -138,8 +157,4 @@ function addOffsets(work: Work, from: number, macs: DataView, codes: DataView, s
 
 function offsetAt(macs: DataView, at: number): number {
   return (macs.getInt32(at, true) >>> 2) % offsets;
-}
-
-function copyShared(before: Work, { codesAt, shared }: Work, codes: DataView): void {
-  for (let at = 0; at < 2 * shared; at += 2) codes.setUint16(codesAt + at, codes.getUint16(before.codesAt + at));
 }

@@ -4,15 +4,20 @@
 //
 // A batch is one stream under a fresh random nonce, and each pair begins at a block of it. So a whole batch takes one
 // cipher, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates.
-// The key is empty where it can be decrypted itself (key-cipher.ts).
+// Form 2 left the key empty where it can be decrypted itself (key-cipher.ts).
 import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue } from "../engine.ts";
+import type { GatheredWrites, Spacing } from "../gather/gathered-writes.ts";
 import { blockBytes, Blocks, free, pieceBytes, viewOf } from "./blocks.ts";
 
 const nonceBytes = 12;
 const lengthBytes = 4;
+const headBytes = blockBytes + lengthBytes;
+
+/** Gathers each pair as it is stored, so that the memory of a batch is encrypted as it is. */
+export const pairSpacing: Spacing = (used) => inWholeBlocks(used) + headBytes;
 
 export class PairCipher {
   readonly #key: KeyObject;
@@ -25,30 +30,30 @@ export class PairCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** The values lie in the pieces, which the caller frees when it has stored them. */
-  encrypt(pairs: readonly KeyValue[]): Record<"values" | "pieces", readonly Uint8Array[]> {
+  /** Of writes with `pairSpacing`. The values lie in `into`, which has the size of the writes' memory at least. */
+  encrypt(writes: GatheredWrites, places: readonly number[], into: Uint8Array): readonly Uint8Array[] {
+    const { memory } = writes;
+    const [plain, stored] = [viewOf(memory), viewOf(into)];
+    for (const place of places) {
+      plain.setUint32(writes.keyAt(place) - lengthBytes, writes.valueAt(place) - writes.keyAt(place));
+    }
     const nonce = this.#random.bytes(nonceBytes);
     const stream = createCipheriv("aes-256-ctr", this.#key, Buffer.concat([nonce], blockBytes));
-    const [values, pieces]: [Uint8Array[], Uint8Array[]] = [[], []];
-    let block = 0;
-    while (values.length < pairs.length) {
-      let [to, bytes] = [values.length, 0];
-      while (to < pairs.length && bytes < pieceBytes) bytes += inWholeBlocks(storedBytes(pairs[to++]!));
-      const some = pairs.slice(values.length, to);
-      const piece = stream.update(layOut(some, this.#blocks.room(bytes), bytes));
-      const { buffer, byteOffset } = piece;
-      const heads = viewOf(piece);
-      let at = 0;
-      for (const pair of some) {
-        for (let byte = 0; byte < nonceBytes; byte++) piece[at + byte] = nonce[byte]!;
-        heads.setUint32(at + nonceBytes, block + at / blockBytes + 1);
-        values.push(new Uint8Array(buffer, byteOffset + at, storedBytes(pair)));
-        at += inWholeBlocks(storedBytes(pair));
-      }
-      block += bytes / blockBytes;
-      pieces.push(piece);
+    for (let at = 0; at < memory.length; at += pieceBytes) {
+      const piece = stream.update(memory.subarray(at, at + pieceBytes));
+      into.set(piece, at);
+      free(piece);
     }
-    return { values, pieces };
+    const [first, second, third] = [0, 4, 8].map((at) => viewOf(nonce).getInt32(at, true)) as [number, number, number];
+    const { buffer, byteOffset } = into;
+    return places.map((place) => {
+      const at = writes.keyAt(place) - headBytes;
+      stored.setInt32(at, first, true);
+      stored.setInt32(at + 4, second, true);
+      stored.setInt32(at + 8, third, true);
+      stored.setUint32(at + nonceBytes, at / blockBytes + 1);
+      return new Uint8Array(buffer, byteOffset + at, writes.endOf(place) - at);
+    });
   }
 
   /** Decrypts in place, so that a pair which is kept holds no memory of its neighbours. */
@@ -64,28 +69,11 @@ export class PairCipher {
     for (const stored of views) at = applyStream(stored, stream, at);
     free(stream);
     return values.map((stored, place) => {
-      const valueAt = blockBytes + lengthBytes + views[place]!.getUint32(blockBytes);
+      const valueAt = headBytes + views[place]!.getUint32(blockBytes);
       assert(valueAt <= stored.length, "a value in RocksDB was not encrypted with this node's data key");
-      return { key: stored.subarray(blockBytes + lengthBytes, valueAt), value: stored.subarray(valueAt) };
+      return { key: stored.subarray(headBytes, valueAt), value: stored.subarray(valueAt) };
     });
   }
-}
-
-/** Leaves a block in front of each pair, for its nonce and number. */
-function layOut(pairs: readonly KeyValue[], room: DataView, bytes: number): Uint8Array {
-  const plain = new Uint8Array(room.buffer, 0, bytes);
-  let at = 0;
-  for (const pair of pairs) {
-    room.setUint32(at + blockBytes, pair.key.length);
-    plain.set(pair.key, at + blockBytes + lengthBytes);
-    plain.set(pair.value, at + blockBytes + lengthBytes + pair.key.length);
-    at += inWholeBlocks(storedBytes(pair));
-  }
-  return plain;
-}
-
-function storedBytes({ key, value }: KeyValue): number {
-  return blockBytes + lengthBytes + key.length + value.length;
 }
 
 function inWholeBlocks(bytes: number): number {

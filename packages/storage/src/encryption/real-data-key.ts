@@ -1,5 +1,5 @@
 // A node's data key: random, and kept in its directory in an envelope under the cluster key. The file's presence is
-// what makes a directory an encrypted one, and it says in which form the engine's keys are (key-cipher.ts):
+// what makes a directory an encrypted one, and it says in which form the engine's pairs are (engine-cipher.ts):
 //
 //   form 1       key:32, under the label "data-key"
 //   later forms  form:1 · key:32, under another label, so that versions which know only form 1 cannot open it
@@ -18,7 +18,7 @@ export interface DataKey {
 
 const fileName = "data-key";
 const labelWithForm = "data-key with form";
-const newestForm = 2;
+const newestForm = 3;
 
 export function hasDataKey(directory: string): boolean {
   return existsSync(join(directory, fileName));
@@ -39,13 +39,20 @@ export function readDataKey(directory: string, clusterKey: ClusterKey | undefine
   if (content === undefined) {
     throw new KeyProblem(`The key in ${clusterKey.file} is not the one that ${directory} is encrypted with.`);
   }
-  if (content[0] !== newestForm) throw new KeyProblem(`${directory} was encrypted by a newer version of Azimuth.`);
-  return { key: content.subarray(1), form: newestForm };
+  const [form] = content;
+  if (form !== 2 && form !== 3) throw new KeyProblem(`${directory} was encrypted by a newer version of Azimuth.`);
+  return { key: content.subarray(1), form };
 }
 
-export function makeDataKey(directory: string, { key }: ClusterKey, random: Random): DataKey {
-  const dataKey = random.forSecrets().bytes(keyBytes);
+/**
+ * The key to write with; a directory without one gets it. Form 3 reads all of form 2, so such a directory only gets the
+ * new number, which keeps out the versions that could not read what is written next.
+ */
+export function settleDataKey(directory: string, clusterKey: ClusterKey, random: Random): DataKey {
+  const found = readDataKey(directory, clusterKey);
+  if (found !== undefined && found.form !== 2) return found;
+  const dataKey = found?.key ?? random.forSecrets().bytes(keyBytes);
   const content = Uint8Array.of(newestForm, ...dataKey);
-  replaceFile(join(directory, fileName), seal(content, { key, label: labelWithForm }, random));
+  replaceFile(join(directory, fileName), seal(content, { key: clusterKey.key, label: labelWithForm }, random));
   return { key: dataKey, form: newestForm };
 }

@@ -9,12 +9,13 @@ import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Engine, KeyValue } from "../engine.ts";
 import type { Files } from "../files.ts";
+import type { EngineBehind } from "../gather/gathering-engine.ts";
 import { durabilityOf, thisSystem } from "../real-durability.ts";
 import { openRocksDbEngine, type RocksDbEngineOptions } from "../rocksdb-engine.ts";
 import { encryptEngine } from "./encrypted-engine.ts";
 import { encryptFiles } from "./encrypted-files.ts";
 import { KeyProblem, type ClusterKey } from "./real-cluster-key.ts";
-import { makeDataKey, readDataKey } from "./real-data-key.ts";
+import { readDataKey, settleDataKey } from "./real-data-key.ts";
 
 export interface NodeDataOptions extends Omit<RocksDbEngineOptions, "path"> {
   readonly directory: string;
@@ -23,7 +24,7 @@ export interface NodeDataOptions extends Omit<RocksDbEngineOptions, "path"> {
 }
 
 export interface NodeData {
-  readonly database: Engine;
+  readonly database: EngineBehind;
   readonly databasePath: string;
   /** The door through which the files of the log's folder are to be used. */
   protect(files: Files): Files;
@@ -54,7 +55,7 @@ async function openEncrypted(options: NodeDataOptions, clusterKey: ClusterKey): 
   // Both locks are held before the data key is made, whichever of the two another process may use.
   const plain = existsSync(plainPath) ? await open(plainPath) : undefined;
   const stored = await open(databasePath);
-  const { key: dataKey, form } = readDataKey(directory, clusterKey) ?? makeDataKey(directory, clusterKey, random);
+  const { key: dataKey, form } = settleDataKey(directory, clusterKey, random);
   const database = encryptEngine(stored, dataKey, { ...options, form });
   if (plain !== undefined) {
     log.info("encrypting this node's data");

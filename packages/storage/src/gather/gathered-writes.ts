@@ -12,13 +12,19 @@ const operationBytes = 64;
 /** Memory beyond this is not used again. */
 const keptBytesMax = 2 << 20;
 
+const kinds = ["put", "delete", "delete-range"] as const;
 const [put, deletion, rangeDeletion] = [0, 1, 2];
-/** An operation is three numbers: where its key begins, where its value begins, and its kind. The next ends it. */
-const stride = 3;
+/** An operation is four numbers: where its key begins, where its value begins, where that ends, and its kind. */
+const stride = 4;
 const noBytes = new Uint8Array(0);
 
+/** Where the next key begins, when so many bytes of the memory are used. */
+export type Spacing = (used: number) => number;
+
 export class GatheredWrites {
+  readonly #spacing: Spacing;
   #memory = Buffer.alloc(0);
+  #used = 0;
   #fields = new Int32Array(16 * stride);
   /** Where in `#fields` the next operation will be. Operations are named by such places. */
   #end = 0;
@@ -28,8 +34,34 @@ export class GatheredWrites {
   #deletedRanges: { readonly start: string; readonly end: string; readonly place: number }[] = [];
   #collections = new Set<string | undefined>();
 
+  constructor(spacing: Spacing = (used) => used) {
+    this.#spacing = spacing;
+  }
+
   get bytes(): number {
-    return this.#field(this.#end) + this.#end / stride * operationBytes;
+    return this.#used + this.#end / stride * operationBytes;
+  }
+
+  /** All keys and values. What the spacing leaves between them is the caller's. */
+  get memory(): Buffer {
+    return this.#memory.subarray(0, this.#used);
+  }
+
+  kindOf(place: number): WriteOperation["kind"] {
+    return kinds[this.#field(place + 3)]!;
+  }
+
+  keyAt(place: number): number {
+    return this.#field(place);
+  }
+
+  /** The value follows the key. That of a range's deletion is the range's end. */
+  valueAt(place: number): number {
+    return this.#field(place + 1);
+  }
+
+  endOf(place: number): number {
+    return this.#field(place + 2);
   }
 
   add(operations: readonly WriteOperation[]): void {
@@ -48,7 +80,7 @@ export class GatheredWrites {
       if (place > (last ?? -1) && name >= start && name < end) return null;
     }
     if (last === undefined) return undefined;
-    return this.#field(last + 2) === put ? concatBytes(this.#value(last)) : null;
+    return this.#field(last + 3) === put ? concatBytes(this.#value(last)) : null;
   }
 
   /** False only if none of these writes touches an item of the collection. */
@@ -62,22 +94,26 @@ export class GatheredWrites {
    * faster. Nothing moves past the deletion of a range. They are valid until `clear`.
    */
   condensed(): readonly WriteOperation[] {
-    const condensed: WriteOperation[] = [];
+    return this.condensedPlaces().map((place) => this.#operation(place));
+  }
+
+  condensedPlaces(): readonly number[] {
+    const condensed: number[] = [];
     let run: number[] = [];
     const endRun = (): void => {
       // The sort is stable.
       run.sort(this.#compareKeys);
       run.forEach((place, at) => {
         const next = run[at + 1];
-        if (next === undefined || this.#compareKeys(place, next) !== 0) condensed.push(this.#operation(place));
+        if (next === undefined || this.#compareKeys(place, next) !== 0) condensed.push(place);
       });
       run = [];
     };
     for (let place = 0; place < this.#end; place += stride) {
-      if (this.#field(place + 2) !== rangeDeletion) run.push(place);
+      if (this.#field(place + 3) !== rangeDeletion) run.push(place);
       else {
         endRun();
-        condensed.push(this.#operation(place));
+        condensed.push(place);
       }
     }
     endRun();
@@ -89,6 +125,7 @@ export class GatheredWrites {
       this.#memory = Buffer.alloc(0);
       this.#fields = new Int32Array(16 * stride);
     }
+    this.#used = 0;
     this.#end = 0;
     this.#indexed = 0;
     this.#lastByName = new Map();
@@ -98,14 +135,16 @@ export class GatheredWrites {
 
   #append(kind: number, key: Uint8Array, value: Uint8Array): void {
     const place = this.#end;
-    const keyAt = this.#field(place);
+    const keyAt = this.#spacing(this.#used);
     const valueAt = keyAt + key.length;
-    this.#makeRoom(valueAt + value.length);
+    this.#used = valueAt + value.length;
+    this.#makeRoom(this.#used);
     this.#memory.set(key, keyAt);
     this.#memory.set(value, valueAt);
+    this.#fields[place] = keyAt;
     this.#fields[place + 1] = valueAt;
-    this.#fields[place + 2] = kind;
-    this.#fields[place + stride] = valueAt + value.length;
+    this.#fields[place + 2] = this.#used;
+    this.#fields[place + 3] = kind;
     this.#end += stride;
   }
 
@@ -115,7 +154,7 @@ export class GatheredWrites {
       grown.set(this.#memory);
       this.#memory = grown;
     }
-    if (this.#end + stride >= this.#fields.length) {
+    if (this.#end + stride > this.#fields.length) {
       const grown = new Int32Array(2 * this.#fields.length);
       grown.set(this.#fields);
       this.#fields = grown;
@@ -127,12 +166,12 @@ export class GatheredWrites {
   }
 
   #value(place: number): Uint8Array {
-    return this.#memory.subarray(this.#field(place + 1), this.#field(place + stride));
+    return this.#memory.subarray(this.valueAt(place), this.endOf(place));
   }
 
   #operation(place: number): WriteOperation {
-    const key = this.#memory.subarray(this.#field(place), this.#field(place + 1));
-    const kind = this.#field(place + 2);
+    const key = this.#memory.subarray(this.keyAt(place), this.valueAt(place));
+    const kind = this.#field(place + 3);
     if (kind === put) return { kind: "put", key, value: this.#value(place) };
     return kind === deletion ? { kind: "delete", key } : { kind: "delete-range", start: key, end: this.#value(place) };
   }
@@ -153,9 +192,9 @@ export class GatheredWrites {
   #index(): void {
     for (; this.#indexed < this.#end; this.#indexed += stride) {
       const place = this.#indexed;
-      const name = this.#memory.toString("latin1", this.#field(place), this.#field(place + 1));
-      if (this.#field(place + 2) === rangeDeletion) {
-        const end = this.#memory.toString("latin1", this.#field(place + 1), this.#field(place + stride));
+      const name = this.#memory.toString("latin1", this.keyAt(place), this.valueAt(place));
+      if (this.#field(place + 3) === rangeDeletion) {
+        const end = this.#memory.toString("latin1", this.valueAt(place), this.endOf(place));
         this.#deletedRanges.push({ start: name, end, place });
       } else {
         this.#lastByName.set(name, place);

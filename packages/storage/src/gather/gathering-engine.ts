@@ -15,7 +15,7 @@ import {
   silentIterator, type Engine, type EngineIterator, type EngineSnapshot, type IterateOptions, type WriteOperation,
 } from "../engine.ts";
 import { collectionOfRange } from "../keys/item-key.ts";
-import { GatheredWrites } from "./gathered-writes.ts";
+import { GatheredWrites, type Spacing } from "./gathered-writes.ts";
 import { laterIterator, laterSnapshot } from "./later-readers.ts";
 
 export interface GatherLimits {
@@ -28,6 +28,15 @@ export interface GatherLimits {
 
 const defaultLimits: GatherLimits = { batchBytes: 1 << 20, batchMs: 250, sealedBatchesMax: 2 };
 
+/** An engine that works on a batch's memory as a whole, and so needs no view of each key and value. */
+export interface TakesGathered {
+  readonly spacing: Spacing;
+  /** As `write` with the condensed operations. The writes are spaced as asked. */
+  writeGathered(writes: GatheredWrites, done: () => void): void;
+}
+
+export type EngineBehind = Engine & Partial<TakesGathered>;
+
 interface Batch {
   readonly writes: GatheredWrites;
   /** Gets under way behind, which must not see the writes that joined this batch after them. */
@@ -37,11 +46,11 @@ interface Batch {
 }
 
 export class GatheringEngine implements Engine {
-  readonly #engine: Engine;
+  readonly #engine: EngineBehind;
   readonly #clock: Clock;
   readonly #limits: GatherLimits;
   /** Oldest first. The last is open for writes; the others are sealed. */
-  readonly #batches: Batch[] = [newBatch()];
+  readonly #batches: Batch[];
   /** Of the batch that was written last. */
   #spare: GatheredWrites | undefined;
   #writers: (() => void)[] = [];
@@ -49,10 +58,11 @@ export class GatheringEngine implements Engine {
   #isWriting = false;
   #isClosed = false;
 
-  constructor(engine: Engine, clock: Clock, limits = defaultLimits) {
+  constructor(engine: EngineBehind, clock: Clock, limits = defaultLimits) {
     this.#engine = engine;
     this.#clock = clock;
     this.#limits = limits;
+    this.#batches = [this.#newBatch()];
   }
 
   /** The operations are visible when this returns. */
@@ -133,16 +143,21 @@ export class GatheringEngine implements Engine {
     this.#sealing?.cancel();
     this.#sealing = undefined;
     if (this.#open().writes.bytes === 0) return;
-    this.#batches.push(newBatch(this.#spare));
-    this.#spare = undefined;
+    this.#batches.push(this.#newBatch());
     this.#writeNext();
+  }
+
+  #newBatch(): Batch {
+    const writes = this.#spare ?? new GatheredWrites(this.#engine.spacing);
+    this.#spare = undefined;
+    return { writes, gets: 0, waiting: [] };
   }
 
   #writeNext(): void {
     const oldest = this.#batches[0] as Batch;
     if (this.#isWriting || oldest === this.#open() || oldest.gets > 0) return;
     this.#isWriting = true;
-    this.#engine.write(oldest.writes.condensed(), () => {
+    const written = (): void => {
       this.#batches.shift();
       oldest.writes.clear();
       this.#spare = oldest.writes;
@@ -150,7 +165,9 @@ export class GatheringEngine implements Engine {
       this.#isWriting = false;
       this.#writeNext();
       this.#tellWriters();
-    });
+    };
+    if (this.#engine.writeGathered === undefined) this.#engine.write(oldest.writes.condensed(), written);
+    else this.#engine.writeGathered(oldest.writes, written);
   }
 
   readonly #tellWriters = (): void => {
@@ -167,8 +184,4 @@ export function filledIn(
 ): readonly (Uint8Array | undefined)[] {
   let next = 0;
   return known.map((value) => (value === undefined ? found[next++] : value ?? undefined));
-}
-
-function newBatch(writes = new GatheredWrites()): Batch {
-  return { writes, gets: 0, waiting: [] };
 }

@@ -25,6 +25,7 @@ export type Sent = Omit<RouterRequest, "target">;
 
 interface Way {
   readonly router?: string;
+  readonly region?: string;
   /** What becomes of a request after it was signed. */
   readonly change?: (request: Sent) => Partial<Sent>;
 }
@@ -69,7 +70,7 @@ export async function send(request: Sent, name?: string) {
   return answer;
 }
 
-export function clients(credentials: Key, { router, change }: Way = {}) {
+export function clients(credentials: Key, { router, region = "us-east-1", change }: Way = {}) {
   const handle = async (http: Pick<Sent, "method" | "path" | "headers"> & { body?: string }) => {
     const headers = Object.fromEntries(Object.entries(http.headers).map(([name, value]) => [name.toLowerCase(), value]));
     const body = Buffer.from(await new Blob([http.body ?? ""]).arrayBuffer());
@@ -78,7 +79,7 @@ export function clients(credentials: Key, { router, change }: Way = {}) {
     return { response: { statusCode: answer.status, headers: {}, body: Readable.from([Buffer.from(answer.body)]) } };
   };
   const options = {
-    endpoint: "http://127.0.0.1", region: "us-east-1", credentials: { ...credentials }, maxAttempts: 1, requestHandler: { handle } as never,
+    endpoint: "http://127.0.0.1", region, credentials: { ...credentials }, maxAttempts: 1, requestHandler: { handle } as never,
   };
   /** It signs by the cluster's time. */
   const open = <Client extends { config: object }>(Kind: new (given: typeof options) => Client): Client => {

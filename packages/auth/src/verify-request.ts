@@ -3,9 +3,8 @@
 // headers, algorithm, scope, key, signature. It is pure but for the memory of derived keys: time and secrets are
 // arguments. The time of signing need not be among the signed headers, because it is part of what is signed anyway.
 //
-// Two checks are milder than the service's. A signature for any region is accepted, because programs are configured
-// for all kinds of regions and there is only one here. A session token counts only for a temporary key, whose secret
-// the caller finds by it: one that is left in the environment must not make a permanent key fail.
+// Unless the caller calls a key strict, a signature for any region is accepted, because programs are configured for all
+// kinds of regions and there is only one here. Session tokens are left to the caller, who finds the secret by them.
 import { hash, timingSafeEqual } from "node:crypto";
 import { remembering } from "@azimuth/foundation/remembering.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -33,6 +32,8 @@ export interface VerifyContext {
   /** The only region accepted; undefined accepts every one. */
   readonly region?: string;
   readonly service?: string;
+  /** Asked after the key was found. With a region, the key has to sign for that one, and to sign the operation too. */
+  strictRegion?(): string | undefined;
   /** Answers a wrong signature with the canonical string and the string to sign, as DynamoDB once did always. */
   readonly explainMismatch?: boolean;
 }
@@ -48,6 +49,8 @@ const presignedSecondsMax = 7 * 24 * 3600;
 const terminator = "aws4_request";
 const algorithmName = "AWS4-HMAC-SHA256";
 const regionForm = /^[a-z0-9][a-z0-9-]*$/;
+/** Clients sign for these without regard to the region of their tables. */
+const globalServices: ReadonlySet<string> = new Set(["iam", "sts", "azimuth"]);
 const signatureDigits = 64;
 const partsOf = remembering((credential): readonly string[] => credential.split("/"));
 const timeOf = remembering(parseBasicTime);
@@ -154,7 +157,20 @@ function checkCredential(
   if (!equalSignature(key.sign(stringToSign), claim.signature)) {
     return refuse("InvalidSignatureException", mismatchMessage(canonical, stringToSign, context));
   }
+  const strictRegion = context.strictRegion?.();
+  if (strictRegion !== undefined) {
+    if (region !== strictRegion && !globalServices.has(service)) {
+      return refuse("InvalidSignatureException", wrongRegion(region));
+    }
+    if (request.headers["x-amz-target"] !== undefined && !lowerNamesIn(claim.signedHeaders).has("x-amz-target")) {
+      return refuse("InvalidSignatureException", "'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization.");
+    }
+  }
   return { kind: "ok", accessKeyId, region };
+}
+
+function wrongRegion(region: string): string {
+  return `Credential should be scoped to a valid region, not '${region}'. `;
 }
 
 function findScopeErrors(
@@ -166,7 +182,7 @@ function findScopeErrors(
   const expectedService = context.service ?? "dynamodb";
   const regionAccepted = context.region === undefined ? regionForm.test(region) : region === context.region;
   let errors = "";
-  if (!regionAccepted) errors += `Credential should be scoped to a valid region, not '${region}'. `;
+  if (!regionAccepted) errors += wrongRegion(region);
   if (service !== expectedService) {
     errors += `Credential should be scoped to correct service: '${expectedService}'. `;
   }

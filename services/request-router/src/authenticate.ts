@@ -3,6 +3,8 @@
 // A valid key may be unknown to this router, because the router has just started or the key has just been made. No
 // SDK repeats a request after "the security token is invalid". So the router gives that answer only when it has
 // fetched the map since the request came. A router without any map answers that it is not available.
+//
+// The keys of users and sessions are strict (verify-request.ts). The root's is not, as in the first version.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest, type VerifyResult } from "@azimuth/auth/verify-request.ts";
@@ -34,6 +36,7 @@ type Signed = Omit<RouterRequest, "target">;
 export interface AuthenticatorDoors {
   readonly clock: Clock;
   readonly follower: MapFollower;
+  readonly region: string;
   /** Asks for what is new in the map; `done` runs when the answer has come or no process answered. */
   refreshMap(done: () => void): void;
   /** The key of a user or a session, which the map's root keys are not. Throws for a session that has expired. */
@@ -54,14 +57,14 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
   let holder: KeyHolder | undefined;
   const findSecret = (accessKeyId: string): string | undefined =>
     (follower.credential(accessKeyId) ?? (holder = doors.findKey?.(accessKeyId, current!)))?.secretAccessKey;
+  const strictRegion = (): string | undefined => holder && doors.region;
   const keys = new SigningKeys();
-  const verify = (request: Signed, service: string | undefined): VerifyResult => {
+  const verify = (request: Signed, service = "dynamodb"): VerifyResult => {
     current = request;
     holder = undefined;
     const { repeated } = request;
     const whole = repeated === undefined ? request : { ...request, headers: repeated };
-    const now = clock.wallNow();
-    return verifyRequest(whole, service === undefined ? { now, findSecret, keys } : { now, findSecret, keys, service });
+    return verifyRequest(whole, { now: clock.wallNow(), findSecret, keys, service, strictRegion });
   };
   const learnKeys = createKeyLearner(doors);
   return (request, service) => {

@@ -43,7 +43,7 @@ function createRouter({ answers = true } = {}) {
     timer?.run();
     await new Promise(setImmediate);
   };
-  const authenticate = createAuthenticator({ clock, follower, refreshMap, enabled: true, patienceMs: 5000 });
+  const authenticate = createAuthenticator({ clock, follower, refreshMap, region: "us-east-1", enabled: true, patienceMs: 5000 });
   return { authenticate, learn, learnSecrets, coming, seen, tick };
 }
 

@@ -1,6 +1,7 @@
 // Wrong, expired, replayed, re-targeted and oversized requests.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { authorizationOf, sha256 } from "@azimuth/auth/sign-request.ts";
 import { clients, jump, keyOf, newTable, newUser, policy, root, send, trust, type Key, type Sent } from "../access-cluster.ts";
 
 const unknown = { name: "UnrecognizedClientException", message: "The security token included in the request is invalid." };
@@ -29,6 +30,32 @@ test("a request with a wrong key, secret or token, or that was changed after sig
   await assert.rejects(clients(session).iam.listUsers({}), { name: "InvalidClientTokenId" });
   assert.equal((await root.db.scan({ TableName, ConsistentRead: true })).Count, 0);
   await clients(session).db.putItem({ TableName, Item });
+});
+
+test("another region, a stray session token and an unsigned operation are let in only with the root key", async () => {
+  const { TableName, Key: Item } = await newTable("Aimed");
+  const { key, sts } = await newUser("aimer", policy({ Action: "*" }));
+  const session = keyOf(await sts.getSessionToken({}));
+  const elsewhere = (used: Key) => clients(used, { region: "eu-west-1" });
+  const withToken = (used: Key) => clients({ ...used, sessionToken: session.sessionToken! });
+  const unsigned = (used: Key) => clients(used, {
+    change({ headers: { authorization: _, "x-amz-target": target, ...headers }, method, path, body }) {
+      const parts = { method, path, query: [], headers, time: headers["x-amz-date"]!, bodyHash: sha256(body) };
+      const authorization = authorizationOf({ ...parts, region: "us-east-1", service: "dynamodb" }, used);
+      return { headers: { ...headers, authorization, "x-amz-target": target } };
+    },
+  });
+  const put = ({ db }: typeof root) => db.putItem({ TableName, Item });
+  const invalid = (message: string) => ({ name: "InvalidSignatureException", message });
+  for (const used of [key, session]) {
+    await assert.rejects(put(elsewhere(used)), invalid("Credential should be scoped to a valid region, not 'eu-west-1'. "));
+    await assert.rejects(put(unsigned(used)), invalid("'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization."));
+    await elsewhere(used).sts.getCallerIdentity({});
+  }
+  await assert.rejects(put(withToken(key)), unknown);
+  await elsewhere(key).iam.listUsers({});
+  assert.equal((await root.db.scan({ TableName, ConsistentRead: true })).Count, 0);
+  for (const way of [elsewhere, withToken, unsigned]) await put(way(root.key));
 });
 
 test("a request cannot be replayed once its key is inactive or five minutes have passed, and a session expires", async () => {

@@ -55,8 +55,9 @@ export function createAccess(doors: AccessDoors): Access {
   return {
     findKey(accessKeyId, { headers, query }) {
       const { keys } = keeper.copy;
-      if (!accessKeyId.startsWith("ASIA")) return keys.ofUser(accessKeyId);
-      const token = headers["x-amz-security-token"] ?? new Map(parseQuery(query)).get("X-Amz-Security-Token") ?? "";
+      const token = headers["x-amz-security-token"] ??
+        (query === "" ? "" : new Map(parseQuery(query)).get("X-Amz-Security-Token") ?? "");
+      if (!accessKeyId.startsWith("ASIA")) return token === "" ? keys.ofUser(accessKeyId) : undefined;
       return keys.ofSession({ accessKeyId, token }, clock.wallNow());
     },
     gate: {

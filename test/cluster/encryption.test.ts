@@ -139,6 +139,7 @@ test("a wrong or missing key gets one sentence, and no file changes", async () =
   renameSync(keyFile, `${keyFile}.moved`);
   await refused(words, `The key file ${keyFile} cannot be read (there is no such file).`);
   await assert.rejects(startLocalCluster({ directory, keyFile }), /cannot be read/);
+  await assert.rejects(startLocalCluster({ directory }), /is not there; if it was moved, name it with --key-file/);
   writeFileSync(keyFile, "ab".repeat(32));
   await refused(words, `The key in ${keyFile} is not the one that ${join(directory, "node-1")} is encrypted with.`);
   await assert.rejects(startLocalCluster({ directory }), /^ClusterError: The key in .* is not the one/);

@@ -118,6 +118,8 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
   const line = (words: string): string => surroundings.line(words, directory);
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
+  const openPorts = cluster.tls?.isStrict === true ? ""
+    : "  other ports take some calls without a certificate; a start with --strict-tls closes them\n";
   const others = routerPortsOf(cluster.ports).slice(1)
     .map(({ endpoint }) => `\n              http://${localHost}:${endpoint}`);
   const words = cluster.processes.flatMap((process) => process.arguments);
@@ -128,7 +130,7 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
   endpoint    ${cluster.endpoint}   region ${cluster.region}${others.join("")}
   console     ${cluster.console}${login}
 ${keys}${encrypted}  for HTTPS   ${surroundings.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust
-
+${openPorts}
 Try it:
 
   eval "$(${line("env")})"

@@ -152,8 +152,8 @@ FLAGS of a start:
   --routers 1                        request routers, each with a port of its own
   --no-auth                          lets in every request, whoever signs it
   --shared                           other machines reach the endpoint, and the console with a login
-  --strict-tls                       no port but the endpoint answers without a certificate or a login;
-                                     remembered until --no-strict-tls
+  --strict-tls                       only the endpoint and the console answer without a certificate, and the
+                                     console asks for a login; remembered until --no-strict-tls
   --vpc-endpoint vpce-ID=PORT        one more port, which policies know by aws:SourceVpce; may be repeated
   --region us-east-1                 the region in ARNs
   --account-id 000000000000          the account in the ARNs of a new cluster

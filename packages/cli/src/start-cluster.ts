@@ -25,7 +25,7 @@ export interface StartClusterOptions {
   readonly routers?: number;
   /** False accepts every request, with any signature or none. */
   readonly auth?: boolean;
-  /** True: no port but the endpoint answers without a certificate or a login. A directory remembers it. */
+  /** True: only the endpoint and the console, which asks for a login, need no certificate. It is remembered. */
   readonly strictTls?: boolean;
   /** Splits partitions that hold more than this many megabytes of items; 10,240 by default. */
   readonly partitionMb?: number;

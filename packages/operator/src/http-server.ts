@@ -84,7 +84,8 @@ async function answer(options: HttpServerOptions, request: IncomingMessage): Pro
   if (lacksCertificate(request, options.tls)) return failure(403, needsCertificate);
   if (asksLogin && !bringsLogin(headers["authorization"], login)) {
     const challenge = { "www-authenticate": 'Basic realm="Azimuth", charset="UTF-8"' };
-    return { ...failure(401, `This ${port} asks for a name and a password.`), headers: challenge };
+    const sentence = `This ${port} asks for a name and a password: put NAME:PASSWORD@ before the host in its address.`;
+    return { ...failure(401, sentence), headers: challenge };
   }
   const text = await readBody(request);
   if (text === undefined) return failure(413, `The body is longer than ${bodyBytesMax} bytes.`);

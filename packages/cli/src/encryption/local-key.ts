@@ -37,6 +37,9 @@ export function settleKey({ directory, keyFile, tell }: KeyWish): void {
   if (file?.startsWith(resolve(directory) + sep) === true) {
     throw new ClusterError(`A key inside ${directory} would protect nothing there: name a file elsewhere.`);
   }
+  if (keyFile === undefined && known !== undefined && !existsSync(known)) {
+    throw new ClusterError(`The key file ${known} is not there; if it was moved, name it with --key-file.`);
+  }
   try {
     if (file !== undefined && !existsSync(file) && !hasKey(directory)) {
       makeClusterKey(file);

@@ -10,14 +10,14 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { free } from "../src/encryption/blocks.ts";
+import { free, viewOf } from "../src/encryption/blocks.ts";
 import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
 import { encryptFiles } from "../src/encryption/encrypted-files.ts";
 import { EngineCipher } from "../src/encryption/engine-cipher.ts";
 import { seal, subkey, unseal } from "../src/encryption/envelope.ts";
 import { KeyCipher } from "../src/encryption/key-cipher.ts";
+import { KeyList } from "../src/encryption/key-list.ts";
 import { OrderedCipher } from "../src/encryption/ordered-cipher.ts";
-import { packKeys } from "../src/encryption/packed-keys.ts";
 import { PairCipher, pairSpacing } from "../src/encryption/pair-cipher.ts";
 import { readClusterKey, type ClusterKey } from "../src/encryption/real-cluster-key.ts";
 import { readDataKey } from "../src/encryption/real-data-key.ts";
@@ -43,6 +43,15 @@ const openNode = (directory: string, given?: ClusterKey) =>
   new Promise<NodeData>((done, onFatal) => openNodeData({ ...doors, directory, clusterKey: given, onFatal }, done));
 const inHex = (pairs: readonly KeyValue[]) => pairs.map((pair) => `${toHex(pair.key)} ${toHex(pair.value)}`);
 
+function inOrder(cipherKey: Uint8Array, plain: readonly Uint8Array[]): readonly Uint8Array[] {
+  const keys = new KeyList(Buffer.concat(plain), plain.length);
+  let at = 0;
+  for (const { length } of plain) keys.add(at, at += length, 0);
+  const codes = Buffer.alloc(keys.codesBytes);
+  new OrderedCipher(cipherKey).encrypt(keys, viewOf(codes));
+  return plain.map((_, each) => codes.subarray(keys.codesAt(each), keys.codesAt(each + 1)));
+}
+
 test("encrypted keys keep their order, with shared beginnings of every length", () => {
   const keys = [Buffer.alloc(0)];
   while (keys.length < 5000) {
@@ -50,7 +59,7 @@ test("encrypted keys keep their order, with shared beginnings of every length", 
     const more = Array.from({ length: random.integer(4) }, () => [0, 1, 254, 255, random.integer(256)][random.integer(5)]!);
     keys.push(Buffer.from([...before.subarray(0, Math.max(0, before.length - random.integer(3))), ...more]));
   }
-  const encrypted = new OrderedCipher(key).encrypt(packKeys(keys.sort(Buffer.compare)));
+  const encrypted = inOrder(key, keys.sort(Buffer.compare));
   const order = (all: readonly Uint8Array[]) => all.slice(1).map((each, at) => Buffer.compare(all[at]!, each));
   assert.deepEqual(order(encrypted), order(keys));
 });
@@ -68,7 +77,7 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
   const long = random.bytes(47);
   const alike = Array.from({ length: 300 }, () => Buffer.concat([long.subarray(0, random.integer(33)), random.bytes(random.integer(3))]));
   const keys = [...[47, 1, 15, 0, 16, 30, 31].map((length) => random.bytes(length)), ...alike];
-  assert.deepEqual(new OrderedCipher(key).encrypt(packKeys(keys)).map(toHex), keys.map((plain) =>
+  assert.deepEqual(inOrder(key, keys).map(toHex), keys.map((plain) =>
     Array.from(plain, (byte, at) => (offsetAfter(plain.subarray(0, at)) + byte).toString(16).padStart(4, "0")).join("")));
 });
 
@@ -76,20 +85,20 @@ test("the ordered cipher gives back the beginning of a key, over any number of s
   const cipher = new OrderedCipher(key);
   const keys = [Buffer.alloc(47), Buffer.alloc(47, 255), ...Array.from({ length: 50 }, () => random.bytes(47))];
   for (const length of [1, 15, 16, 17, 30, 31, 47]) {
-    assert.deepEqual(cipher.decrypt(cipher.encrypt(packKeys(keys)), length).map(toHex),
+    assert.deepEqual(cipher.decrypt(inOrder(key, keys), length).map(toHex),
       keys.map((each) => toHex(each.subarray(0, length))));
   }
 });
 
 // The request token of a transaction is a hash of an item's key, so it must not stay as it is.
 test("from form 2 on a record's request token is one block of AES, and other keys are as in form 1", () => {
-  const ordered = (plain: Uint8Array) => toHex(new OrderedCipher(subkey(key, "keys")).encrypt(packKeys([plain]))[0]!);
+  const ordered = (plain: Uint8Array) => toHex(inOrder(subkey(key, "keys"), [plain])[0]!);
   const block = (plain: Uint8Array) => toHex(createCipheriv("aes-256-ecb", subkey(key, "request tokens"), null).update(plain));
   const records = [1, 2].map((table) => idempotencyKey(table, 9, toHex(random.bytes(8)), random.bytes(16)));
   const others = [Buffer.alloc(33, "i"), Buffer.alloc(17, "r"), Buffer.alloc(34, "r")];
   const keys = [...others, ...records, ...others];
-  assert.deepEqual(new KeyCipher(key, 1).encrypt(packKeys(keys)).map(toHex), keys.map(ordered));
-  assert.deepEqual(new KeyCipher(key, 3).encrypt(packKeys(keys)).map(toHex), keys.map((each) =>
+  assert.deepEqual(new KeyCipher(key, 1).encryptEach(keys).map(toHex), keys.map(ordered));
+  assert.deepEqual(new KeyCipher(key, 3).encryptEach(keys).map(toHex), keys.map((each) =>
     (records.includes(each) ? ordered(each.subarray(0, 17)) + block(each.subarray(17)) : ordered(each))));
 });
 
@@ -100,9 +109,11 @@ test("a value is AES in counter mode from the block before it, and no counter is
   const writes = new GatheredWrites(pairSpacing);
   writes.add(pairs.toReversed());
   const cipher = new PairCipher(key, random);
-  const stored = [cipher, cipher, new PairCipher(key, random)]
-    .flatMap((each) => each.encrypt(writes, writes.condensedPlaces(), Buffer.alloc(2 << 20).subarray(8)))
-    .map((each) => Buffer.from(each));
+  const stored = [cipher, cipher, new PairCipher(key, random)].flatMap((each) => {
+    const [places, into] = [writes.condensedPlaces(), Buffer.alloc(2 << 20).subarray(8)];
+    const finish = each.encrypt(writes, places, into);
+    return places.map((place) => into.subarray(finish(place), writes.endOf(place)));
+  });
   const expected = [...pairs, ...pairs, ...pairs].map((pair) => toHex(pair.key) + toHex(pair.value));
   assert.deepEqual(
     stored.map((each) => toHex(createDecipheriv("aes-256-ctr", key, each.subarray(0, 16)).update(each.subarray(16)))),

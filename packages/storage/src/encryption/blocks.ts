@@ -48,3 +48,10 @@ export function free({ buffer, byteLength }: ArrayBufferView): void {
 export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
+
+export function copyBlock(from: DataView, fromAt: number, to: DataView, toAt: number): void {
+  to.setInt32(toAt, from.getInt32(fromAt, true), true);
+  to.setInt32(toAt + 4, from.getInt32(fromAt + 4, true), true);
+  to.setInt32(toAt + 8, from.getInt32(fromAt + 8, true), true);
+  to.setInt32(toAt + 12, from.getInt32(fromAt + 12, true), true);
+}

@@ -4,14 +4,14 @@
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue, WriteOperation } from "../engine.ts";
 import type { GatheredWrites } from "../gather/gathered-writes.ts";
-import { blockBytes, free } from "./blocks.ts";
+import { blockBytes, copyBlock } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
 import { assertBounds, KeyCipher, type Form } from "./key-cipher.ts";
-import { outcomeBytesMax, OutcomeCipher, type Outcome } from "./outcome-cipher.ts";
-import { packKeys, type PackedKeys } from "./packed-keys.ts";
+import { KeyList } from "./key-list.ts";
+import { mixOutcome, outcomeBytesMax, OutcomeCipher } from "./outcome-cipher.ts";
 import { PairCipher } from "./pair-cipher.ts";
 
-/** The memory for the encrypted values of a batch, which the next one uses again. Larger batches get their own. */
+/** The memory for an encrypted batch, which the next one uses again. Larger batches get their own. */
 const keptBytes = 2 << 20;
 const noKey = new Uint8Array(0);
 
@@ -34,39 +34,43 @@ export class EngineCipher {
   }
 
   encryptKeys(keys: readonly Uint8Array[]): readonly Uint8Array[] {
-    return this.#ofKeys.encrypt(packKeys(keys));
+    return this.#ofKeys.encryptEach(keys);
   }
 
+  /** The operations lie in one piece of memory: the pairs, then the keys, then the outcomes. */
   encryptWrites(writes: GatheredWrites): EncryptedWrites {
     const { memory } = writes;
     const places = writes.condensedPlaces();
-    const keys = this.#ofKeys.encrypt(keysOf(writes, places));
-    const isOutcome = (place: number): boolean => writes.endOf(place) - writes.valueAt(place) <= outcomeBytesMax &&
-      this.#ofKeys.isShort(memory, writes.keyAt(place), writes.valueAt(place));
-    const [outcomes, pairs]: [Outcome[], number[]] = [[], []];
-    let nextKey = 0;
-    for (const place of places) {
-      const [kind, key] = [writes.kindOf(place), keys[nextKey++]!];
-      if (kind === "delete-range") nextKey++;
-      if (kind !== "put") continue;
-      if (isOutcome(place)) outcomes.push({ key, start: writes.valueAt(place), end: writes.endOf(place) });
-      else pairs.push(place);
-    }
-    const into = this.#memoryFor(memory.length);
-    const values = this.#ofPairs.encrypt(writes, pairs, into);
-    const blocks = this.#ofOutcomes.encrypt(memory, outcomes);
-    const { buffer, byteOffset } = blocks;
-    let [nextPair, nextOutcome] = [0, 0];
-    nextKey = 0;
+    const keys = this.#keysOf(writes, places);
+    const [keysAt, outcomesAt] = [memory.length, memory.length + keys.codesBytes];
+    const into = this.#memoryFor(outcomesAt + blockBytes * places.length);
+    const { buffer } = into;
+    const stored = new DataView(buffer);
+    this.#ofKeys.encrypt(keys, new DataView(buffer, keysAt));
+    const finishPair = this.#ofPairs.encrypt(writes, places, into);
+
+    let [nextKey, nextOutcome] = [0, outcomesAt];
+    const takeKey = (): Uint8Array => {
+      const at = keys.codesAt(nextKey++);
+      return new Uint8Array(buffer, keysAt + at, keys.codesAt(nextKey) - at);
+    };
     const operations = places.map((place): WriteOperation => {
-      const [kind, key] = [writes.kindOf(place), keys[nextKey++]!];
+      const kind = writes.kindOf(place);
+      const key = takeKey();
       if (kind === "delete") return { kind, key };
-      if (kind === "delete-range") return { kind, start: key, end: keys[nextKey++]! };
-      if (place === pairs[nextPair]) return { kind, key, value: values[nextPair++]! };
-      return { kind, key, value: new Uint8Array(buffer, byteOffset + blockBytes * nextOutcome++, blockBytes) };
+      if (kind === "delete-range") return { kind, start: key, end: takeKey() };
+      const end = writes.endOf(place);
+      if (!keys.hasTail(nextKey - 1) || end - writes.valueAt(place) > outcomeBytesMax) {
+        const start = finishPair(place);
+        return { kind, key, value: new Uint8Array(buffer, start, end - start) };
+      }
+      copyBlock(stored, keysAt + keys.codesAt(nextKey) - blockBytes, stored, nextOutcome);
+      mixOutcome(into, nextOutcome, memory, writes.valueAt(place), end);
+      nextOutcome += blockBytes;
+      return { kind, key, value: new Uint8Array(buffer, nextOutcome - blockBytes, blockBytes) };
     });
+    this.#ofOutcomes.encrypt(into.subarray(outcomesAt, nextOutcome));
     const release = (): void => {
-      free(blocks);
       if (into.length === keptBytes) this.#spare = into;
     };
     return { operations, release };
@@ -95,6 +99,22 @@ export class EngineCipher {
     return pairs.map((pair, place) => (stored[place] === short[next] ? { ...pair, key: keys[next++]! } : pair));
   }
 
+  /** The deletion of a range has two. */
+  #keysOf(writes: GatheredWrites, places: readonly number[]): KeyList {
+    const { memory } = writes;
+    const keys = new KeyList(memory, 2 * places.length);
+    for (let each = 0; each < places.length; each++) {
+      const place = places[each]!;
+      const keyAt = writes.keyAt(place);
+      const valueAt = writes.valueAt(place);
+      this.#ofKeys.add(keys, keyAt, valueAt);
+      if (writes.kindOf(place) !== "delete-range") continue;
+      assertBounds(memory.subarray(keyAt, valueAt), memory.subarray(valueAt, writes.endOf(place)));
+      this.#ofKeys.add(keys, valueAt, writes.endOf(place));
+    }
+    return keys;
+  }
+
   #memoryFor(bytes: number): Uint8Array {
     const spare = this.#spare;
     if (bytes > keptBytes || spare === undefined) return Buffer.allocUnsafeSlow(Math.max(bytes, keptBytes));
@@ -105,20 +125,4 @@ export class EngineCipher {
 
 function isPair(value: Uint8Array): boolean {
   return value.length !== blockBytes;
-}
-
-/** The deletion of a range has two. */
-function keysOf(writes: GatheredWrites, places: readonly number[]): PackedKeys {
-  const { memory } = writes;
-  const [starts, ends]: [number[], number[]] = [[], []];
-  for (const place of places) {
-    const [keyAt, valueAt] = [writes.keyAt(place), writes.valueAt(place)];
-    starts.push(keyAt);
-    ends.push(valueAt);
-    if (writes.kindOf(place) !== "delete-range") continue;
-    assertBounds(memory.subarray(keyAt, valueAt), memory.subarray(valueAt, writes.endOf(place)));
-    starts.push(valueAt);
-    ends.push(writes.endOf(place));
-  }
-  return { memory, starts, ends };
 }

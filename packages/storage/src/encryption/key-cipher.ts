@@ -8,10 +8,10 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import { requestTokenAt, requestTokenBytes } from "../keys/idempotency-key.ts";
 import { idempotencySpace } from "../keys/spaces.ts";
-import { blockBytes, Blocks, free, viewOf } from "./blocks.ts";
+import { blockBytes, Blocks, copyBlock, free, viewOf } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
+import { KeyList } from "./key-list.ts";
 import { OrderedCipher } from "./ordered-cipher.ts";
-import type { PackedKeys } from "./packed-keys.ts";
 
 export type Form = 1 | 2 | 3;
 
@@ -26,33 +26,35 @@ export class KeyCipher {
     this.#ofTokens = new Blocks(subkey(dataKey, "request tokens"));
   }
 
-  /** True: `decrypt` gives the key back, so its value needs no copy. */
-  isShort(memory: Uint8Array, start: number, end: number): boolean {
-    return this.#form > 1 && end - start === requestTokenAt + requestTokenBytes && memory[start] === idempotencySpace;
+  /** The key is short if it gets a tail: `decrypt` gives it back, so its value needs no copy. */
+  add(keys: KeyList, start: number, end: number): void {
+    const isRecord = end - start === requestTokenAt + requestTokenBytes && keys.memory[start] === idempotencySpace;
+    keys.add(start, end, isRecord && this.#form > 1 ? requestTokenBytes : 0);
   }
 
-  encrypt(keys: PackedKeys): readonly Uint8Array[] {
-    const { memory, starts, ends } = keys;
-    const tails = starts.map((start, each) => (this.isShort(memory, start, ends[each]!) ? requestTokenBytes : 0));
-    const encrypted = this.#ordered.encrypt(keys, tails);
-    const [plain, room] = [viewOf(memory), this.#ofTokens.room(starts.length * blockBytes)];
+  encrypt(keys: KeyList, codes: DataView): void {
+    this.#ordered.encrypt(keys, codes);
+    const [plain, room] = [viewOf(keys.memory), this.#ofTokens.room(keys.count * blockBytes)];
     let at = 0;
-    for (let each = 0; each < tails.length; each++) {
-      if (tails[each] === 0) continue;
-      for (let from = ends[each]! - blockBytes; from < ends[each]!; from += 4, at += 4) {
-        room.setInt32(at, plain.getInt32(from, true), true);
-      }
+    for (let key = 0; key < keys.count; key++) {
+      if (keys.hasTail(key)) copyBlock(plain, keys.keyAt(key) + requestTokenAt, room, blockBytes * at++);
     }
-    if (at === 0) return encrypted;
-    const tokens = this.#ofTokens.encrypt(room, at);
+    if (at === 0) return;
+    const tokens = viewOf(this.#ofTokens.encrypt(room, blockBytes * at));
     at = 0;
-    for (let each = 0; each < tails.length; each++) {
-      if (tails[each] === 0) continue;
-      const key = encrypted[each]!;
-      for (let byte = 0; byte < blockBytes; byte++) key[2 * requestTokenAt + byte] = tokens[at++]!;
+    for (let key = 0; key < keys.count; key++) {
+      if (keys.hasTail(key)) copyBlock(tokens, blockBytes * at++, codes, keys.codesAt(key) + 2 * requestTokenAt);
     }
     free(tokens);
-    return encrypted;
+  }
+
+  encryptEach(plain: readonly Uint8Array[]): readonly Uint8Array[] {
+    const keys = new KeyList(Buffer.concat(plain), plain.length);
+    let at = 0;
+    for (const { length } of plain) this.add(keys, at, at += length);
+    const codes = Buffer.allocUnsafe(keys.codesBytes);
+    this.encrypt(keys, viewOf(codes));
+    return plain.map((_, key) => codes.subarray(keys.codesAt(key), keys.codesAt(key + 1)));
   }
 
   /** Only for keys that were short. */

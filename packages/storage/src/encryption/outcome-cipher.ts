@@ -5,15 +5,14 @@
 // This is CBC with the token as its initial vector, so equal outcomes look different, and no nonce takes room. Every
 // write leaves a record, and each compaction copies all records of the last minutes.
 import type { KeyValue } from "../engine.ts";
-import { blockBytes, Blocks, free } from "./blocks.ts";
+import { blockBytes, Blocks, free, viewOf } from "./blocks.ts";
 
 export const outcomeBytesMax = blockBytes - 1;
 
-/** Where a value lies, and its record's encrypted key. */
-export interface Outcome {
-  readonly key: Uint8Array;
-  readonly start: number;
-  readonly end: number;
+/** Makes the block at `at`, which holds the encrypted token, the one to encrypt for the value in [start, end). */
+export function mixOutcome(blocks: Uint8Array, at: number, memory: Uint8Array, start: number, end: number): void {
+  for (let byte = 0; byte < end - start; byte++) blocks[at + byte]! ^= memory[start + byte]!;
+  blocks[at + outcomeBytesMax]! ^= end - start;
 }
 
 export class OutcomeCipher {
@@ -23,19 +22,11 @@ export class OutcomeCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** A block for each, in their order. */
-  encrypt(memory: Uint8Array, outcomes: readonly Outcome[]): Uint8Array {
-    const room = this.#blocks.room(outcomes.length * blockBytes);
-    let at = 0;
-    for (const { key, start, end } of outcomes) {
-      const tokenAt = key.length - blockBytes;
-      let byte = 0;
-      for (; byte < end - start; byte++) room.setUint8(at + byte, key[tokenAt + byte]! ^ memory[start + byte]!);
-      for (; byte < outcomeBytesMax; byte++) room.setUint8(at + byte, key[tokenAt + byte]!);
-      room.setUint8(at + byte, key[tokenAt + byte]! ^ (end - start));
-      at += blockBytes;
-    }
-    return this.#blocks.encrypt(room, at);
+  /** In place, blocks of `mixOutcome`. */
+  encrypt(blocks: Uint8Array): void {
+    const encrypted = this.#blocks.encrypt(viewOf(blocks), blocks.length);
+    blocks.set(encrypted);
+    free(encrypted);
   }
 
   /** In place. */

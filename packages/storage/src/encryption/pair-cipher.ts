@@ -10,7 +10,7 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue } from "../engine.ts";
 import type { GatheredWrites, Spacing } from "../gather/gathered-writes.ts";
-import { blockBytes, Blocks, free, pieceBytes, viewOf } from "./blocks.ts";
+import { blockBytes, Blocks, copyBlock, free, pieceBytes, viewOf } from "./blocks.ts";
 
 const nonceBytes = 12;
 const lengthBytes = 4;
@@ -30,30 +30,31 @@ export class PairCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** Of writes with `pairSpacing`. The values lie in `into`, which has the size of the writes' memory at least. */
-  encrypt(writes: GatheredWrites, places: readonly number[], into: Uint8Array): readonly Uint8Array[] {
+  /**
+   * Encrypts the memory of writes with `pairSpacing` to the same places of `into`. Returns what finishes the value of
+   * one of the `places` there, and says where it begins.
+   */
+  encrypt(writes: GatheredWrites, places: readonly number[], into: Uint8Array): (place: number) => number {
     const { memory } = writes;
     const [plain, stored] = [viewOf(memory), viewOf(into)];
-    for (const place of places) {
-      plain.setUint32(writes.keyAt(place) - lengthBytes, writes.valueAt(place) - writes.keyAt(place));
+    for (let each = 0; each < places.length; each++) {
+      const keyAt = writes.keyAt(places[each]!);
+      plain.setUint32(keyAt - lengthBytes, writes.valueAt(places[each]!) - keyAt);
     }
-    const nonce = this.#random.bytes(nonceBytes);
-    const stream = createCipheriv("aes-256-ctr", this.#key, Buffer.concat([nonce], blockBytes));
+    const counter = Buffer.concat([this.#random.bytes(nonceBytes)], blockBytes);
+    const stream = createCipheriv("aes-256-ctr", this.#key, counter);
     for (let at = 0; at < memory.length; at += pieceBytes) {
       const piece = stream.update(memory.subarray(at, at + pieceBytes));
       into.set(piece, at);
       free(piece);
     }
-    const [first, second, third] = [0, 4, 8].map((at) => viewOf(nonce).getInt32(at, true)) as [number, number, number];
-    const { buffer, byteOffset } = into;
-    return places.map((place) => {
+    const head = viewOf(counter);
+    return (place) => {
       const at = writes.keyAt(place) - headBytes;
-      stored.setInt32(at, first, true);
-      stored.setInt32(at + 4, second, true);
-      stored.setInt32(at + 8, third, true);
+      copyBlock(head, 0, stored, at);
       stored.setUint32(at + nonceBytes, at / blockBytes + 1);
-      return new Uint8Array(buffer, byteOffset + at, writes.endOf(place) - at);
-    });
+      return at;
+    };
   }
 
   /** Decrypts in place, so that a pair which is kept holds no memory of its neighbours. */

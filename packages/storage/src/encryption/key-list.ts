@@ -1,0 +1,50 @@
+// Keys that lie in one piece of memory, and the places of their encrypted forms in another. The ciphers take keys so,
+// because an object for each key would cost as much as encrypting it.
+
+/** A key is three numbers: where it begins, how many of its bytes keep their order, and where its codes end. */
+const stride = 3;
+
+export class KeyList {
+  readonly memory: Uint8Array;
+  readonly #fields: Int32Array;
+  #count = 0;
+
+  constructor(memory: Uint8Array, countMax: number) {
+    this.memory = memory;
+    this.#fields = new Int32Array(stride * countMax);
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Of all encrypted keys, which follow each other. */
+  get codesBytes(): number {
+    return this.codesAt(this.#count);
+  }
+
+  /** The last `tailBytes` keep no order, and take one byte each behind the two of every other. */
+  add(start: number, end: number, tailBytes: number): void {
+    const at = stride * this.#count;
+    this.#fields[at] = start;
+    this.#fields[at + 1] = end - start - tailBytes;
+    this.#fields[at + 2] = this.codesAt(this.#count) + 2 * (end - start) - tailBytes;
+    this.#count++;
+  }
+
+  keyAt(key: number): number {
+    return this.#fields[stride * key]!;
+  }
+
+  orderedBytes(key: number): number {
+    return this.#fields[stride * key + 1]!;
+  }
+
+  codesAt(key: number): number {
+    return key === 0 ? 0 : this.#fields[stride * key - 1]!;
+  }
+
+  hasTail(key: number): boolean {
+    return this.codesAt(key + 1) > this.codesAt(key) + 2 * this.orderedBytes(key);
+  }
+}

@@ -56,8 +56,8 @@ test("the interval of a median grows with what the values differ by, and shrinks
 test("the cost of a setting is the median of its starts, operation by operation", () => {
   const starts = [["put", 200, 1.2], ["get", 90, 1], ["put", 180, 0.99], ["put", 190, 1.05]] as const;
   assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] }))), [
-    "put, median of 3 starts: 190 µs without; it adds 5.0% (from -1.0% to 20.0%)",
-    "get, median of 1 starts: 90 µs without; it adds 0.0% (from 0.0% to 0.0%)",
+    "put, median of 3 starts: 190 µs without; over the whole time it adds 5.0% (from -1.0% to 20.0%)",
+    "get, median of 1 starts: 90 µs without; over the whole time it adds 0.0% (from 0.0% to 0.0%)",
   ]);
 });
 

@@ -64,7 +64,7 @@ export function linesOfStarts(costs: readonly PairedCost[]): readonly string[] {
   return Array.from(Map.groupBy(costs, ({ what }) => what), ([what, starts]) => {
     const ratios = starts.map(({ overall }) => overall);
     return `${what}, median of ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs without; ` +
-      `it adds ${added(median(ratios))} (from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))})`;
+      `over the whole time it adds ${added(median(ratios))} (from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))})`;
   });
 }
 

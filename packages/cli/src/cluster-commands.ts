@@ -119,7 +119,7 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
   const openPorts = cluster.tls?.isStrict === true ? ""
-    : "  other ports take some calls without a certificate; a start with --strict-tls closes them\n";
+    : "  other ports take some calls without a certificate; to close them, stop it and start with --strict-tls\n";
   const others = routerPortsOf(cluster.ports).slice(1)
     .map(({ endpoint }) => `\n              http://${localHost}:${endpoint}`);
   const words = cluster.processes.flatMap((process) => process.arguments);

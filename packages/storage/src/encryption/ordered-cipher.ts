@@ -44,7 +44,7 @@ export class OrderedCipher {
       for (let from = 0, longest = this.#begin(keys, first, count); from < longest; from += stepBytes) {
         const step = { keys, first, count, from };
         const bytes = this.#writePrefixes(step, states, room);
-        if (from > 0) free(states);
+        if (states !== firstStates) free(states);
         states = viewOf(this.#blocks.encrypt(room, bytes));
         this.#addOffsets(step, states, codes);
       }

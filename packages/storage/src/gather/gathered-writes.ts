@@ -80,7 +80,7 @@ export class GatheredWrites {
       if (place > (last ?? -1) && name >= start && name < end) return null;
     }
     if (last === undefined) return undefined;
-    return this.#field(last + 3) === put ? concatBytes(this.#value(last)) : null;
+    return this.kindOf(last) === "put" ? concatBytes(this.#value(last)) : null;
   }
 
   /** False only if none of these writes touches an item of the collection. */
@@ -110,7 +110,7 @@ export class GatheredWrites {
       run = [];
     };
     for (let place = 0; place < this.#end; place += stride) {
-      if (this.#field(place + 3) !== rangeDeletion) run.push(place);
+      if (this.kindOf(place) !== "delete-range") run.push(place);
       else {
         endRun();
         condensed.push(place);
@@ -171,9 +171,9 @@ export class GatheredWrites {
 
   #operation(place: number): WriteOperation {
     const key = this.#memory.subarray(this.keyAt(place), this.valueAt(place));
-    const kind = this.#field(place + 3);
-    if (kind === put) return { kind: "put", key, value: this.#value(place) };
-    return kind === deletion ? { kind: "delete", key } : { kind: "delete-range", start: key, end: this.#value(place) };
+    const kind = this.kindOf(place);
+    if (kind === "put") return { kind, key, value: this.#value(place) };
+    return kind === "delete" ? { kind, key } : { kind, start: key, end: this.#value(place) };
   }
 
   readonly #compareKeys = (left: number, right: number): number => {
@@ -193,7 +193,7 @@ export class GatheredWrites {
     for (; this.#indexed < this.#end; this.#indexed += stride) {
       const place = this.#indexed;
       const name = this.#memory.toString("latin1", this.keyAt(place), this.valueAt(place));
-      if (this.#field(place + 3) === rangeDeletion) {
+      if (this.kindOf(place) === "delete-range") {
         const end = this.#memory.toString("latin1", this.valueAt(place), this.endOf(place));
         this.#deletedRanges.push({ start: name, end, place });
       } else {

@@ -15,6 +15,20 @@ export const mutationsOfTheEdge: readonly Mutation[] = [
     outOfSight,
   },
   {
+    name: "under strict signatures, forget a second of them without calling it expired",
+    file: "packages/auth/src/used-signatures.ts",
+    from: "Math.max(this.#forgottenBefore, signedAt + 1000);",
+    to: "Math.max(this.#forgottenBefore, signedAt);",
+    outOfSight,
+  },
+  {
+    name: "under strict signatures, let in the twin of a request whose name was signed",
+    file: `${router}/access/strict-signatures.ts`,
+    from: "if (callHeaders.some((name) => isSigned(name, claim))) return undefined;",
+    to: "if (callHeaders.every((name) => isSigned(name, claim))) return undefined;",
+    outOfSight,
+  },
+  {
     name: "take a header that comes twice by its first value",
     file: `${router}/http/header-fields.ts`,
     from: "return { headers, repeated: isRepeated ? valuesByName(fields) : undefined };",

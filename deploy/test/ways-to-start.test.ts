@@ -164,7 +164,7 @@ test("every process of npm start reads its command line, with the least and the 
   const day = 86_400_000;
   for (const words of [
     [], ["--no-auth", "--log-level", "debug", "--no-table-wait", "--no-record", "--recognise-retries", "--region", "eu-west-1"],
-    ["--reads", "worst", "--reads-seed", "7"],
+    ["--reads", "worst", "--reads-seed", "7", "--strict-signatures"],
     ["--capacity", "enforce", "--partition-units", "30,10", "--heat-seconds", "5"],
     ["--ttl-sweep-ms", "0", "--ttl-update-interval-ms", "0", "--partition-mb", "0"],
     ["--ttl-sweep-ms", "1", "--ttl-update-interval-ms", "1", "--partition-mb", "1"],

@@ -123,10 +123,13 @@ test("after the root key was replaced the old one is refused, and the commands a
 
 test("the strict setting is remembered, and then only the endpoint answers without a certificate or a login", async () => {
   const key = readCredentials(directory);
+  assert.match(await azimuth("start"), /without a certificate; to close them, .* --strict-tls/);
   await stopLocalCluster(directory);
   await azimuth("start", "--strict-tls");
   await stopLocalCluster(directory);
-  const login = /login (\S+)/.exec(await azimuth("start"))?.[1];
+  const told = await azimuth("start");
+  assert.doesNotMatch(told, /without a certificate/);
+  const login = /login (\S+)/.exec(told)?.[1];
   assert.deepEqual(readCredentials(directory), key);
   const { heldPorts, ports, console } = readLocalCluster(directory)!;
   const closed = heldPorts.filter((port) => port !== ports.endpoint && port !== ports.console);

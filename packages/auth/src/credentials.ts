@@ -3,7 +3,7 @@
 // that part. Those messages quote a header by its hash, so that a secret in it does not come back and get into a log.
 import { hash } from "node:crypto";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import type { QueryParameter, RequestHeaders } from "./canonical-request.ts";
+import { parseQuery, type QueryParameter, type RequestHeaders } from "./canonical-request.ts";
 import { basicTimeOfDateHeader } from "./signature-time.ts";
 
 export interface Claim {
@@ -33,6 +33,12 @@ export function readClaim(headers: RequestHeaders, query: readonly QueryParamete
     return new DynamoDbException("MissingAuthenticationTokenException", "Request is missing Authentication Token");
   }
   return readHeader(authorization, headers);
+}
+
+/** Empty: the request brings none. */
+export function sessionTokenOf(headers: RequestHeaders, query: string): string {
+  return one(headers["x-amz-security-token"]) ??
+    (query === "" ? "" : new Map(parseQuery(query)).get("X-Amz-Security-Token") ?? "");
 }
 
 function readHeader(authorization: string, headers: RequestHeaders): Claim | DynamoDbException {

@@ -19,6 +19,9 @@ export interface RequestToSign {
   readonly now: number;
 }
 
+/** Names a call. Under --strict-signatures it tells two calls apart that are alike and signed in one second. */
+export const callHeader = "amz-sdk-invocation-id";
+
 /** Operations of the API for change streams. */
 const ofStreams: ReadonlySet<string> = new Set(["ListStreams", "DescribeStream", "GetShardIterator", "GetRecords"]);
 

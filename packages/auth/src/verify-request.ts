@@ -39,11 +39,12 @@ export interface VerifyContext {
 }
 
 export type VerifyResult =
-  | { readonly kind: "ok"; readonly accessKeyId: string; readonly region: string }
+  | { readonly kind: "ok"; readonly accessKeyId: string; readonly region: string; readonly claim: Claim }
   | { readonly kind: "refused"; readonly exception: DynamoDbException };
 
 const minuteMs = 60_000;
-const clockSkewMs = 5 * minuteMs;
+/** How far the time of a signature may be from the present. */
+export const clockSkewMs = 5 * minuteMs;
 const presignedDefaultMs = 15 * minuteMs;
 const presignedSecondsMax = 7 * 24 * 3600;
 const terminator = "aws4_request";
@@ -63,7 +64,7 @@ export function verifyRequest(request: RequestToVerify, context: VerifyContext):
   if (claim instanceof DynamoDbException) return { kind: "refused", exception: claim };
   const timeRefusal = checkTime(claim, context.now);
   if (timeRefusal !== undefined) return timeRefusal;
-  if (!isHostSigned(claim.signedHeaders, request.headers)) {
+  if (!isHostSigned(claim, request.headers)) {
     return refuse(
       "InvalidSignatureException",
       "'Host' or ':authority' must be a 'SignedHeader' in the AWS Authorization.",
@@ -78,10 +79,19 @@ export function verifyRequest(request: RequestToVerify, context: VerifyContext):
   return checkCredential(request, query, claim, context);
 }
 
+/** `name` is in lower case. */
+export function isSigned(name: string, { signedHeaders }: Claim): boolean {
+  return lowerNamesIn(signedHeaders).has(name);
+}
+
+/** The words of DynamoDB for the host, used for other headers too. */
+export function unsignedHeader(name: string): string {
+  return `'${name}' must be a 'SignedHeader' in the AWS Authorization.`;
+}
+
 /** Over HTTP/2 the host comes as `:authority`, which no client can send over HTTP/1.1. */
-function isHostSigned(signedHeaders: string, headers: RequestToVerify["headers"]): boolean {
-  const names = lowerNamesIn(signedHeaders);
-  return names.has("host") || (names.has(":authority") && headers[":authority"] !== undefined);
+function isHostSigned(claim: Claim, headers: RequestToVerify["headers"]): boolean {
+  return isSigned("host", claim) || (isSigned(":authority", claim) && headers[":authority"] !== undefined);
 }
 
 function checkTime(claim: Claim, now: number): VerifyResult | undefined {
@@ -162,11 +172,11 @@ function checkCredential(
     if (region !== strictRegion && !globalServices.has(service)) {
       return refuse("InvalidSignatureException", wrongRegion(region));
     }
-    if (request.headers["x-amz-target"] !== undefined && !lowerNamesIn(claim.signedHeaders).has("x-amz-target")) {
-      return refuse("InvalidSignatureException", "'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization.");
+    if (request.headers["x-amz-target"] !== undefined && !isSigned("x-amz-target", claim)) {
+      return refuse("InvalidSignatureException", unsignedHeader("X-Amz-Target"));
     }
   }
-  return { kind: "ok", accessKeyId, region };
+  return { kind: "ok", accessKeyId, region, claim };
 }
 
 function wrongRegion(region: string): string {

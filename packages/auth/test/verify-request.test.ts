@@ -108,7 +108,7 @@ const mismatch =
 
 test("what the SDK signed is accepted, with the key and region it was signed for", async () => {
   const result = verifyRequest(await sign(), context());
-  assert.deepEqual(result, { kind: "ok", accessKeyId: "AKIDEXAMPLE", region: "eu-central-1" });
+  assert.partialDeepStrictEqual(result, { kind: "ok", accessKeyId: "AKIDEXAMPLE", region: "eu-central-1" });
 });
 
 test("what the command line signs is the same as what the SDK signs", async () => {

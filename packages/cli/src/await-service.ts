@@ -1,8 +1,9 @@
 // Waits until a local cluster serves its clients: the router is well and has told the root access key, the
 // control plane answers a strongly consistent request sent to the endpoint, and every partition has a leader.
 // It waits as long as there is progress, and says what it waits for.
+import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
-import { signedHeaders } from "@azimuth/auth/sign-request.ts";
+import { callHeader, signedHeaders } from "@azimuth/auth/sign-request.ts";
 import { request } from "@azimuth/foundation/real-http.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { gatherStatus } from "@azimuth/operator/gather-status.ts";
@@ -106,7 +107,8 @@ async function answersClient({ endpoint, region }: LocalCluster, known: Credenti
   const { host } = new URL(endpoint);
   const body = "{}";
   const credentials = known ?? { accessKeyId: "any", secretAccessKey: "any" };
-  const headers = signedHeaders({ host, region, operation: "ListTables", body, now: Date.now() }, credentials);
+  const signed = signedHeaders({ host, region, operation: "ListTables", body, now: Date.now() }, credentials);
+  const headers = { ...signed, [callHeader]: randomUUID() };
   // Not by `fetch`, whose first call loads and compiles an HTTP client.
   return new Promise((resolve) => {
     const options = { method: "POST", headers, agent: false, signal: AbortSignal.timeout(requestMs) };

@@ -112,8 +112,9 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
   const keyId = credentials?.accessKeyId ?? "any";
   const secret = credentials?.secretAccessKey ?? "any";
   const file = surroundings.shown(credentialsFile(directory));
+  const strict = cluster.strictSignatures ? "  signatures  are good once, and only for this address and region\n" : "";
   const keys = cluster.auth
-    ? `  access key  ${keyId}\n  secret key  ${secret}\n  both in     ${file}\n`
+    ? `  access key  ${keyId}\n  secret key  ${secret}\n  both in     ${file}\n${strict}`
     : "  access key  none: AUTHENTICATION IS OFF, whoever reaches the port may do anything\n";
   const line = (words: string): string => surroundings.line(words, directory);
   const keyFile = keyFileOf(directory);

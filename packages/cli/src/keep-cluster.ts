@@ -101,11 +101,12 @@ async function start({ directory: given, ...wishes }: Readonly<Record<string, un
 
 /** What a cluster has unless it is told not to. */
 const usual: readonly string[] = ["auth", "record"];
+/** What a cluster keeps from its last start unless it is told otherwise. */
+const remembered: readonly string[] = ["strictTls", "strictSignatures"];
 
 /** `{ nodesPerZone: 2 }` is `--nodes-per-zone 2`, and `{ auth: false }` is `--no-auth`. */
 function flagOf([name, value]: readonly [string, unknown]): readonly string[] {
-  if (name === "strictTls" && value === false) return ["--no-strict-tls"];
-  if (value === undefined || value === usual.includes(name)) return [];
+  if (value === undefined || (value === usual.includes(name) && !remembered.includes(name))) return [];
   const listed = ["buckets", "functions", "destinations"].includes(name) ? name.slice(0, -1) : undefined;
   if (listed !== undefined) {
     return Object.entries(value as object).map(([each, target]) => `--${listed}=${each}=${target}`);

@@ -35,8 +35,9 @@ export interface StartOptions {
   readonly routers?: number | undefined;
   readonly auth?: boolean;
   readonly shared?: boolean;
-  /** Kept from the last start when left out. */
+  /** Both are kept from the last start when left out. */
   readonly strictTls?: boolean | undefined;
+  readonly strictSignatures?: boolean | undefined;
   readonly port?: number | undefined;
   readonly consolePort?: number | undefined;
   readonly freePorts?: boolean;
@@ -164,6 +165,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
         accountId: last === undefined ? options.accountId : namedAccount(last),
         auth: options.auth ?? true,
         tls: { folder: tlsFolder(directory), isStrict },
+        strictSignatures: options.strictSignatures ?? last?.strictSignatures,
         logLevel: options.logLevel ?? "info",
       });
       const service = await launch(cluster, options);

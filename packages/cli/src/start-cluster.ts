@@ -27,6 +27,8 @@ export interface StartClusterOptions {
   readonly auth?: boolean;
   /** True: only the endpoint and the console, which asks for a login, need no certificate. It is remembered. */
   readonly strictTls?: boolean;
+  /** True: a signed request is good once, and only at the address that it names. It is remembered. */
+  readonly strictSignatures?: boolean;
   /** Splits partitions that hold more than this many megabytes of items; 10,240 by default. */
   readonly partitionMb?: number;
   /** How often expired items are looked for, in milliseconds; 60,000 by default. */

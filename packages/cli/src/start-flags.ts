@@ -25,6 +25,7 @@ export interface StartWishes {
   readonly auth: boolean;
   readonly shared: boolean;
   readonly strictTls: boolean | undefined;
+  readonly strictSignatures: boolean | undefined;
   readonly noTableWait: boolean;
   readonly noRecord: boolean;
   readonly recogniseRetries: boolean;
@@ -54,6 +55,7 @@ export const startFlags = {
   "ttl-sweep-ms": text, "ttl-update-interval-ms": text, "partition-mb": text, "time-limit-ms": text,
   "no-auth": { type: "boolean" }, "no-table-wait": { type: "boolean" },
   "strict-tls": { type: "boolean" }, "no-strict-tls": { type: "boolean" }, shared: { type: "boolean" },
+  "strict-signatures": { type: "boolean" }, "no-strict-signatures": { type: "boolean" },
   "no-record": { type: "boolean" }, "recognise-retries": { type: "boolean" },
   reads: text, "reads-seed": text, capacity: text, "partition-units": text, "heat-seconds": text,
   "partitions-per-table": text, bucket: { type: "string", multiple: true }, "s3-endpoint": text,
@@ -99,8 +101,7 @@ export function readStartWishes(values: StartValues): StartWishes {
   if (archive !== undefined && s3Endpoint === undefined && buckets?.has(archive) !== true) {
     throw new RangeError(`--archive is the name of a bucket: give its folder, too, as in --bucket ${archive}=DIR`);
   }
-  const [isStrict, isLenient] = [values["strict-tls"] === true, values["no-strict-tls"] === true];
-  if (isStrict && isLenient) throw new RangeError("Give --strict-tls or --no-strict-tls, not both");
+  refuseBoth(values, "strict-signatures", "no-auth");
   return {
     port: number("port", 1, 65_535),
     consolePort: number("console-port", 1, 65_535),
@@ -116,7 +117,8 @@ export function readStartWishes(values: StartValues): StartWishes {
     timeLimitMs: number("time-limit-ms", 100, 600_000),
     auth: values["no-auth"] !== true,
     shared: values.shared === true,
-    strictTls: isStrict || isLenient ? isStrict : undefined,
+    strictTls: switchIn(values, "strict-tls"),
+    strictSignatures: switchIn(values, "strict-signatures"),
     noTableWait: values["no-table-wait"] === true,
     noRecord: values["no-record"] === true,
     recogniseRetries: values["recognise-retries"] === true,
@@ -134,6 +136,16 @@ export function readStartWishes(values: StartValues): StartWishes {
     archive,
     keyFile: values["key-file"] as string | undefined,
   };
+}
+
+/** A setting that the cluster remembers; undefined leaves it as it is. */
+function switchIn(values: StartValues, flag: "strict-tls" | "strict-signatures"): boolean | undefined {
+  refuseBoth(values, flag, `no-${flag}`);
+  return values[flag] === true || values[`no-${flag}`] === true ? values[flag] === true : undefined;
+}
+
+function refuseBoth(values: StartValues, one: keyof StartValues, other: keyof StartValues): void {
+  if (values[one] === true && values[other] === true) throw new RangeError(`Give --${one} or --${other}, not both`);
 }
 
 function accountIdIn(given: unknown): string | undefined {

@@ -54,6 +54,9 @@ export function unmetWishes(wishes: StartWishes, cluster: LocalCluster): readonl
   if (wishes.strictTls === !cluster.tls?.isStrict) {
     unmet.push(wishes.strictTls ? "--strict-tls (it answers plain HTTP)" : "--no-strict-tls (it is strict)");
   }
+  if (wishes.strictSignatures === !cluster.strictSignatures) {
+    unmet.push(cluster.strictSignatures ? "--no-strict-signatures (it is strict)" : "--strict-signatures (it is not)");
+  }
   if (wishes.noTableWait && !ofRouter.includes("--no-table-wait")) unmet.push("--no-table-wait (it waits)");
   if (wishes.noRecord && !ofRouter.includes("--record")) unmet.push("--no-record (it notes what requests do)");
   if (wishes.recogniseRetries && !ofRouter.includes("--recognise-retries")) {

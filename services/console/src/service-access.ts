@@ -1,7 +1,7 @@
 // Lets the console send requests as applications do: for tables that are opened on the page, and for built-in loads. It
 // asks a router that runs, on the router's own host, and signs with the cluster's root access key, which a router tells
 // to its own user and to callers with a certificate. It asks for the key anew each time, as it may have been replaced.
-import { authorizationOf, sha256, signedHeaders, type Credentials } from "@azimuth/auth/sign-request.ts";
+import { authorizationOf, callHeader, sha256, signedHeaders, type Credentials } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
 import type { Service } from "@azimuth/drills/load/service-client.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -26,6 +26,7 @@ export class ServiceAccess {
   readonly #routers: readonly Member[];
   readonly #endpointPort: number | undefined;
   #endpoint = "";
+  #calls = 0;
 
   constructor(doors: AccessDoors, routers: readonly Member[], endpointPort?: number) {
     this.#doors = doors;
@@ -62,7 +63,7 @@ export class ServiceAccess {
     const now = this.#doors.clock.wallNow();
     const { url, ...request } = operation === "ListEventSourceMappings" ? mappingsRequest(service, input, now)
       : tableRequest(service, operation, input, now);
-    const headers = { ...request.headers, "user-agent": consoleAgent };
+    const headers = { ...request.headers, "user-agent": consoleAgent, [callHeader]: `${now}-${++this.#calls}` };
     const result = await this.#doors.fetchJson(url, { ...request, headers, timeoutMs: requestMs, isPublic: true });
     if (result.kind === "unreachable") return failure(502, `The router does not answer: ${result.reason}.`);
     if (result.status === 200) return { status: 200, body: result.body };

@@ -34,6 +34,7 @@ export interface RouterArguments {
   /** Only processes that name the same one are talked to. */
   readonly network: string;
   readonly tls: TlsSettings;
+  readonly hasStrictSignatures: boolean;
   /** Files of the user's own certificate for the endpoint. */
   readonly certificate: CertificateFiles | undefined;
   readonly logLevel: LogLevel;
@@ -62,6 +63,7 @@ export const routerFlags = {
   region: { kind: "text", default: "us-east-1" },
   "account-id": { kind: "text", default: "000000000000" },
   "no-auth": { kind: "boolean" },
+  "strict-signatures": { kind: "boolean" },
   "no-table-wait": { kind: "boolean" },
   "time-limit-ms": { kind: "text" },
   "recognise-retries": { kind: "boolean" },
@@ -97,6 +99,7 @@ export function parseRouterArguments(
     endpoint: flags.endpoint === "" ? reachableAt(listen) : endpointUrl(flags.endpoint),
     network: networkOf(flags),
     tls: tlsSettingsIn(flags),
+    hasStrictSignatures: flags["strict-signatures"],
     logLevel: logLevel(flags["log-level"]),
     logFile: flags["log-file"] === "" ? undefined : flags["log-file"],
     cutFrom: namesIn(flags["cut-from"]),

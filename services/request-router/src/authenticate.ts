@@ -4,13 +4,16 @@
 // SDK repeats a request after "the security token is invalid". So the router gives that answer only when it has
 // fetched the map since the request came. A router without any map answers that it is not available.
 //
-// The keys of users and sessions are strict (verify-request.ts). The root's is not, as in the first version.
+// The keys of users and sessions are strict (verify-request.ts), and a user's takes no session token. The root's is
+// lenient as in the first version, unless there is a strict check (access/strict-signatures.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { sessionTokenOf } from "@azimuth/auth/credentials.ts";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest, type VerifyResult } from "@azimuth/auth/verify-request.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Identity } from "@azimuth/iam/account/identity.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { StrictCheck } from "./access/strict-signatures.ts";
 import { promised } from "./outcomes.ts";
 import type { RouterRequest } from "./router-request.ts";
 
@@ -40,7 +43,8 @@ export interface AuthenticatorDoors {
   /** Asks for what is new in the map; `done` runs when the answer has come or no process answered. */
   refreshMap(done: () => void): void;
   /** The key of a user or a session, which the map's root keys are not. Throws for a session that has expired. */
-  findKey?(accessKeyId: string, request: Signed): KeyHolder | undefined;
+  findKey?(accessKeyId: string, sessionToken: string): KeyHolder | undefined;
+  readonly strictCheck?: StrictCheck | undefined;
   /** False: every request is accepted, under the name that its signature gives, if it has one. */
   readonly enabled: boolean;
   /** How long a request waits for the first map. */
@@ -51,13 +55,18 @@ export interface AuthenticatorDoors {
 const refreshPauseMs = 100;
 
 export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
-  const { clock, follower, enabled } = doors;
+  const { clock, follower, enabled, strictCheck } = doors;
   /** The request that is being verified, and the holder of its key unless that is the root. */
   let current: Signed | undefined;
   let holder: KeyHolder | undefined;
-  const findSecret = (accessKeyId: string): string | undefined =>
-    (follower.credential(accessKeyId) ?? (holder = doors.findKey?.(accessKeyId, current!)))?.secretAccessKey;
-  const strictRegion = (): string | undefined => holder && doors.region;
+  const findSecret = (accessKeyId: string): string | undefined => {
+    const root = follower.credential(accessKeyId);
+    if (root !== undefined && strictCheck === undefined) return root.secretAccessKey;
+    const token = sessionTokenOf(current!.headers, current!.query);
+    if (root !== undefined) return token === "" ? root.secretAccessKey : undefined;
+    return (holder = doors.findKey?.(accessKeyId, token))?.secretAccessKey;
+  };
+  const strictRegion = (): string | undefined => (holder ?? strictCheck) && doors.region;
   const keys = new SigningKeys();
   const verify = (request: Signed, service = "dynamodb"): VerifyResult => {
     current = request;
@@ -66,20 +75,19 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
     const whole = repeated === undefined ? request : { ...request, headers: repeated };
     return verifyRequest(whole, { now: clock.wallNow(), findSecret, keys, service, strictRegion });
   };
+  const callerOf = (request: Signed, verdict: VerifyResult): Caller | Promise<Caller> => {
+    if (verdict.kind === "refused") throw verdict.exception;
+    return strictCheck?.(request, verdict.claim) ?? holder ?? { accessKeyId: verdict.accessKeyId };
+  };
   const learnKeys = createKeyLearner(doors);
   return (request, service) => {
     if (!enabled) return { accessKeyId: "anonymous" };
     const verdict = verify(request, service);
     if (verdict.kind === "refused" && verdict.exception.type === "UnrecognizedClientException") {
-      return learnKeys().then(() => callerOf(verify(request, service), holder));
+      return learnKeys().then(() => callerOf(request, verify(request, service)));
     }
-    return callerOf(verdict, holder);
+    return callerOf(request, verdict);
   };
-}
-
-function callerOf(verdict: VerifyResult, holder: KeyHolder | undefined): Caller {
-  if (verdict.kind === "refused") throw verdict.exception;
-  return holder ?? { accessKeyId: verdict.accessKeyId };
 }
 
 /** The promise settles when all keys are known that there were at the call; it is rejected when that cannot be told. */

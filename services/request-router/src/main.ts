@@ -10,7 +10,7 @@ import { createPrometheusMetrics, type PrometheusMetrics } from "@azimuth/founda
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { createWinstonLogger } from "@azimuth/foundation/winston-logger.ts";
-import { publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
+import { publicCertificates, publicNames } from "@azimuth/foundation/tls/real-certificates.ts";
 import { openMutualTls } from "@azimuth/foundation/tls/real-tls.ts";
 import { openLocalSockets } from "@azimuth/rpc/grpc-local-sockets.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
@@ -18,6 +18,7 @@ import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
 import { networkRoute } from "@azimuth/rpc/network-route.ts";
 import { seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
+import { ownHostsOf } from "./access/strict-signatures.ts";
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "./functions/real-functions.ts";
 import { createHttpServer, type HttpServer } from "./http-server.ts";
@@ -59,16 +60,17 @@ function main(): void {
   if (!config.authentication) log.warn("AUTHENTICATION IS OFF: every request is let in, whoever signs it");
   const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, told);
   const functions = createRealFunctions(told.functions, { log, environment });
+  const hosts = [listen.host, new URL(told.endpoint).hostname.replace(/^\[|\]$/g, "")];
+  const ownHosts = told.hasStrictSignatures ? ownHostsOf({ ...told, ...listen, names: publicNames(hosts) }) : undefined;
   const router: RequestRouter = createRequestRouter(
     {
       clock, random, log, metrics, transport, faults, functions,
       buckets: openRealBuckets(told.buckets), archive: openEncryptedArchive(told.buckets, clusterKey, random),
       history: openRealArchive(told.buckets), envelopes: { seal, unseal },
     },
-    config,
+    { ...config, ownHosts },
   );
   router.start();
-  const hosts = [listen.host, new URL(told.endpoint).hostname.replace(/^\[|\]$/g, "")];
   const certificates = publicCertificates({ certificate: told.certificate, folder: told.tls.folder, hosts }, log);
   const serve = (port: number, vpcEndpoint?: string): HttpServer => createHttpServer({
     host: listen.host,

@@ -24,6 +24,7 @@ import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import { createAccess } from "./access/access.ts";
+import type { OwnHosts } from "./access/strict-signatures.ts";
 import { createAuthenticator } from "./authenticate.ts";
 import { TableAdmission } from "./capacity/table-admission.ts";
 import type { CompanionRequest } from "./companions/companion.ts";
@@ -74,6 +75,8 @@ export interface RequestRouterConfig {
   readonly accountId: string;
   /** False: every request is let in as it is. */
   readonly authentication: boolean;
+  /** With these, signatures are strict (access/strict-signatures.ts). */
+  readonly ownHosts?: OwnHosts | undefined;
   readonly deadlineMs?: number | undefined;
   /** True: tables that are being made or deleted are shown as such at once, and requests to them fail. */
   readonly noTableWait?: boolean | undefined;
@@ -148,9 +151,9 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
     clock, steadyClock: doors.clock, log, random, follower, controlClient, refreshMap, region, accountId, catalog,
     dispatcher, router: config.name,
   };
-  const { authentication: enabled } = config;
-  const access = createAccess({ ...doors, ...own, isEnforced: enabled, buckets: doors.buckets });
-  const authenticate = createAuthenticator({ ...own, findKey: access.findKey, enabled, patienceMs: deadlineMs });
+  const { authentication: enabled, ownHosts } = config;
+  const access = createAccess({ ...doors, ...own, isEnforced: enabled, ownHosts, buckets: doors.buckets });
+  const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, patienceMs: deadlineMs });
   const readers = createStreamReaders(own);
   const kinesis = openKinesis({ ...own, series });
   const delivery = new KinesisDelivery({ ...own, readers, kinesis, series });

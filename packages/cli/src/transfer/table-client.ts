@@ -1,12 +1,14 @@
 // Sends the requests of an export or an import to the endpoint. Like an SDK it sends again what was throttled or
 // failed, after pauses that double; unlike one it has patience for minutes, because a long import must outlive the
 // restart of a zone.
+import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
-import { signedHeaders } from "@azimuth/auth/sign-request.ts";
+import { callHeader, signedHeaders } from "@azimuth/auth/sign-request.ts";
 import type { Service } from "@azimuth/drills/load/service-client.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { CommandError } from "../run-command.ts";
 
+const userAgent = "azimuth-transfer";
 const patienceMs = 120_000;
 const attemptMs = 30_000;
 const pauseMsMin = 50;
@@ -52,7 +54,7 @@ export class TableClient {
   async #attempt<Reply>(operation: string, body: string): Promise<{ readonly reply: Reply } | string> {
     const { endpoint, region, credentials } = this.#service;
     const request = { host: new URL(endpoint).host, region, operation, body, now: Date.now() };
-    const headers = { ...signedHeaders(request, credentials), "user-agent": "azimuth-transfer" };
+    const headers = { ...signedHeaders(request, credentials), "user-agent": userAgent, [callHeader]: randomUUID() };
     let status: number;
     let reply: unknown;
     try {

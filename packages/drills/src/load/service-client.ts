@@ -1,7 +1,7 @@
 // A client of the service that behaves like an AWS SDK: it signs each attempt, numbers the attempts of one call
 // under one invocation id, and pauses between them for a random part of a time that doubles. Source: the SDKs'
 // "standard" retry mode, with three attempts.
-import { signedHeaders, type Credentials } from "@azimuth/auth/sign-request.ts";
+import { callHeader, signedHeaders, type Credentials } from "@azimuth/auth/sign-request.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -87,7 +87,7 @@ export class ServiceClient {
     const headers = {
       ...signedHeaders(request, credentials),
       "user-agent": `azimuth-drill ${this.name}`,
-      "amz-sdk-invocation-id": invocation,
+      [callHeader]: invocation,
       "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}`,
     };
     const result = await fetchJson(endpoint, { method: "POST", body: input, headers, timeoutMs: attemptTimeoutMs });

@@ -76,9 +76,13 @@ interface PublicPort {
 /** For the endpoint and the console: the user's own, or else the authority's; undefined without both. */
 export function publicCertificates({ certificate, folder, hosts }: PublicPort, log: Logger): Certificates | undefined {
   if (certificate !== undefined) return ownCertificates(certificate, log);
-  if (folder === undefined) return undefined;
+  return folder === undefined ? undefined : issuedCertificates(folder, publicNames(hosts));
+}
+
+/** All that clients may call a port with these hosts. */
+export function publicNames(hosts: PublicPort["hosts"]): readonly string[] {
   const names = hosts.flatMap((host) => (host === "0.0.0.0" || host === "::" ? namesOfMachine() : host));
-  return issuedCertificates(folder, [...new Set([...names, ...loopbackNames])]);
+  return [...new Set([...names, ...loopbackNames])];
 }
 
 function namesOfMachine(): readonly string[] {

@@ -1,7 +1,6 @@
 // Puts a router's access control together: the keys of users and sessions for authentication, the gates of DynamoDB's
 // pipeline and of the other services, the trail behind both, and the services by which all this is managed.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
-import { parseQuery } from "@azimuth/auth/canonical-request.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
@@ -17,13 +16,16 @@ import { Authorizer } from "./authorizer.ts";
 import { companionNeeds } from "./companion-needs.ts";
 import { createExplainer } from "./explainer.ts";
 import type { Gate } from "./gate.ts";
+import { createStrictCheck, type OwnHosts, type StrictDoors } from "./strict-signatures.ts";
 import { createTableGate, type TableGateDoors } from "./table-gate.ts";
 
-export interface AccessDoors extends KeeperDoors {
+export interface AccessDoors extends KeeperDoors, StrictDoors {
   readonly log: Logger;
   readonly region: string;
   /** False: every request is the root's, and no policy holds. */
   readonly isEnforced: boolean;
+  /** Undefined: signatures are not strict. */
+  readonly ownHosts: OwnHosts | undefined;
   /** Where trails deliver their files. */
   readonly buckets: Buckets | undefined;
   /** Where all routers keep the history of events; undefined: each keeps its own, in memory. */
@@ -32,7 +34,7 @@ export interface AccessDoors extends KeeperDoors {
 }
 
 export interface Access {
-  readonly findKey: NonNullable<AuthenticatorDoors["findKey"]>;
+  readonly authentication: Pick<AuthenticatorDoors, "findKey" | "strictCheck">;
   readonly gate: Gate;
   readonly companionGate: CompanionGate;
   readonly services: readonly Companion[];
@@ -53,12 +55,13 @@ export function createAccess(doors: AccessDoors): Access {
   const parts = { ...doors, random, keeper, authorizer, tables, senderOf };
   const trail = new TrailWriter(parts);
   return {
-    findKey(accessKeyId, { headers, query }) {
-      const { keys } = keeper.copy;
-      const token = headers["x-amz-security-token"] ??
-        (query === "" ? "" : new Map(parseQuery(query)).get("X-Amz-Security-Token") ?? "");
-      if (!accessKeyId.startsWith("ASIA")) return token === "" ? keys.ofUser(accessKeyId) : undefined;
-      return keys.ofSession({ accessKeyId, token }, clock.wallNow());
+    authentication: {
+      findKey(accessKeyId, token) {
+        const { keys } = keeper.copy;
+        if (!accessKeyId.startsWith("ASIA")) return token === "" ? keys.ofUser(accessKeyId) : undefined;
+        return keys.ofSession({ accessKeyId, token }, clock.wallNow());
+      },
+      strictCheck: doors.ownHosts && createStrictCheck(doors, doors.ownHosts),
     },
     gate: {
       ...withTableKeys(createTableGate(parts), parts),

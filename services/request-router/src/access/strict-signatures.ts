@@ -1,0 +1,93 @@
+// What --strict-signatures asks of a request whose signature is right, and DynamoDB does not: that it was signed for
+// this router's address, covers its session token, and comes for the first time (used-signatures.ts of packages/auth).
+// The address keeps a captured request from other routers and from copies of the cluster, which have other memories.
+import type { Claim } from "@azimuth/auth/credentials.ts";
+import { callHeader } from "@azimuth/auth/sign-request.ts";
+import { formatBasicTime, parseBasicTime } from "@azimuth/auth/signature-time.ts";
+import { UsedSignatures } from "@azimuth/auth/used-signatures.ts";
+import { isSigned, unsignedHeader } from "@azimuth/auth/verify-request.ts";
+import { formatAddress } from "@azimuth/foundation/address.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { promised } from "../outcomes.ts";
+import type { RouterRequest } from "../router-request.ts";
+
+/** What a request may name as its host, in lower case, by the VPC endpoint at which it arrives, if at one. */
+export type OwnHosts = ReadonlyMap<string | undefined, ReadonlySet<string>>;
+
+/** Throws the DynamoDbException that refuses the request, or returns a promise that is rejected with it. */
+export type StrictCheck = (request: Omit<RouterRequest, "target">, claim: Claim) => Promise<never> | undefined;
+
+export interface StrictDoors {
+  readonly clock: Clock;
+  /** Goes on while the process stands still. */
+  readonly steadyClock: Clock;
+}
+
+/** A refusal that may meet an honest client waits so long, so that its next attempt is signed in another second. */
+const signAgainMs = 1000;
+const callHeaders = [callHeader, "aws-sdk-invocation-id"];
+const attemptHeaders = ["amz-sdk-request", "amz-sdk-retry", "aws-sdk-retry"];
+
+export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts: OwnHosts): StrictCheck {
+  const used = new UsedSignatures();
+  const began = steadyClock.now();
+  return ({ headers, remote, vpcEndpoint }, claim) => {
+    const host = (isSigned("host", claim) ? headers["host"] : headers[":authority"]) ?? "";
+    if (ownHosts.get(vpcEndpoint)?.has(host.toLowerCase()) !== true) {
+      throw invalid(`The request is signed for the host '${host}', which is not an address of this endpoint.`);
+    }
+    if (headers["x-amz-security-token"] !== undefined && !isSigned("x-amz-security-token", claim)) {
+      throw invalid(unsignedHeader("X-Amz-Security-Token"));
+    }
+    const { signature, time } = claim;
+    const wallNow = clock.wallNow();
+    const verdict = used.use(
+      { signature, signedAt: parseBasicTime(time)!, remote, attempt: unsignedAttempt(headers, claim) },
+      { wallNow, startedAt: wallNow - (steadyClock.now() - began), awakeNow: clock.now() },
+    );
+    switch (verdict.kind) {
+      case "new":
+        return undefined;
+      case "used":
+        throw invalid(`Signature expired: this signature of ${time} has been used already.`);
+      case "expired":
+        throw invalid(`Signature expired: ${time} is now earlier than ${formatBasicTime(verdict.limit)} ` +
+          "(this router does not know which older signatures have been used)");
+      case "sign-again":
+        return promised<void>((done) => clock.after(signAgainMs, () => done())).then(() => {
+          const reason = "Rate exceeded: each signature is good for one request. Sign the request again.";
+          throw new DynamoDbException("ThrottlingException", reason);
+        });
+    }
+  };
+}
+
+interface Ports {
+  /** What clients call this machine. */
+  readonly names: readonly string[];
+  readonly port: number;
+  /** The URL by which clients reach that port, perhaps through a proxy. */
+  readonly endpoint: string;
+  readonly vpcEndpoints: ReadonlyMap<string, string>;
+}
+
+export function ownHostsOf({ names, port, endpoint, vpcEndpoints }: Ports): OwnHosts {
+  // Clients leave out the usual port of a scheme.
+  const at = (each: number): readonly string[] => names.map((host) => formatAddress({ host, port: each }).toLowerCase())
+    .flatMap((address) => [address, address.replace(/:(80|443)$/, "")]);
+  return new Map<string | undefined, ReadonlySet<string>>([
+    [undefined, new Set([...at(port), new URL(endpoint).host])],
+    ...Array.from(vpcEndpoints, ([id, each]) => [id, new Set(at(Number(each)))] as const),
+  ]);
+}
+
+function unsignedAttempt(headers: RouterRequest["headers"], claim: Claim): string | undefined {
+  if (callHeaders.some((name) => isSigned(name, claim))) return undefined;
+  if (callHeaders.every((name) => headers[name] === undefined)) return undefined;
+  return [...callHeaders, ...attemptHeaders].map((name) => headers[name]).join("\n");
+}
+
+function invalid(message: string): DynamoDbException {
+  return new DynamoDbException("InvalidSignatureException", message);
+}

@@ -1,0 +1,150 @@
+// What a real cluster with --strict-signatures makes of captured requests, and that honest clients are served there.
+// The tests follow one cluster's life in order, because each start takes seconds.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { type IncomingMessage, request } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { after, test } from "node:test";
+import { promisify } from "node:util";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import { STS } from "@aws-sdk/client-sts";
+import { authorizationOf, type Credentials, sha256 } from "@azimuth/auth/sign-request.ts";
+import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
+import { root } from "@azimuth/cli/installation.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
+import { readCredentials, readLocalCluster } from "@azimuth/cli/local-files.ts";
+import { routerPortsOf } from "@azimuth/cli/local-plan.ts";
+import { freePorts } from "../bench/processes.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
+after(() => stopLocalCluster(directory).finally(() => rmSync(directory, { recursive: true })));
+const [vpcPort] = await freePorts(1) as [number];
+const [region, TableName, Key] = ["eu-west-1", "Counters", { Id: { S: "a" } }];
+const { cluster } = await startLocalCluster({
+  directory, freePorts: true, routers: 2, region, strictSignatures: true, vpcEndpoints: new Map([["vpce-office", `${vpcPort}`]]),
+});
+const [port, secondPort] = routerPortsOf(cluster.ports).map(({ endpoint }) => endpoint) as [number, number];
+const key = readCredentials(directory)!;
+const options = { endpoint: cluster.endpoint, region, credentials: { ...key } };
+const db = new DynamoDB(options);
+await db.createTable({
+  TableName, BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
+  AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
+});
+const addOne = { TableName, Key, UpdateExpression: "ADD n :one", ExpressionAttributeValues: { ":one": { N: "1" } } };
+const body = JSON.stringify(addOne);
+
+type Headers = Readonly<Record<string, string>>;
+
+interface Signing {
+  readonly signed?: Headers;
+  /** Sent, and left out of the signature. */
+  readonly unsigned?: Headers;
+  readonly scope?: string;
+  readonly by?: Credentials;
+}
+
+/** An UpdateItem that adds one. Each has a signature of its own. */
+function sign({ signed, unsigned = {}, scope = region, by = key }: Signing = {}): Headers {
+  const time = formatBasicTime(Date.now());
+  const usual = { host: `127.0.0.1:${port}`, "x-amz-date": time, "x-amz-target": "DynamoDB_20120810.UpdateItem" };
+  const all = { ...usual, "content-type": "application/x-amz-json-1.0", "x-case": randomUUID(), ...signed };
+  const headers = Object.fromEntries(Object.entries(all).filter(([name]) => !(name in unsigned)));
+  const parts = { method: "POST", path: "/", query: [], headers, bodyHash: sha256(body), time, region: scope, service: "dynamodb" };
+  return { ...headers, ...unsigned, authorization: authorizationOf(parts, by) };
+}
+
+async function send(headers: Headers, to = port): Promise<string> {
+  const sent = request({ host: "127.0.0.1", port: to, method: "POST", headers, agent: false }).end(body);
+  const [response] = await once(sent, "response") as [IncomingMessage];
+  const { __type: type, message } = await json(response) as Headers;
+  return response.statusCode === 200 ? "done" : `${type!.split("#").at(-1)}: ${message}`;
+}
+
+/** How much was added since the last call. */
+async function added(): Promise<number> {
+  return Number((await db.deleteItem({ TableName, Key, ReturnValues: "ALL_OLD" })).Attributes?.["n"]?.N ?? 0);
+}
+
+async function azimuth(...words: readonly string[]): Promise<string> {
+  const program = [join(root, "packages/cli/bin/azimuth.js"), ...words, "--data", directory];
+  return (await promisify(execFile)(process.execPath, program)).stdout;
+}
+
+const repeated = /^(ThrottlingException: .*each signature is good for one request|InvalidSignatureException: Signature expired: this)/;
+const elsewhere = /^InvalidSignatureException: The request is signed for the host '.+', which is not an address of this endpoint/;
+
+test("a captured request is carried out once, at whichever port it is sent again", async () => {
+  const captured = sign();
+  assert.equal(await send(captured), "done");
+  for (const answer of await Promise.all([send(captured), send({ ...captured, "amz-sdk-invocation-id": "new" })])) {
+    assert.match(answer, repeated);
+  }
+  for (const other of [secondPort, vpcPort]) assert.match(await send(captured, other), elsewhere);
+  let answer = await send(captured);
+  while (answer.startsWith("Throttling")) answer = await send(captured);
+  assert.match(answer, /^InvalidSignatureException: Signature expired: this signature of \w+ has been used already/);
+  const named = sign({ signed: { "amz-sdk-invocation-id": "one" } });
+  assert.equal(await send(named), "done");
+  assert.match(await send({ ...named, "aws-sdk-retry": "1/0" }), repeated);
+  assert.equal(await added(), 2);
+});
+
+test("the root key has to sign for this host, this region and the operation, and a session its token", async () => {
+  const { Credentials: session } = await new STS(options).getSessionToken({});
+  const by = { accessKeyId: session!.AccessKeyId!, secretAccessKey: session!.SecretAccessKey! };
+  const token = { "x-amz-security-token": session!.SessionToken! };
+  const cases: readonly (readonly [Signing, RegExp])[] = [
+    [{ signed: { host: "dynamodb.eu-west-1.amazonaws.com" } }, elsewhere], [{ signed: { host: "127.0.0.1" } }, elsewhere],
+    [{ scope: "us-east-1" }, /Credential should be scoped to a valid region, not 'us-east-1'/],
+    [{ unsigned: { "x-amz-target": "DynamoDB_20120810.UpdateItem" } }, /'X-Amz-Target' must be a 'SignedHeader'/],
+    [{ signed: token }, /^UnrecognizedClientException/], [{ by, unsigned: token }, /'X-Amz-Security-Token' must be a 'SignedHeader'/],
+  ];
+  for (const [signing, refusal] of cases) assert.match(await send(sign(signing)), refusal);
+  assert.equal(await added(), 0);
+  assert.equal(await send(sign({ by, signed: token })), "done");
+  for (const to of [port, secondPort, vpcPort]) assert.equal(await send(sign({ signed: { host: `LocalHost:${to}` } }), to), "done");
+  assert.equal(await added(), 4);
+});
+
+test("equal calls of one second are all carried out: with a signed name, an unsigned one, or none", async () => {
+  await Promise.all(Array.from({ length: 20 }, () => db.updateItem(addOne)));
+  const first = sign();
+  const twins = await Promise.all(["a", "b", "c"].map((name) => send({ ...first, "amz-sdk-invocation-id": name })));
+  assert.deepEqual(twins, ["done", "done", "done"]);
+  const nameless = new DynamoDB({ ...options, maxAttempts: 10 });
+  const dropNames = (next: (call: unknown) => unknown) => (call: { request: { headers: Record<string, string> } }) => {
+    for (const name of ["amz-sdk-invocation-id", "amz-sdk-request"]) delete call.request.headers[name];
+    return next(call);
+  };
+  nameless.middlewareStack.addRelativeTo(dropNames as never, { relation: "before", toMiddleware: "httpSigningMiddleware" });
+  const answers = await Promise.all([1, 2, 3].map(() => nameless.updateItem(addOne)));
+  assert.ok(answers.some(({ $metadata }) => $metadata.attempts! > 1));
+  assert.equal(await added(), 26);
+});
+
+test("the console and the commands are served", async () => {
+  const asked = { method: "POST", headers: { "content-type": "application/json" }, body: '{"operation":"ListTables","input":{}}' };
+  const answers = await Promise.all([1, 2, 3, 4].map(() => fetch(`${cluster.console}/api/requests`, asked)));
+  assert.deepEqual(answers.map(({ status }) => status), [200, 200, 200, 200]);
+  assert.match(await azimuth("trail"), /CreateTable/);
+});
+
+test("the setting is remembered until it is turned off, and a restart does not make a used request good again", async () => {
+  const captured = sign();
+  assert.equal(await send(captured), "done");
+  await stopLocalCluster(directory);
+  assert.match(await azimuth("start"), /signatures +are good once/);
+  assert.equal(readLocalCluster(directory)!.ports.endpoint, port);
+  assert.match(await send(captured), /Signature expired: \w+ is now earlier|^ThrottlingException/);
+  assert.equal(await added(), 1);
+  await stopLocalCluster(directory);
+  assert.doesNotMatch(await azimuth("start", "--no-strict-signatures"), /good once/);
+  assert.equal(await send(captured), "done");
+  await assert.rejects(azimuth("start", "--strict-signatures", "--no-auth"), /Give --strict-signatures or --no-auth, not both/);
+});

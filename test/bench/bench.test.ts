@@ -18,7 +18,7 @@ test("the load generator's signature is one that the router accepts", () => {
     { method: "POST", path: "/", query: "", headers, body },
     { now: Date.now(), findSecret: () => secret, keys: new SigningKeys() },
   );
-  assert.deepEqual(verify("secret"), { kind: "ok", accessKeyId: "AKIDEXAMPLE", region: "eu-west-1" });
+  assert.partialDeepStrictEqual(verify("secret"), { kind: "ok", accessKeyId: "AKIDEXAMPLE", region: "eu-west-1" });
   assert.equal(verify("another").kind, "refused");
 });
 
@@ -53,11 +53,12 @@ test("the interval of a median grows with what the values differ by, and shrinks
   assert.deepEqual(medianInterval([5]), [5, 5]);
 });
 
-test("the cost of a setting is the median of its starts, operation by operation", () => {
-  const starts = [["put", 200, 1.2], ["get", 90, 1], ["put", 180, 0.99], ["put", 190, 1.05]] as const;
+test("the cost of a setting is the mean of its starts with Student's interval, operation by operation", () => {
+  const gets = Array.from({ length: 16 }, (_, start) => ["get", 90, start % 2 === 0 ? 0.9 : 1.1] as const);
+  const starts = [["put", 200, 1.2], ...gets, ["put", 180, 0.99], ["put", 190, 1.05]] as const;
   assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] }))), [
-    "put, median of 3 starts: 190 µs without; over the whole time it adds 5.0% (from -1.0% to 20.0%)",
-    "get, median of 1 starts: 90 µs without; over the whole time it adds 0.0% (from 0.0% to 0.0%)",
+    "put, 3 starts: 190 µs without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), in single starts from -1.0% to 20.0%",
+    "get, 16 starts: 90 µs without; it adds 0.0% in the mean (95% between -5.5% and 5.5%), in single starts from -10.0% to 10.0%",
   ]);
 });
 

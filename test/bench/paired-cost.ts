@@ -59,13 +59,30 @@ export function lineOfStart({ what, without, ratios, overall }: PairedCost): str
     `(95% between ${medianInterval(ratios).map(added).join(" and ")}), over the whole time ${added(overall)}`;
 }
 
-/** A line for each setting and operation, by the ratios over the whole time. */
+/**
+ * A line for each setting and operation, by the ratios over the whole time. Their mean counts a long compaction that
+ * only some starts meet, which their median would leave out. There have to be two starts at least.
+ */
 export function linesOfStarts(costs: readonly PairedCost[]): readonly string[] {
   return Array.from(Map.groupBy(costs, ({ what }) => what), ([what, starts]) => {
     const ratios = starts.map(({ overall }) => overall);
-    return `${what}, median of ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs without; ` +
-      `over the whole time it adds ${added(median(ratios))} (from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))})`;
+    const { mean, reach } = meanInterval(ratios);
+    return `${what}, ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs without; ` +
+      `it adds ${added(mean)} in the mean (95% between ${added(mean - reach)} and ${added(mean + reach)}), ` +
+      `in single starts from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))}`;
   });
+}
+
+/** Student's t for 95%, by the degrees of freedom from one on. */
+const studentsT = [12.71, 4.3, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26, 2.23];
+
+function meanInterval(values: readonly number[]): { readonly mean: number; readonly reach: number } {
+  const freedom = values.length - 1;
+  const mean = values.reduce((sum, value) => sum + value) / values.length;
+  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / freedom;
+  // Beyond the table this is right to within half a per cent.
+  const t = studentsT[freedom - 1] ?? 1.96 + 2.6 / freedom;
+  return { mean, reach: t * Math.sqrt(variance / values.length) };
 }
 
 function added(ratio: number): string {

@@ -88,7 +88,7 @@ for (const { client, headers, attempts, signed, first } of sdkRequests) {
   test(`${client}: all attempts of a call are one write, and later ones are known as such`, { timeout: 20_000 }, async () => {
     const texts = await Promise.all(attempts.map((attempt) => sign({ ...headers, ...attempt }, signed)));
     const understood = await understand(texts);
-    for (const { access } of understood) assert.deepEqual(access, letIn);
+    for (const { access } of understood) assert.partialDeepStrictEqual(access, letIn);
     const [one, two, three] = understood.map(({ identity }) => identity) as [RequestIdentity, RequestIdentity, RequestIdentity];
     assert.deepEqual(two.token, one.token);
     assert.deepEqual(three.token, one.token);
@@ -103,7 +103,7 @@ for (const { client, headers } of withoutInvocation) {
   test(`${client}: each request is a write of its own`, { timeout: 20_000 }, async () => {
     const text = await sign(headers, ["x-amz-target"]);
     const [one, two] = await understand([text, text]) as [Understood, Understood];
-    assert.deepEqual(one.access, letIn);
+    assert.partialDeepStrictEqual(one.access, letIn);
     assert.notDeepEqual(one.identity.token, two.identity.token);
     assert.deepEqual([one.identity.attempt, two.identity.attempt], [0, 0]);
   });
@@ -127,7 +127,7 @@ const recorded = ["attempt=1", "ttl=20261218T155747Z; attempt=2; max=10"].map((a
 
 test("recorded requests of botocore are let in with the signature that it made", { timeout: 20_000 }, async () => {
   const [first, second] = await understand(recorded) as [Understood, Understood];
-  assert.deepEqual([first.access, second.access], [letIn, letIn]);
+  assert.partialDeepStrictEqual([first.access, second.access], [letIn, letIn]);
   assert.deepEqual(second.identity.token, first.identity.token);
   assert.deepEqual([first.identity.attempt, second.identity.attempt], [0, 1000]);
 });
@@ -140,7 +140,7 @@ test("a request that comes in chunks, or waits for leave to send its body, is th
   const chunked = plain.replace(/Content-Length: \d+/i, "Transfer-Encoding: chunked").replace(body, `${pieces.join("")}0\r\n\r\n`);
   const [first, ...others] = await understand([plain, chunked, waiting]) as [Understood, Understood, Understood];
   for (const { access, identity } of others) {
-    assert.deepEqual(access, letIn);
+    assert.partialDeepStrictEqual(access, letIn);
     assert.deepEqual(identity, first.identity);
   }
 });

@@ -118,7 +118,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
     return refuse(
       "InvalidSignatureException",
       `Signature expired: ${claim.time} is now earlier than ${limit} ` +
-        `(${formatBasicTime(now)} - ${inMinutes(validMs)} min.)`,
+        `(${formatBasicTime(now)} - ${inWords(validMs)})`,
     );
   }
   if (signed > now + clockSkewMs) {
@@ -126,7 +126,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
     return refuse(
       "InvalidSignatureException",
       `Signature not yet current: ${claim.time} is still later than ${limit} ` +
-        `(${formatBasicTime(now)} + ${inMinutes(clockSkewMs)} min.)`,
+        `(${formatBasicTime(now)} + ${inWords(clockSkewMs)})`,
     );
   }
   return undefined;
@@ -228,8 +228,8 @@ function mismatchMessage(canonical: string, stringToSign: string, context: Verif
   );
 }
 
-function inMinutes(milliseconds: number): number {
-  return Math.round(milliseconds / minuteMs);
+function inWords(milliseconds: number): string {
+  return milliseconds % minuteMs === 0 ? `${milliseconds / minuteMs} min.` : `${milliseconds / 1000} sec.`;
 }
 
 function refuse(type: string, message: string): VerifyResult {

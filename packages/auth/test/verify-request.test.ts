@@ -144,6 +144,7 @@ test("a presigned request is accepted until it expires", async () => {
     message,
     "Signature expired: 20261122T092959Z is now earlier than 20261122T093000Z (20261122T103000Z - 60 min.)",
   );
+  assert.match(refusal(await presign(2, now - 3000))[1]!, / - 2 sec\.\)$/);
 });
 
 test("a presigned request may live for seven days and no longer", async () => {

@@ -22,10 +22,10 @@ export const mutationsOfTheEdge: readonly Mutation[] = [
     outOfSight,
   },
   {
-    name: "under strict signatures, let in the twin of a request whose name was signed",
-    file: `${router}/access/strict-signatures.ts`,
-    from: "if (callHeaders.some((name) => isSigned(name, claim))) return undefined;",
-    to: "if (callHeaders.every((name) => isSigned(name, claim))) return undefined;",
+    name: "under strict signatures, let one in before its time",
+    file: "packages/auth/src/used-signatures.ts",
+    from: "if (signedAt > now) return",
+    to: "if (signedAt > now + toleranceMs) return",
     outOfSight,
   },
   {

@@ -47,11 +47,12 @@ interface Signing {
   readonly unsigned?: Headers;
   readonly scope?: string;
   readonly by?: Credentials;
+  readonly time?: number;
 }
 
 /** An UpdateItem that adds one. Each has a signature of its own. */
-function sign({ signed, unsigned = {}, scope = region, by = key }: Signing = {}): Headers {
-  const time = formatBasicTime(Date.now());
+function sign({ signed, unsigned = {}, scope = region, by = key, time: now = Date.now() }: Signing = {}): Headers {
+  const time = formatBasicTime(now);
   const usual = { host: `127.0.0.1:${port}`, "x-amz-date": time, "x-amz-target": "DynamoDB_20120810.UpdateItem" };
   const all = { ...usual, "content-type": "application/x-amz-json-1.0", "x-case": randomUUID(), ...signed };
   const headers = Object.fromEntries(Object.entries(all).filter(([name]) => !(name in unsigned)));
@@ -76,23 +77,25 @@ async function azimuth(...words: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, program)).stdout;
 }
 
-const repeated = /^(ThrottlingException: .*each signature is good for one request|InvalidSignatureException: Signature expired: this)/;
+const repeated = /^ThrottlingException: Rate exceeded: this router lets a signature in once/;
 const elsewhere = /^InvalidSignatureException: The request is signed for the host '.+', which is not an address of this endpoint/;
 
 test("a captured request is carried out once, at whichever port it is sent again", async () => {
   const captured = sign();
-  assert.equal(await send(captured), "done");
-  for (const answer of await Promise.all([send(captured), send({ ...captured, "amz-sdk-invocation-id": "new" })])) {
-    assert.match(answer, repeated);
-  }
+  const answers = await Promise.all(["a", "a", "b"].map((name) => send({ ...captured, "amz-sdk-invocation-id": name })));
+  assert.deepEqual(answers.map((answer) => (repeated.test(answer) ? "refused" : answer)).sort(), ["done", "refused", "refused"]);
+  assert.match(await send(captured), repeated);
   for (const other of [secondPort, vpcPort]) assert.match(await send(captured, other), elsewhere);
-  let answer = await send(captured);
-  while (answer.startsWith("Throttling")) answer = await send(captured);
-  assert.match(answer, /^InvalidSignatureException: Signature expired: this signature of \w+ has been used already/);
-  const named = sign({ signed: { "amz-sdk-invocation-id": "one" } });
-  assert.equal(await send(named), "done");
-  assert.match(await send({ ...named, "aws-sdk-retry": "1/0" }), repeated);
-  assert.equal(await added(), 2);
+  assert.equal(await added(), 1);
+});
+
+test("a request from a clock that is a little ahead is carried out when its time has come, and once", async () => {
+  const time = Date.now() + 2000;
+  const captured = sign({ time });
+  const answers = await Promise.all([send(captured), send(captured)].map(async (sent) => [await sent, Date.now()] as const));
+  assert.deepEqual(answers.map(([answer, at]) => answer === "done" && at >= time - time % 1000).sort(), [false, true]);
+  assert.match(await send(sign({ time: Date.now() + 120_000 })), /^InvalidSignatureException: Signature not yet current/);
+  assert.equal(await added(), 1);
 });
 
 test("the root key has to sign for this host, this region and the operation, and a session its token", async () => {
@@ -112,11 +115,8 @@ test("the root key has to sign for this host, this region and the operation, and
   assert.equal(await added(), 4);
 });
 
-test("equal calls of one second are all carried out: with a signed name, an unsigned one, or none", async () => {
+test("equal calls of one second are all carried out: at once with a signed name, else by retries", async () => {
   await Promise.all(Array.from({ length: 20 }, () => db.updateItem(addOne)));
-  const first = sign();
-  const twins = await Promise.all(["a", "b", "c"].map((name) => send({ ...first, "amz-sdk-invocation-id": name })));
-  assert.deepEqual(twins, ["done", "done", "done"]);
   const nameless = new DynamoDB({ ...options, maxAttempts: 10 });
   const dropNames = (next: (call: unknown) => unknown) => (call: { request: { headers: Record<string, string> } }) => {
     for (const name of ["amz-sdk-invocation-id", "amz-sdk-request"]) delete call.request.headers[name];
@@ -125,17 +125,23 @@ test("equal calls of one second are all carried out: with a signed name, an unsi
   nameless.middlewareStack.addRelativeTo(dropNames as never, { relation: "before", toMiddleware: "httpSigningMiddleware" });
   const answers = await Promise.all([1, 2, 3].map(() => nameless.updateItem(addOne)));
   assert.ok(answers.some(({ $metadata }) => $metadata.attempts! > 1));
-  assert.equal(await added(), 26);
+  assert.equal(await added(), 23);
 });
 
-test("the console and the commands are served", async () => {
+test("the console and the commands are served, the commands also while the first router is down", async () => {
   const asked = { method: "POST", headers: { "content-type": "application/json" }, body: '{"operation":"ListTables","input":{}}' };
   const answers = await Promise.all([1, 2, 3, 4].map(() => fetch(`${cluster.console}/api/requests`, asked)));
   assert.deepEqual(answers.map(({ status }) => status), [200, 200, 200, 200]);
   assert.match(await azimuth("trail"), /CreateTable/);
+  await azimuth("kill", "router-1");
+  assert.match(await azimuth("trail"), /CreateTable/);
+  await azimuth("kill", "router-2");
+  await assert.rejects(azimuth("trail"), /has not carried out LookupEvents: nothing listens there, does the cluster run\?\n/);
 });
 
 test("the setting is remembered until it is turned off, and a restart does not make a used request good again", async () => {
+  await stopLocalCluster(directory);
+  await azimuth("start");
   const captured = sign();
   assert.equal(await send(captured), "done");
   await stopLocalCluster(directory);

@@ -17,9 +17,11 @@ export interface RequestToSign {
   readonly body: string;
   /** Milliseconds since 1970. */
   readonly now: number;
+  /** More headers to sign, by their names in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Names a call. Under --strict-signatures it tells two calls apart that are alike and signed in one second. */
+/** Names a call. Signed, it gives equal calls of one second signatures of their own, as --strict-signatures needs. */
 export const callHeader = "amz-sdk-invocation-id";
 
 /** Operations of the API for change streams. */
@@ -39,6 +41,7 @@ export function signedHeaders(request: RequestToSign, credentials: Credentials):
   const [api, service] = ofOthers.get(request.operation)
     ?? [ofStreams.has(request.operation) ? "DynamoDBStreams_20120810" : "DynamoDB_20120810", "dynamodb"];
   const headers = {
+    ...request.headers,
     "content-type": "application/x-amz-json-1.0",
     "x-amz-date": time,
     "x-amz-target": `${api}.${request.operation}`,

@@ -1,53 +1,31 @@
-// Remembers the signatures that a router has let in, so that a captured request cannot be sent again. It is pure: the
-// times are arguments. A signature that is older than what it remembers counts as expired, so forgetting lets
-// nothing in.
+// Remembers the signatures that a router has let in, so that none is let in twice. It is pure: times are arguments, in
+// milliseconds since 1970.
 //
-// A signature's time has whole seconds. Two honest requests of one second therefore have the same signature, unless
-// the client signs a name for each call, and most SDKs send that name unsigned. Such a twin is let in if it comes soon
-// after the first, from the same address, under a name of its own.
+// Invariants:
+// - a signature is let in only when its time has come, so all that an earlier process let in are older than the start;
+// - a signature that is older than the start, or than one that was forgotten, is not let in.
 import { clockSkewMs } from "./verify-request.ts";
 
-export interface SignatureUse {
-  /** In hex, and verified. */
-  readonly signature: string;
-  /** When it was signed, in milliseconds since 1970. */
-  readonly signedAt: number;
-  readonly remote: string | undefined;
-  /** The client's name for this attempt, if the signature does not cover one. */
-  readonly attempt: string | undefined;
-}
-
 export interface Moment {
-  readonly wallNow: number;
-  /** By the wall clock as it is now. */
+  readonly now: number;
+  /** By the clock as it is set now. */
   readonly startedAt: number;
-  /** Of a clock that stands still while the process does. */
-  readonly awakeNow: number;
 }
 
 export type UseVerdict =
   | { readonly kind: "new" }
-  | { readonly kind: "used" }
-  /** May be honest: the client is to sign again in another second. */
+  /** It is used, or may be. Its client may be honest, because equal calls of one second have equal signatures. */
   | { readonly kind: "sign-again" }
-  | { readonly kind: "expired"; readonly limit: number };
+  /** To be asked again after so long. */
+  | { readonly kind: "early"; readonly waitMs: number }
+  | { readonly kind: "expired" | "not-yet-current"; readonly limit: number };
 
-/** Each takes about 50 bytes. Beyond them, the oldest are forgotten. */
+/** Beyond so many, the oldest second is forgotten. */
 const defaultSignaturesMax = 500_000;
-/** So long after its time a signature is neither forgotten nor called expired. */
-const freshMs = 5_000;
-/** From the arrival of a request to that of its last twin. */
-const twinMs = 2_000;
+/** So near to the present a signature is neither forgotten nor refused for its time. */
+const toleranceMs = 5_000;
 /** Of a signature's hex digits; 52 bits fit a number. */
 const keptDigits = 13;
-const signAgain = { kind: "sign-again" } as const;
-
-interface FirstUse {
-  readonly at: number;
-  readonly remote: string | undefined;
-  /** Undefined: it can have no twins. */
-  readonly attempts: Set<string> | undefined;
-}
 
 export class UsedSignatures {
   readonly #signaturesMax: number;
@@ -55,42 +33,40 @@ export class UsedSignatures {
   #count = 0;
   /** Nothing is known of signatures before this time. */
   #forgottenBefore = 0;
-  /** The first uses since `#turnedAt`, and those of the span before. */
-  #recent = new Map<number, FirstUse>();
-  #lessRecent = new Map<number, FirstUse>();
-  #turnedAt = -Infinity;
 
   constructor(signaturesMax = defaultSignaturesMax) {
     this.#signaturesMax = signaturesMax;
   }
 
-  use(use: SignatureUse, { wallNow, startedAt, awakeNow }: Moment): UseVerdict {
-    if (awakeNow - this.#turnedAt >= twinMs) this.#turn(wallNow, awakeNow);
-    while (this.#count >= this.#signaturesMax) {
-      const oldest = Math.min(...this.#bySignedAt.keys());
-      if (oldest > wallNow - freshMs) return signAgain;
-      this.#forget(oldest);
-    }
+  /** The signature is in hex, and verified. Its time has whole seconds. */
+  use(signature: string, signedAt: number, { now, startedAt }: Moment): UseVerdict {
+    if (signedAt > now + toleranceMs) return { kind: "not-yet-current", limit: now + toleranceMs };
+    if (signedAt > now) return { kind: "early", waitMs: signedAt - now };
+    if (!this.#bySignedAt.has(signedAt)) this.#forgetExpired(now);
+    if (!this.#makeRoom(now)) return { kind: "sign-again" };
     // Only a clock that was set back is behind what was forgotten.
-    this.#forgottenBefore = Math.min(this.#forgottenBefore, wallNow);
-    const limit = Math.max(this.#forgottenBefore, startedAt, wallNow - clockSkewMs);
-    if (use.signedAt < limit) return use.signedAt > wallNow - freshMs ? signAgain : { kind: "expired", limit };
-    const name = Number.parseInt(use.signature.slice(0, keptDigits), 16);
-    let names = this.#bySignedAt.get(use.signedAt);
-    if (names === undefined) this.#bySignedAt.set(use.signedAt, (names = new Set()));
-    if (names.has(name)) return judgeRepeat(use, this.#recent.get(name) ?? this.#lessRecent.get(name), awakeNow);
-    names.add(name);
+    this.#forgottenBefore = Math.min(this.#forgottenBefore, now);
+    const limit = Math.max(this.#forgottenBefore, startedAt, now - clockSkewMs);
+    if (signedAt < limit) return signedAt > now - toleranceMs ? { kind: "sign-again" } : { kind: "expired", limit };
+    const name = Number.parseInt(signature.slice(0, keptDigits), 16);
+    const names = this.#bySignedAt.get(signedAt) ?? new Set();
+    if (names.has(name)) return { kind: "sign-again" };
+    this.#bySignedAt.set(signedAt, names.add(name));
     this.#count++;
-    const attempts = use.attempt === undefined ? undefined : new Set([use.attempt]);
-    this.#recent.set(name, { at: awakeNow, remote: use.remote, attempts });
     return { kind: "new" };
   }
 
-  #turn(wallNow: number, awakeNow: number): void {
-    this.#lessRecent = this.#recent;
-    this.#recent = new Map();
-    this.#turnedAt = awakeNow;
-    for (const signedAt of this.#bySignedAt.keys()) if (signedAt < wallNow - clockSkewMs) this.#forget(signedAt);
+  #forgetExpired(now: number): void {
+    for (const signedAt of this.#bySignedAt.keys()) if (signedAt < now - clockSkewMs) this.#forget(signedAt);
+  }
+
+  /** False: all that it holds is too fresh to be forgotten. */
+  #makeRoom(now: number): boolean {
+    if (this.#count < this.#signaturesMax) return true;
+    const oldest = Math.min(...this.#bySignedAt.keys());
+    if (oldest > now - toleranceMs) return false;
+    this.#forget(oldest);
+    return true;
   }
 
   #forget(signedAt: number): void {
@@ -98,11 +74,4 @@ export class UsedSignatures {
     this.#bySignedAt.delete(signedAt);
     this.#forgottenBefore = Math.max(this.#forgottenBefore, signedAt + 1000);
   }
-}
-
-function judgeRepeat({ remote, attempt }: SignatureUse, first: FirstUse | undefined, awakeNow: number): UseVerdict {
-  if (first === undefined || awakeNow - first.at > twinMs) return { kind: "used" };
-  if (remote !== first.remote || attempt === undefined || first.attempts?.has(attempt) !== false) return signAgain;
-  first.attempts.add(attempt);
-  return { kind: "new" };
 }

@@ -107,8 +107,8 @@ async function answersClient({ endpoint, region }: LocalCluster, known: Credenti
   const { host } = new URL(endpoint);
   const body = "{}";
   const credentials = known ?? { accessKeyId: "any", secretAccessKey: "any" };
-  const signed = signedHeaders({ host, region, operation: "ListTables", body, now: Date.now() }, credentials);
-  const headers = { ...signed, [callHeader]: randomUUID() };
+  const call = { operation: "ListTables", body, headers: { [callHeader]: randomUUID() } };
+  const headers = signedHeaders({ ...call, host, region, now: Date.now() }, credentials);
   // Not by `fetch`, whose first call loads and compiles an HTTP client.
   return new Promise((resolve) => {
     const options = { method: "POST", headers, agent: false, signal: AbortSignal.timeout(requestMs) };

@@ -155,7 +155,8 @@ FLAGS of a start:
   --strict-tls                       only the endpoint and the console answer without a certificate, and the
                                      console asks for a login; remembered until --no-strict-tls
   --strict-signatures                a signed request is good once, and only for this address and region, with the
-                                     root key too; remembered until --no-strict-signatures
+                                     root key too; slows equal calls of boto3 and the AWS CLI; remembered until
+                                     --no-strict-signatures
   --vpc-endpoint vpce-ID=PORT        one more port, which policies know by aws:SourceVpce; may be repeated
   --region us-east-1                 the region in ARNs
   --account-id 000000000000          the account in the ARNs of a new cluster

@@ -2,6 +2,8 @@
 // elsewhere, where the shell's AWS tools are pointed; never to the real AWS by itself.
 import type { Service } from "@azimuth/drills/load/service-client.ts";
 import { readCredentials, readLocalCluster } from "./local-files.ts";
+import { localHost, routerPortsOf } from "./local-plan.ts";
+import type { Routers } from "./transfer/table-client.ts";
 import { CommandError } from "./run-command.ts";
 import { dataDirectory, type Surroundings } from "./surroundings.ts";
 import type { Where } from "./where.ts";
@@ -12,7 +14,7 @@ export function consoleOf(where: Where, environment: Environment): string | unde
   return where.console ?? (where.data === undefined ? environment["AZIMUTH_CONSOLE"] : undefined);
 }
 
-export function findService(surroundings: Surroundings, environment: Environment, where: Where): Service {
+export function findService(surroundings: Surroundings, environment: Environment, where: Where): Routers {
   if (consoleOf(where, environment) !== undefined) return serviceBehindConsole(environment);
   const directory = dataDirectory(surroundings, where.data);
   const cluster = readLocalCluster(directory);
@@ -20,7 +22,8 @@ export function findService(surroundings: Surroundings, environment: Environment
     throw new CommandError(`No local cluster was started here: \`${surroundings.line("start", directory)}\` does it.`);
   }
   const credentials = readCredentials(directory) ?? { accessKeyId: "any", secretAccessKey: "any" };
-  return { endpoint: cluster.endpoint, region: cluster.region, credentials };
+  const otherEndpoints = routerPortsOf(cluster.ports).slice(1).map(({ endpoint }) => `http://${localHost}:${endpoint}`);
+  return { endpoint: cluster.endpoint, otherEndpoints, region: cluster.region, credentials };
 }
 
 export function serviceBehindConsole(environment: Environment): Service {

@@ -61,9 +61,10 @@ export class ServiceAccess {
     const service = await this.open();
     if (typeof service === "string") return failure(503, service);
     const now = this.#doors.clock.wallNow();
-    const { url, ...request } = operation === "ListEventSourceMappings" ? mappingsRequest(service, input, now)
-      : tableRequest(service, operation, input, now);
-    const headers = { ...request.headers, "user-agent": consoleAgent, [callHeader]: `${now}-${++this.#calls}` };
+    const call = { input, now, headers: { [callHeader]: `${now}-${++this.#calls}` } };
+    const { url, ...request } = operation === "ListEventSourceMappings" ? mappingsRequest(service, call)
+      : tableRequest(service, operation, call);
+    const headers = { ...request.headers, "user-agent": consoleAgent };
     const result = await this.#doors.fetchJson(url, { ...request, headers, timeoutMs: requestMs, isPublic: true });
     if (result.kind === "unreachable") return failure(502, `The router does not answer: ${result.reason}.`);
     if (result.status === 200) return { status: 200, body: result.body };
@@ -89,21 +90,29 @@ export class ServiceAccess {
   }
 }
 
-function tableRequest({ endpoint: url, region, credentials }: Service, operation: string, input: object, now: number) {
-  const request = { host: new URL(url).host, region, operation, body: JSON.stringify(input), now };
+interface Call {
+  readonly input: object;
+  readonly now: number;
+  /** To be signed. */
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+function tableRequest({ endpoint: url, region, credentials }: Service, operation: string, { input, ...call }: Call) {
+  const request = { ...call, host: new URL(url).host, region, operation, body: JSON.stringify(input) };
   return { url, method: "POST", body: input, headers: signedHeaders(request, credentials) } as const;
 }
 
 /** Lambda's API names an operation by its path, and has the members in the query. */
-function mappingsRequest({ endpoint, region, credentials }: Service, input: object, now: number) {
+function mappingsRequest({ endpoint, region, credentials }: Service, { input, now, headers: more }: Call) {
   const url = new URL("/2015-03-31/event-source-mappings", endpoint);
   url.searchParams.set("EventSourceArn", stringAt(input, "EventSourceArn") ?? "");
   const time = formatBasicTime(now);
+  const headers = { ...more, "x-amz-date": time };
   const authorization = authorizationOf({
-    method: "GET", path: url.pathname, query: [...url.searchParams], headers: { host: url.host, "x-amz-date": time },
+    method: "GET", path: url.pathname, query: [...url.searchParams], headers: { ...headers, host: url.host },
     bodyHash: sha256(""), time, region, service: "lambda",
   }, credentials);
-  return { url: url.href, method: "GET", headers: { "x-amz-date": time, authorization } } as const;
+  return { url: url.href, method: "GET", headers: { ...headers, authorization } } as const;
 }
 
 /** What the page needs. */

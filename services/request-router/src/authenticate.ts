@@ -31,7 +31,9 @@ export interface KeyHolder extends Caller {
  * Returns the sender of the request, or throws the DynamoDbException that refuses it. A promise only when the answer
  * is not known here yet.
  */
-export type Authenticate = (request: Signed, service?: string) => Caller | Promise<Caller>;
+export type Authenticate = (request: Signed, service?: string) => Answer;
+
+type Answer = Caller | Promise<Caller>;
 
 /** `service`, if it is another one than DynamoDB, is the one that the signature has to be for. */
 type Signed = Omit<RouterRequest, "target">;
@@ -75,18 +77,19 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
     const whole = repeated === undefined ? request : { ...request, headers: repeated };
     return verifyRequest(whole, { now: clock.wallNow(), findSecret, keys, service, strictRegion });
   };
-  const callerOf = (request: Signed, verdict: VerifyResult): Caller | Promise<Caller> => {
+  const callerOf = (request: Signed, service?: string, verdict = verify(request, service)): Answer => {
     if (verdict.kind === "refused") throw verdict.exception;
-    return strictCheck?.(request, verdict.claim) ?? holder ?? { accessKeyId: verdict.accessKeyId };
+    const waited = strictCheck?.(request, verdict.claim);
+    return waited?.then(() => callerOf(request, service)) ?? holder ?? { accessKeyId: verdict.accessKeyId };
   };
   const learnKeys = createKeyLearner(doors);
   return (request, service) => {
     if (!enabled) return { accessKeyId: "anonymous" };
     const verdict = verify(request, service);
     if (verdict.kind === "refused" && verdict.exception.type === "UnrecognizedClientException") {
-      return learnKeys().then(() => callerOf(request, verify(request, service)));
+      return learnKeys().then(() => callerOf(request, service));
     }
-    return callerOf(request, verdict);
+    return callerOf(request, service, verdict);
   };
 }
 

@@ -8,12 +8,21 @@ import type { Service } from "@azimuth/drills/load/service-client.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { CommandError } from "../run-command.ts";
 
-const userAgent = "azimuth-transfer";
 const patienceMs = 120_000;
 const attemptMs = 30_000;
 const pauseMsMin = 50;
 const pauseMsMax = 5_000;
 const passing = /Throttling|ThroughputExceeded|RequestLimitExceeded|InternalServerError|ServiceUnavailable/;
+const nothingListens = "nothing listens there, does the cluster run?";
+
+export interface Routers extends Service {
+  /** Of the same cluster, for when nothing listens at `endpoint`. */
+  readonly otherEndpoints?: readonly string[];
+}
+
+type Call = Readonly<Record<"operation" | "body", string>>;
+/** The reply, or why it is worth another attempt. */
+type Attempted<Reply> = { readonly reply: Reply } | string;
 
 /** The service refuses the request, and would again. */
 export class Refusal extends Error {
@@ -26,11 +35,11 @@ export class Refusal extends Error {
 }
 
 export class TableClient {
-  readonly #service: Service;
+  readonly #service: Routers;
   readonly #isStopped: () => boolean;
 
   /** Once `isStopped`, what is not answered is not asked for again. */
-  constructor(service: Service, isStopped = (): boolean => false) {
+  constructor(service: Routers, isStopped = (): boolean => false) {
     this.#service = service;
     this.#isStopped = isStopped;
   }
@@ -45,16 +54,28 @@ export class TableClient {
       const waitedMs = performance.now() - began;
       if (waitedMs > patienceMs || this.#isStopped()) {
         const what = `${this.#service.endpoint} has not carried out ${operation}`;
-        throw new CommandError(`${what} for ${Math.round(waitedMs / 1000)} s: ${failure}.`);
+        const time = attempt === 0 ? "" : ` for ${Math.round(waitedMs / 1000)} s`;
+        throw new CommandError(`${what}${time}: ${failure}${/[.?]$/.test(failure) ? "" : "."}`);
       }
       await pause(attempt);
     }
   }
 
-  async #attempt<Reply>(operation: string, body: string): Promise<{ readonly reply: Reply } | string> {
-    const { endpoint, region, credentials } = this.#service;
-    const request = { host: new URL(endpoint).host, region, operation, body, now: Date.now() };
-    const headers = { ...signedHeaders(request, credentials), "user-agent": userAgent, [callHeader]: randomUUID() };
+  /** Only a request that no router has taken goes to the next one. */
+  async #attempt<Reply>(operation: string, body: string): Promise<Attempted<Reply>> {
+    const { endpoint: first, otherEndpoints = [] } = this.#service;
+    for (const endpoint of [first, ...otherEndpoints]) {
+      const attempted = await this.#send<Reply>(endpoint, { operation, body });
+      if (attempted !== nothingListens) return attempted;
+    }
+    return nothingListens;
+  }
+
+  async #send<Reply>(endpoint: string, { operation, body }: Call): Promise<Attempted<Reply>> {
+    const { region, credentials } = this.#service;
+    const call = { operation, body, headers: { [callHeader]: randomUUID() } };
+    const signed = signedHeaders({ ...call, host: new URL(endpoint).host, region, now: Date.now() }, credentials);
+    const headers = { ...signed, "user-agent": "azimuth-transfer" };
     let status: number;
     let reply: unknown;
     try {
@@ -63,7 +84,7 @@ export class TableClient {
       reply = await response.json();
     } catch (error) {
       const { cause, message } = error as Error & { readonly cause?: { readonly code?: string } };
-      if (cause?.code === "ECONNREFUSED") return "nothing listens there, does the cluster run?";
+      if (cause?.code === "ECONNREFUSED") return nothingListens;
       return cause?.code ?? message;
     }
     if (status === 200) return { reply: reply as Reply };

@@ -84,12 +84,9 @@ export class ServiceClient {
     const { endpoint, region, credentials } = this.#service;
     const body = JSON.stringify(input);
     const request = { host: new URL(endpoint).host, region, operation, body, now: clock.wallNow() };
-    const headers = {
-      ...signedHeaders(request, credentials),
-      "user-agent": `azimuth-drill ${this.name}`,
-      [callHeader]: invocation,
-      "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}`,
-    };
+    const names = { [callHeader]: invocation, "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}` };
+    const signed = signedHeaders({ ...request, headers: names }, credentials);
+    const headers = { ...signed, "user-agent": `azimuth-drill ${this.name}` };
     const result = await fetchJson(endpoint, { method: "POST", body: input, headers, timeoutMs: attemptTimeoutMs });
     if (result.kind === "unreachable") return { kind: "failed", reason: result.reason };
     if (result.status === 200) return { kind: "ok", body: result.body as Readonly<Record<string, unknown>> };

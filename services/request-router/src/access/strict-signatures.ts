@@ -2,7 +2,6 @@
 // this router's address, covers its session token, and comes for the first time (used-signatures.ts of packages/auth).
 // The address keeps a captured request from other routers and from copies of the cluster, which have other memories.
 import type { Claim } from "@azimuth/auth/credentials.ts";
-import { callHeader } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime, parseBasicTime } from "@azimuth/auth/signature-time.ts";
 import { UsedSignatures } from "@azimuth/auth/used-signatures.ts";
 import { isSigned, unsignedHeader } from "@azimuth/auth/verify-request.ts";
@@ -15,8 +14,11 @@ import type { RouterRequest } from "../router-request.ts";
 /** What a request may name as its host, in lower case, by the VPC endpoint at which it arrives, if at one. */
 export type OwnHosts = ReadonlyMap<string | undefined, ReadonlySet<string>>;
 
-/** Throws the DynamoDbException that refuses the request, or returns a promise that is rejected with it. */
-export type StrictCheck = (request: Omit<RouterRequest, "target">, claim: Claim) => Promise<never> | undefined;
+/**
+ * Throws the DynamoDbException that refuses the request. A promise is rejected with it, or is fulfilled when the
+ * request is to be verified again.
+ */
+export type StrictCheck = (request: Omit<RouterRequest, "target">, claim: Claim) => Promise<void> | undefined;
 
 export interface StrictDoors {
   readonly clock: Clock;
@@ -26,13 +28,12 @@ export interface StrictDoors {
 
 /** A refusal that may meet an honest client waits so long, so that its next attempt is signed in another second. */
 const signAgainMs = 1000;
-const callHeaders = [callHeader, "aws-sdk-invocation-id"];
-const attemptHeaders = ["amz-sdk-request", "amz-sdk-retry", "aws-sdk-retry"];
 
 export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts: OwnHosts): StrictCheck {
   const used = new UsedSignatures();
   const began = steadyClock.now();
-  return ({ headers, remote, vpcEndpoint }, claim) => {
+  const wait = (ms: number): Promise<void> => promised<void>((done) => clock.after(ms, () => done()));
+  return ({ headers, vpcEndpoint }, claim) => {
     const host = (isSigned("host", claim) ? headers["host"] : headers[":authority"]) ?? "";
     if (ownHosts.get(vpcEndpoint)?.has(host.toLowerCase()) !== true) {
       throw invalid(`The request is signed for the host '${host}', which is not an address of this endpoint.`);
@@ -41,24 +42,24 @@ export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts:
       throw invalid(unsignedHeader("X-Amz-Security-Token"));
     }
     const { signature, time } = claim;
-    const wallNow = clock.wallNow();
-    const verdict = used.use(
-      { signature, signedAt: parseBasicTime(time)!, remote, attempt: unsignedAttempt(headers, claim) },
-      { wallNow, startedAt: wallNow - (steadyClock.now() - began), awakeNow: clock.now() },
-    );
+    const now = clock.wallNow();
+    const verdict = used.use(signature, parseBasicTime(time)!, { now, startedAt: now - (steadyClock.now() - began) });
     switch (verdict.kind) {
       case "new":
         return undefined;
-      case "used":
-        throw invalid(`Signature expired: this signature of ${time} has been used already.`);
+      case "early":
+        return wait(verdict.waitMs);
+      case "sign-again":
+        return wait(signAgainMs).then(() => {
+          throw new DynamoDbException("ThrottlingException", "Rate exceeded: this router lets a signature in once, " +
+            "and this one may have been used. Equal calls of one second need a signed header that tells them apart.");
+        });
       case "expired":
         throw invalid(`Signature expired: ${time} is now earlier than ${formatBasicTime(verdict.limit)} ` +
           "(this router does not know which older signatures have been used)");
-      case "sign-again":
-        return promised<void>((done) => clock.after(signAgainMs, () => done())).then(() => {
-          const reason = "Rate exceeded: each signature is good for one request. Sign the request again.";
-          throw new DynamoDbException("ThrottlingException", reason);
-        });
+      case "not-yet-current":
+        throw invalid(`Signature not yet current: ${time} is still later than ${formatBasicTime(verdict.limit)} ` +
+          "(with strict signatures a client's clock may be only so far ahead)");
     }
   };
 }
@@ -80,12 +81,6 @@ export function ownHostsOf({ names, port, endpoint, vpcEndpoints }: Ports): OwnH
     [undefined, new Set([...at(port), new URL(endpoint).host])],
     ...Array.from(vpcEndpoints, ([id, each]) => [id, new Set(at(Number(each)))] as const),
   ]);
-}
-
-function unsignedAttempt(headers: RouterRequest["headers"], claim: Claim): string | undefined {
-  if (callHeaders.some((name) => isSigned(name, claim))) return undefined;
-  if (callHeaders.every((name) => headers[name] === undefined)) return undefined;
-  return [...callHeaders, ...attemptHeaders].map((name) => headers[name]).join("\n");
 }
 
 function invalid(message: string): DynamoDbException {

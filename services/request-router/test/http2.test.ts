@@ -16,9 +16,10 @@ interface Received {
   readonly body: string;
 }
 
-async function post(session: ClientHttp2Session, body: string | Buffer): Promise<Received> {
+async function post(session: ClientHttp2Session, body: string | Buffer, more = {}): Promise<Received> {
   const stream = session.request({
     ":method": "POST", ":path": "/", "x-amz-target": "DynamoDB_20120810.ListTables", "content-type": "application/x-amz-json-1.0",
+    ...more,
   });
   stream.on("error", () => {});
   stream.end(body);
@@ -52,6 +53,16 @@ test("a body that is too long is refused, and a quiet connection ends", patience
     assert.equal((await post(session, Buffer.alloc(100_000, "a"))).status, 200);
     assert.equal(handled.length, 1);
     await once(session, "close");
+  });
+});
+
+test("headers that are too long are refused in the first request, which comes before the settings", patience, async () => {
+  await withServer({}, async ({ port, handled }) => {
+    const session = connect(`http://127.0.0.1:${port}`);
+    assert.equal((await post(session, "{}", { "x-long": "a".repeat(17_000) })).status, 431);
+    assert.equal((await post(session, "{}", { "x-long": "a".repeat(15_000) })).status, 200);
+    assert.equal(handled.length, 1);
+    session.close();
   });
 });
 

@@ -15,6 +15,7 @@ export interface Http2Owner {
 }
 
 const preface = Buffer.from("PRI * HTTP/2.0\r\n");
+const headTooLong = { status: 431, fields: "", body: "" };
 
 /** `piece`: the first that has come over a connection. */
 export function beginsHttp2(piece: Buffer): boolean {
@@ -70,6 +71,8 @@ export class Http2Connection {
     this.#arriving.set(exchange, owner.now);
     this.#movedAt = owner.now;
     stream.on("error", () => {});
+    // The limit in the settings holds only once the client has confirmed them, which is after its first requests.
+    if (bytesOf(headers) > owner.limits.headerBytesMax && !exchange.isGone) exchange.answer(headTooLong);
     stream.on("data", (piece: Buffer) => {
       this.#movedAt = owner.now;
       if (exchange.take(piece, owner.limits.bodyBytesMax) || exchange.isAnswered) return;
@@ -87,6 +90,10 @@ export class Http2Connection {
       owner.requestsUnderWay--;
     });
   }
+}
+
+function bytesOf(headers: IncomingHttpHeaders): number {
+  return Object.entries(headers).reduce((sum, [name, value]) => sum + name.length + String(value).length, 0);
 }
 
 class Http2Exchange implements Exchanged {
@@ -128,7 +135,7 @@ class Http2Exchange implements Exchanged {
     return Buffer.concat(this.#pieces);
   }
 
-  answer({ status, fields, body }: Answer): void {
+  answer({ status, fields, body }: Pick<Answer, "status" | "fields" | "body">): void {
     this.isAnswered = true;
     const headers: Record<string, string | number> = { ":status": status };
     for (const line of fields.split("\r\n")) {

@@ -33,13 +33,17 @@ measure("a comparison that leaks", signature, (guess) => [...guess].every((lette
 
 function measure(name: string, secret: string, accepts: (guess: string) => boolean): void {
   assert.ok(accepts(secret));
-  const turn = (wrongAt: number): number => {
-    const guess = [...secret].with(wrongAt, secret.at(wrongAt) === "0" ? "1" : "0").join("");
-    const began = performance.now();
-    for (let call = 0; call < callsPerTurn; call++) assert.ok(!accepts(guess));
-    return (performance.now() - began) * 1e6 / callsPerTurn;
-  };
-  const addedNs = Array.from({ length: pairs }, () => (Math.random() < 0.5 ? turn(-1) - turn(0) : -turn(0) + turn(-1)));
+  const wrongAt = (place: number): string => [...secret].with(place, secret.at(place) === "0" ? "1" : "0").join("");
+  const addedNs = Array.from({ length: pairs }, () => {
+    // One loop times both, and the order of making them is drawn too: V8 compiles and places each a little differently.
+    const places = Math.random() < 0.5 ? [0, secret.length - 1] : [secret.length - 1, 0];
+    const [one, other] = places.map(wrongAt).map((guess) => {
+      const began = performance.now();
+      for (let call = 0; call < callsPerTurn; call++) assert.ok(!accepts(guess));
+      return (performance.now() - began) * 1e6 / callsPerTurn;
+    }) as [number, number];
+    return places[0] === 0 ? other - one : one - other;
+  });
   const interval = medianInterval(addedNs).map((ns) => ns.toFixed(1)).join(" to ");
   process.stdout.write(`${name}: an almost right guess takes ${median(addedNs).toFixed(1)} ns longer (95%: ${interval})\n`);
 }

@@ -40,20 +40,29 @@ export class UsedSignatures {
 
   /** The signature is in hex, and verified. Its time has whole seconds. */
   use(signature: string, signedAt: number, { now, startedAt }: Moment): UseVerdict {
-    if (signedAt > now + toleranceMs) return { kind: "not-yet-current", limit: now + toleranceMs };
-    if (signedAt > now) return { kind: "early", waitMs: signedAt - now };
     if (!this.#bySignedAt.has(signedAt)) this.#forgetExpired(now);
+    if (signedAt > now + toleranceMs) {
+      // Its client is told that it has failed, so it is used up. Such signatures must not crowd out the others.
+      if (this.#count < this.#signaturesMax / 2) this.#add(signature, signedAt);
+      return { kind: "not-yet-current", limit: now + toleranceMs };
+    }
+    if (signedAt > now) return { kind: "early", waitMs: signedAt - now };
     if (!this.#makeRoom(now)) return { kind: "sign-again" };
     // Only a clock that was set back is behind what was forgotten.
     this.#forgottenBefore = Math.min(this.#forgottenBefore, now);
     const limit = Math.max(this.#forgottenBefore, startedAt, now - clockSkewMs);
     if (signedAt < limit) return signedAt > now - toleranceMs ? { kind: "sign-again" } : { kind: "expired", limit };
+    return { kind: this.#add(signature, signedAt) ? "new" : "sign-again" };
+  }
+
+  /** False: it was there. */
+  #add(signature: string, signedAt: number): boolean {
     const name = Number.parseInt(signature.slice(0, keptDigits), 16);
     const names = this.#bySignedAt.get(signedAt) ?? new Set();
-    if (names.has(name)) return { kind: "sign-again" };
+    if (names.has(name)) return false;
     this.#bySignedAt.set(signedAt, names.add(name));
     this.#count++;
-    return { kind: "new" };
+    return true;
   }
 
   #forgetExpired(now: number): void {

@@ -26,9 +26,16 @@ test("what was signed before the start may have been used before it", () => {
   assert.deepEqual([use("a", -1000, 100), use("a", -1000, 4000), use("b", 0, 4000)], ["sign-again", "expired", "new"]);
 });
 
-test("a signature of the next five seconds waits for its time, and a later one is refused", () => {
+test("a signature of the next five seconds waits for its time, and a later one is refused for good", () => {
   const use = createRouter();
-  assert.deepEqual([999, 1000, 5999, 6000].map((now) => use("a", 6000, now)), ["not-yet-current", "early", "early", "new"]);
+  assert.deepEqual([1000, 5999, 6000].map((now) => use("a", 6000, now)), ["early", "early", "new"]);
+  assert.deepEqual([6999, 7000, 12_000].map((now) => use("b", 12_000, now)), ["not-yet-current", "early", "sign-again"]);
+});
+
+test("signatures of the future leave room for those of the present", () => {
+  const use = createRouter({ signaturesMax: 4 });
+  for (const name of "abcdef") assert.equal(use(name, 200_000, 1000), "not-yet-current");
+  assert.deepEqual([use("g", 1000, 1000), use("h", 1000, 1000)], ["new", "new"]);
 });
 
 test("a full memory forgets its oldest second, but no fresh one", () => {
@@ -60,5 +67,5 @@ test("through restarts, a full memory and clients' wrong clocks, no signature is
     if (kind === "new") assert.equal(++request.uses, 1, `step ${step}`);
   }
   assert.equal(kinds.size, 5);
-  assert.ok(sent.filter(({ uses }) => uses === 1).length > sent.length / 2);
+  assert.ok(sent.filter(({ uses }) => uses === 1).length > sent.length / 3);
 });

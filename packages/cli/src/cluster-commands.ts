@@ -106,7 +106,7 @@ function welcome(
 }
 
 function facts({ cluster, credentials }: StartedCluster, directory: string, doors: ClusterDoors): string {
-  const { surroundings, environment: { AZIMUTH_LOGIN: ownLogin } } = doors;
+  const { surroundings, environment: { AZIMUTH_LOGIN: ownLogin, AZIMUTH_TLS_CERT: ownCertificate } } = doors;
   const hasMadeLogin = (cluster.tls?.isStrict || cluster.shared) && !ownLogin;
   const login = hasMadeLogin ? `   login ${makeLogin(tlsFolder(directory))}` : "";
   const keyId = credentials?.accessKeyId ?? "any";
@@ -119,6 +119,8 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
   const line = (words: string): string => surroundings.line(words, directory);
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
+  const trusted = ownCertificate ? `your own certificate, ${ownCertificate}`
+    : `${surroundings.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust`;
   const openPorts = cluster.tls?.isStrict === true ? ""
     : "  other ports take some calls without a certificate; to close them, stop it and start with --strict-tls\n";
   const others = routerPortsOf(cluster.ports).slice(1)
@@ -130,7 +132,7 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
   return `
   endpoint    ${cluster.endpoint}   region ${cluster.region}${others.join("")}
   console     ${cluster.console}${login}
-${keys}${encrypted}  for HTTPS   ${surroundings.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust
+${keys}${encrypted}  for HTTPS   ${trusted}
 ${openPorts}
 Try it:
 

@@ -36,7 +36,8 @@ export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts:
   return ({ headers, vpcEndpoint }, claim) => {
     const host = (isSigned("host", claim) ? headers["host"] : headers[":authority"]) ?? "";
     if (ownHosts.get(vpcEndpoint)?.has(host.toLowerCase()) !== true) {
-      throw invalid(`The request is signed for the host '${host}', which is not an address of this endpoint.`);
+      throw invalid(`The request is signed for the host '${host}', which is not an address of this endpoint. ` +
+        "AZIMUTH_ENDPOINT gives a router another one.");
     }
     if (headers["x-amz-security-token"] !== undefined && !isSigned("x-amz-security-token", claim)) {
       throw invalid(unsignedHeader("X-Amz-Security-Token"));

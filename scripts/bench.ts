@@ -186,6 +186,7 @@ async function compareWithFirst(startAll: () => Promise<void>): Promise<void> {
   const starts = numberOf("starts", 1);
   const costs: PairedCost[] = [];
   for (let started = 0; started < starts; started++) {
+    if (starts > 1) say(`start ${started + 1} of ${starts}`);
     await startAll();
     for (const operation of chosenOperations.filter((name) => systems[0]?.operations.includes(name))) {
       for (const system of systems) await load(system, operation, connections, warmUpSeconds);

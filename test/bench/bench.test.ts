@@ -57,8 +57,8 @@ test("the cost of a setting is the mean of its starts with Student's interval, o
   const gets = Array.from({ length: 16 }, (_, start) => ["get", 90, start % 2 === 0 ? 0.9 : 1.1] as const);
   const starts = [["put", 200, 1.2], ...gets, ["put", 180, 0.99], ["put", 190, 1.05]] as const;
   assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] }))), [
-    "put, 3 starts: 190 µs without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), in single starts from -1.0% to 20.0%",
-    "get, 16 starts: 90 µs without; it adds 0.0% in the mean (95% between -5.5% and 5.5%), in single starts from -10.0% to 10.0%",
+    "put, 3 starts: 190 µs of CPU without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), in single starts from -1.0% to 20.0%",
+    "get, 16 starts: 90 µs of CPU without; it adds 0.0% in the mean (95% between -5.5% and 5.5%), in single starts from -10.0% to 10.0%",
   ]);
 });
 

@@ -55,7 +55,7 @@ export async function pairedCost(
 }
 
 export function lineOfStart({ what, without, ratios, overall }: PairedCost): string {
-  return `${what}: ${without.toFixed(0)} µs without; it adds ${added(median(ratios))} ` +
+  return `${what}: ${without.toFixed(0)} µs of CPU without; it adds ${added(median(ratios))} in the median turn ` +
     `(95% between ${medianInterval(ratios).map(added).join(" and ")}), over the whole time ${added(overall)}`;
 }
 
@@ -67,7 +67,7 @@ export function linesOfStarts(costs: readonly PairedCost[]): readonly string[] {
   return Array.from(Map.groupBy(costs, ({ what }) => what), ([what, starts]) => {
     const ratios = starts.map(({ overall }) => overall);
     const { mean, reach } = meanInterval(ratios);
-    return `${what}, ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs without; ` +
+    return `${what}, ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs of CPU without; ` +
       `it adds ${added(mean)} in the mean (95% between ${added(mean - reach)} and ${added(mean + reach)}), ` +
       `in single starts from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))}`;
   });

@@ -1,5 +1,6 @@
 // Turns the results of deliveries into the answer for the client. An internal error names its cause: the last answer
 // of each process that was asked, or that it did not answer.
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import { partitionEndOf, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
@@ -11,6 +12,10 @@ export const nothingChanged = "This attempt changed nothing";
 
 export function promised<Result>(start: (done: (result: Result) => void) => void): Promise<Result> {
   return new Promise((resolve) => start(resolve));
+}
+
+export function pause(clock: Clock, ms: number): Promise<void> {
+  return promised<void>((done) => void clock.after(ms, () => done()));
 }
 
 /**

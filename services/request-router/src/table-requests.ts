@@ -6,7 +6,7 @@ import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { CreateTableCommand, TableCommand } from "@azimuth/model/table-commands.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
-import { failureOf, promised } from "./outcomes.ts";
+import { failureOf, pause, promised } from "./outcomes.ts";
 import type { PipelineDoors } from "./pipeline-doors.ts";
 
 /** Operations that change nothing. */
@@ -29,7 +29,7 @@ export async function executeControl(
   for (let count = 0; count < followUpsMax; count++) {
     const next = followUp?.(outcome);
     if (next === undefined) break;
-    await promised<void>((done) => void doors.clock.after(next.afterMs, () => done()));
+    await pause(doors.clock, next.afterMs);
     const later = await send(doors, next.command, context);
     // The command itself has succeeded, whatever happened since.
     if (later.status !== "ok" || later.outcome.refused !== undefined) break;
@@ -74,7 +74,7 @@ export async function hiddenTable(
     await catalog.prepare([name], { trace, deadline });
     const table = catalog.find(name);
     if (table !== undefined) return table;
-    await promised<void>((done) => void clock.after(lookAgainMs, () => done()));
+    await pause(clock, lookAgainMs);
   }
   throw failureOf({ kind: "unavailable", reason: `the table ${name} is not ready` });
 }

@@ -12,7 +12,7 @@ import { KeyRing } from "@azimuth/iam/account/key-ring.ts";
 import { recordId, type AccountRecord, type Trail } from "@azimuth/iam/account/records.ts";
 import { refusal, type Call } from "@azimuth/iam/api/call.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { failureOf, promised } from "../outcomes.ts";
+import { failureOf, pause, promised } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
 
 export interface KeeperDoors {
@@ -77,7 +77,7 @@ export class AccountKeeper {
     const { clock, refreshMap } = this.#doors;
     while (!isShown() && clock.now() < deadline) {
       await promised<void>(refreshMap);
-      if (!isShown()) await promised<void>((done) => void clock.after(pauseMs, () => done()));
+      if (!isShown()) await pause(clock, pauseMs);
     }
   }
 

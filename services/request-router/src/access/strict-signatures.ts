@@ -8,7 +8,7 @@ import { isSigned, unsignedHeader } from "@azimuth/auth/verify-request.ts";
 import { formatAddress } from "@azimuth/foundation/address.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { promised } from "../outcomes.ts";
+import { pause } from "../outcomes.ts";
 import type { RouterRequest } from "../router-request.ts";
 
 /** What a request may name as its host, in lower case, by the VPC endpoint at which it arrives, if at one. */
@@ -32,7 +32,6 @@ const signAgainMs = 1000;
 export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts: OwnHosts): StrictCheck {
   const used = new UsedSignatures();
   const began = steadyClock.now();
-  const wait = (ms: number): Promise<void> => promised<void>((done) => clock.after(ms, () => done()));
   return ({ headers, vpcEndpoint }, claim) => {
     const host = (isSigned("host", claim) ? headers["host"] : headers[":authority"]) ?? "";
     if (ownHosts.get(vpcEndpoint)?.has(host.toLowerCase()) !== true) {
@@ -49,9 +48,9 @@ export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts:
       case "new":
         return undefined;
       case "early":
-        return wait(verdict.waitMs);
+        return pause(clock, verdict.waitMs);
       case "sign-again":
-        return wait(signAgainMs).then(() => {
+        return pause(clock, signAgainMs).then(() => {
           throw new DynamoDbException("ThrottlingException", "Rate exceeded: this router lets a signature in once, " +
             "and this one may have been used. Equal calls of one second need a signed header that tells them apart.");
         });

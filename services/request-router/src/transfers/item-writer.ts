@@ -9,7 +9,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext, WriteCommand } from "@azimuth/operations/operation.ts";
 import { putItemOnRouter } from "@azimuth/operations/items/put-item.ts";
 import type { WritePlan } from "@azimuth/operations/plan.ts";
-import { failureOf, promised } from "../outcomes.ts";
+import { failureOf, pause, promised } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
 
 export interface ItemWriterDoors {
@@ -82,7 +82,7 @@ export class ItemWriter {
       if (result.kind === "gone" || clock.now() > patientUntil) {
         throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "the table is throttled" } : result);
       }
-      await promised<void>((done) => void clock.after(pauseMs, done));
+      await pause(clock, pauseMs);
     }
   }
 }

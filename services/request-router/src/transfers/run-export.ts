@@ -20,7 +20,7 @@ import { tableArn } from "@azimuth/operations/request/table-name.ts";
 import {
   checksum, dataFileKey, exportKey, type DataFile, type ExportFolder,
 } from "@azimuth/transfer/service-export.ts";
-import { failureOf, promised } from "../outcomes.ts";
+import { failureOf, pause, promised } from "../outcomes.ts";
 import { writeDataFile, type ExportedLine } from "./data-file.ts";
 import { changeLine, lineOf, selectorOf, type Select } from "./export-lines.ts";
 import type { HeldJob } from "./held-job.ts";
@@ -97,7 +97,7 @@ async function untilArchived(
       throw new DynamoDbException("TableNotFoundException", `The table ${wish.table} was deleted meanwhile`);
     }
     if (moment?.isArchived === true) return table;
-    await promised<void>((done) => void clock.after(lookAgainMs, done));
+    await pause(clock, lookAgainMs);
   }
   throw new StoreProblem("Unavailable", "the table's archive does not get complete up to the moment of the export");
 }

@@ -13,7 +13,7 @@ import { startLocalCluster, stopLocalCluster, type StartedCluster } from "./loca
 import {
   credentialsFile, deleteLocalCluster, hasArchives, makeBuckets, readCredentials, readLocalCluster, tlsFolder,
 } from "./local-files.ts";
-import { namedArchive, localHost, routerPortsOf, type LocalPorts } from "./local-plan.ts";
+import { namedArchive, localHost, otherEndpointsOf, type LocalPorts } from "./local-plan.ts";
 import { plainError } from "./start-failure.ts";
 import type { StartWishes } from "./start-flags.ts";
 import { dataDirectory, type Surroundings } from "./surroundings.ts";
@@ -123,8 +123,7 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, door
     : `${surroundings.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust`;
   const openPorts = cluster.tls?.isStrict === true ? ""
     : "  other ports take some calls without a certificate; to close them, stop it and start with --strict-tls\n";
-  const others = routerPortsOf(cluster.ports).slice(1)
-    .map(({ endpoint }) => `\n              http://${localHost}:${endpoint}`);
+  const others = otherEndpointsOf(cluster.ports).map((url) => `\n              ${url}`);
   const words = cluster.processes.flatMap((process) => process.arguments);
   for (const [id, port] of vpcEndpointsIn(words.filter((_, at) => words[at - 1] === "--vpc-endpoint"))) {
     others.push(`\n              http://${localHost}:${port}   ${id}`);

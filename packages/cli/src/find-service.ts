@@ -2,7 +2,7 @@
 // elsewhere, where the shell's AWS tools are pointed; never to the real AWS by itself.
 import type { Service } from "@azimuth/drills/load/service-client.ts";
 import { readCredentials, readLocalCluster } from "./local-files.ts";
-import { localHost, routerPortsOf } from "./local-plan.ts";
+import { otherEndpointsOf } from "./local-plan.ts";
 import type { Routers } from "./transfer/table-client.ts";
 import { CommandError } from "./run-command.ts";
 import { dataDirectory, type Surroundings } from "./surroundings.ts";
@@ -22,8 +22,8 @@ export function findService(surroundings: Surroundings, environment: Environment
     throw new CommandError(`No local cluster was started here: \`${surroundings.line("start", directory)}\` does it.`);
   }
   const credentials = readCredentials(directory) ?? { accessKeyId: "any", secretAccessKey: "any" };
-  const otherEndpoints = routerPortsOf(cluster.ports).slice(1).map(({ endpoint }) => `http://${localHost}:${endpoint}`);
-  return { endpoint: cluster.endpoint, otherEndpoints, region: cluster.region, credentials };
+  const { endpoint, ports, region } = cluster;
+  return { endpoint, otherEndpoints: otherEndpointsOf(ports), region, credentials };
 }
 
 export function serviceBehindConsole(environment: Environment): Service {

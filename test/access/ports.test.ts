@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { request as requestPlain, type IncomingMessage } from "node:http";
 import { Agent, request, type RequestOptions } from "node:https";
 import { networkInterfaces, tmpdir } from "node:os";
@@ -35,9 +35,13 @@ const outside = Object.values(networkInterfaces()).flat().find((each) => !each?.
 const needsNetwork = { skip: outside === undefined && "this machine has only loopback" };
 
 async function azimuth(...words: readonly string[]): Promise<string> {
+  return (await azimuthWith({}, ...words)).stdout;
+}
+
+function azimuthWith(variables: Readonly<Record<string, string>>, ...words: readonly string[]) {
   const where = words.includes("--console") ? [] : ["--data", directory];
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: authority };
-  return (await run(process.execPath, [join(root, "packages/cli/bin/azimuth.js"), ...words, ...where], { env })).stdout;
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: authority, ...variables };
+  return run(process.execPath, [join(root, "packages/cli/bin/azimuth.js"), ...words, ...where], { env });
 }
 
 async function statusOf(url: string, options: RequestOptions = {}): Promise<number | undefined> {
@@ -139,9 +143,27 @@ test("the strict setting is remembered, and then only the endpoint answers witho
   assert.equal(await azimuth("kill", "node-2", "--console", console.replace("http://", `https://${login}@`)), "node-2 killed\n");
 });
 
+test("a start describes the cluster that runs, whatever the environment of the command says", async () => {
+  const file = join(directory, "own.pem");
+  writeFileSync(file, pem);
+  const own = { AZIMUTH_TLS_CERT: file, AZIMUTH_TLS_KEY: file, AZIMUTH_LOGIN: "ada:secret", AZIMUTH_STRICT_SIGNATURES: "1" };
+  const late = await azimuthWith(own, "start");
+  assert.match(late.stdout, /login \S+[^]*is the authority to trust/);
+  assert.match(late.stderr, /runs without AZIMUTH_TLS_CERT .*, AZIMUTH_LOGIN /);
+  await stopLocalCluster(directory);
+  const mistaken = azimuthWith({ AZIMUTH_STRICT_SIGNATURES: "maybe" }, "start");
+  await assert.rejects(mistaken, { stderr: /^[^\n]*AZIMUTH_STRICT_SIGNATURES is 1 or 0, not "maybe"\n$/ });
+  for (const variables of [own, own, {}]) {
+    const { stdout, stderr } = await azimuthWith(variables, "start");
+    assert.match(stdout, /are good once[^]*your own certificate, .*own\.pem/);
+    assert.doesNotMatch(stdout + stderr, /login|runs without/);
+  }
+  assert.equal(await statusOf(`${readLocalCluster(directory)!.console}/api/status`, { auth: own.AZIMUTH_LOGIN }), 200);
+});
+
 test("a shared cluster serves other machines by HTTPS, and its console asks them for a login", needsNetwork, async () => {
   await stopLocalCluster(directory);
-  const auth = /login (\S+)/.exec(await azimuth("start", "--shared", "--no-strict-tls"))?.[1];
+  const auth = /login (\S+)/.exec(await azimuth("start", "--shared", "--no-strict-tls", "--no-strict-signatures"))?.[1];
   const { ports, console } = readLocalCluster(directory)!;
   await new DynamoDB(optionsFor(`https://${outside}:${ports.endpoint}`)).listTables({});
   const url = `https://${outside}:${ports.console}/`;

@@ -17,7 +17,7 @@ import { namedArchive, localHost, otherEndpointsOf, type LocalPorts } from "./lo
 import { plainError } from "./start-failure.ts";
 import type { StartWishes } from "./start-flags.ts";
 import { dataDirectory, type Surroundings } from "./surroundings.ts";
-import { unmetWishes } from "./unmet-wishes.ts";
+import { unmetVariables, unmetWishes } from "./unmet-wishes.ts";
 
 export interface ClusterDoors {
   readonly surroundings: Surroundings;
@@ -75,7 +75,8 @@ async function start(doors: ClusterDoors, directory: string, typed: StartWishes)
   const news = started.alreadyRan ? alreadyRuns(started, stopLine) : welcome(started, { seconds, wishes, before });
   print(`${news}\n${facts(started, directory, doors)}`);
   if (started.silent.length > 0) tell(`Not answering yet: ${started.silent.join(", ")}. Clients are served without.`);
-  const unmet = started.alreadyRan ? unmetWishes(wishes, started.cluster) : [];
+  const unmet = !started.alreadyRan ? []
+    : [...unmetWishes(wishes, started.cluster), ...unmetVariables(doors.environment, started.cluster)];
   if (unmet.length > 0) {
     tell(`It runs without ${unmet.join(", ")}: to change that, first \`${stopLine}\`, then start it again.`);
   }
@@ -105,9 +106,9 @@ function welcome(
   return lines.join("\n");
 }
 
-function facts({ cluster, credentials }: StartedCluster, directory: string, doors: ClusterDoors): string {
-  const { surroundings, environment: { AZIMUTH_LOGIN: ownLogin, AZIMUTH_TLS_CERT: ownCertificate } } = doors;
-  const hasMadeLogin = (cluster.tls?.isStrict || cluster.shared) && !ownLogin;
+function facts({ cluster, credentials }: StartedCluster, directory: string, { surroundings }: ClusterDoors): string {
+  const ownCertificate = cluster.inherited?.certificate;
+  const hasMadeLogin = (cluster.tls?.isStrict || cluster.shared) && !cluster.inherited?.hasLogin;
   const login = hasMadeLogin ? `   login ${makeLogin(tlsFolder(directory))}` : "";
   const keyId = credentials?.accessKeyId ?? "any";
   const secret = credentials?.secretAccessKey ?? "any";

@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { parseFlags } from "@azimuth/foundation/flags.ts";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { loadRocksDb } from "@azimuth/storage/rocksdb-binding.ts";
@@ -96,6 +97,11 @@ const defaultQuietMs = 120_000;
  */
 const patienceMs = 5_000;
 const portTries = 4;
+/** The processes obey these as variables that they inherit, so the plan has to know them. */
+const inheritedFlags = {
+  "strict-tls": { kind: "text" }, "strict-signatures": { kind: "boolean" }, "tls-cert": { kind: "text" },
+  login: { kind: "text" },
+} as const;
 
 export async function startLocalCluster(options: StartOptions): Promise<StartedCluster> {
   const { directory } = options;
@@ -141,8 +147,8 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
     options.tell?.("An older version made this cluster's root key, which can be guessed. It goes on working; " +
       "before others can reach the cluster, run `azimuth replace-root-key`.");
   }
-  // The processes inherit the variable and obey it.
-  const isStrict = Boolean(process.env["AZIMUTH_STRICT_TLS"]) || (options.strictTls ?? last?.tls?.isStrict ?? false);
+  const variables = parseFlags(inheritedFlags, [], process.env);
+  const isStrict = variables["strict-tls"] !== "" || (options.strictTls ?? last?.tls?.isStrict ?? false);
   for (let tries = 1; ; tries++) {
     const layout = layoutOf(last?.nodes ?? [], options.nodesPerZone ?? (last === undefined ? 1 : 0));
     const nodesPerZone = nodesPerZoneOf(layout);
@@ -165,7 +171,8 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
         accountId: last === undefined ? options.accountId : namedAccount(last),
         auth: options.auth ?? true,
         tls: { folder: tlsFolder(directory), isStrict },
-        strictSignatures: options.strictSignatures ?? last?.strictSignatures,
+        strictSignatures: variables["strict-signatures"] || (options.strictSignatures ?? last?.strictSignatures),
+        inherited: { certificate: variables["tls-cert"], hasLogin: variables.login !== "" },
         logLevel: options.logLevel ?? "info",
       });
       const service = await launch(cluster, options);

@@ -2,6 +2,7 @@
 // checkout and in the npm package.
 import { createInterface } from "node:readline/promises";
 import { setTimeout as wait } from "node:timers/promises";
+import { FlagError } from "@azimuth/foundation/flags.ts";
 import { UnusableSystemError } from "@azimuth/storage/rocksdb-binding.ts";
 import { runClusterCommand } from "./cluster-commands.ts";
 import { helpText, isClusterCommand, parseCommandLine, type Command } from "./command-line.ts";
@@ -38,7 +39,7 @@ if (command.kind === "help") {
   try {
     process.exitCode = await run(command);
   } catch (error) {
-    const plainErrors = [CommandError, ClusterError, PortTakenError, UnusableSystemError];
+    const plainErrors = [CommandError, ClusterError, FlagError, PortTakenError, UnusableSystemError];
     const isPlain = plainErrors.some((kind) => error instanceof kind);
     tell(isPlain ? (error as Error).message : String((error as Error).stack ?? error));
     // A drill that could not be run has no verdict, which differs from a failed one.

@@ -65,6 +65,17 @@ export function unmetWishes(wishes: StartWishes, cluster: LocalCluster): readonl
   return !wishes.auth && cluster.auth ? [...unmet, "--no-auth (it checks signatures)"] : unmet;
 }
 
+/** The same for the variables that have no flag at a start. */
+export function unmetVariables(
+  environment: Readonly<Record<string, string | undefined>>, { inherited }: LocalCluster,
+): readonly string[] {
+  const { AZIMUTH_TLS_CERT: certificate, AZIMUTH_LOGIN: login } = environment;
+  return [
+    ...(certificate && certificate !== inherited?.certificate ? ["AZIMUTH_TLS_CERT (it has another certificate)"] : []),
+    ...(login && !inherited?.hasLogin ? ["AZIMUTH_LOGIN (it was started without)"] : []),
+  ];
+}
+
 function valueOf(flag: string, words: readonly string[]): string | undefined {
   return words.includes(flag) ? words[words.indexOf(flag) + 1] : defaults[flag];
 }

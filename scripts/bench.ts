@@ -7,7 +7,8 @@
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
 //   npm run bench -- --soak 60 [--pause 0]                   its memory over so many minutes; seconds between turns
 //   npm run bench -- --encryption [--starts 5] [--items N]   what encryption at rest costs, in so many new clusters
-//   npm run bench -- --tls [--starts 5]                      what closed links cost: Unix sockets, and mutual TLS
+//   npm run bench -- --tls [--starts 5] [--only mutual]      what closed links cost: Unix sockets, and mutual TLS
+//   npm run bench -- --equal [--starts 5]                    the control of those two: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other work
@@ -24,13 +25,15 @@ import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { asUser } from "../test/bench/as-user.ts";
 import { syncedAppends } from "../test/bench/disk.ts";
-import type { LoadAnswer, LoadOrder, LoadResult } from "../test/bench/load-generator.ts";
+import type { LoadAnswer, LoadLength, LoadOrder, LoadResult } from "../test/bench/load-generator.ts";
 import { operationNames, type OperationName } from "../test/bench/operations.ts";
-import { lineOfStart, linesOfStarts, pairedCost, type PairedCost } from "../test/bench/paired-cost.ts";
+import {
+  lineOfStart, linesOfStarts, pairedCost, takeTurns, type PairedCost, type Turns,
+} from "../test/bench/paired-cost.ts";
 import { cpuMicroseconds, memoryMegabytes, stopChild } from "../test/bench/processes.ts";
 import { profileTable, sumProfile, type ProfileSum } from "../test/bench/profile-summary.ts";
 import { inspectorAddress, inspectorOptions, Profiler } from "../test/bench/profiler.ts";
-import { recordCostTable, setDetail } from "../test/bench/record-cost.ts";
+import { recordCostLines, setDetail } from "../test/bench/record-cost.ts";
 import { median, resultTable, spread, type Cell, type Latency } from "../test/bench/report.ts";
 import { secondsToFirstWrite } from "../test/bench/start-time.ts";
 import {
@@ -41,6 +44,12 @@ import {
 type Labelled = System & { readonly label: string };
 type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts";
 
+interface Setting {
+  readonly label: string;
+  readonly shape?: ClusterShape;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
 const text = { type: "string" } as const;
 const flagTypes = {
   help: { type: "boolean", default: false },
@@ -49,6 +58,7 @@ const flagTypes = {
   access: { type: "boolean", default: false },
   encryption: { type: "boolean", default: false },
   tls: { type: "boolean", default: false },
+  equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
@@ -58,13 +68,21 @@ const flags = readFlags();
 
 const seconds = numberOf("seconds", 2.5);
 const warmUpSeconds = flags.quick ? 1.5 : 10;
+/**
+ * After their first minute nodes begin work that recurs each minute, for which V8 compiles much of the write path
+ * again. Clusters are compared only when that lies behind all of them.
+ */
+const settlingSeconds = flags.quick ? warmUpSeconds : 80;
 const rounds = numberOf("rounds", flags.quick ? 1 : 6);
 const connections = numberOf("connections", 64);
 const otherShapes = (["partitions", "items"] as const).flatMap((name) =>
   numbersOf(name).map((count) => ({ label: `${count} ${name}`, shape: { [name]: count } })));
 const isAlone = flags.record || flags.access || flags.soak !== undefined || otherShapes.length > 0;
-const chosenSystems = pick(systemNames, isAlone ? "azimuth" : flags.only);
+const chosenSystems = pick(systemNames, isAlone || flags.tls ? "azimuth" : flags.only);
+const links = { "plain": ["1", "1"], "Unix sockets": ["0", "0"], "mutual TLS": ["0", "1"] } as const;
+const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? flags.only : undefined);
 const chosenOperations = pick(operationNames, flags.operations ?? (isAlone ? "PutItem,GetItem" : undefined));
+const accessAim = 0.03;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
@@ -130,14 +148,13 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 
 async function bench(): Promise<void> {
   if (flags.start) return measureStart();
-  if (flags.tls) return compareWithFirst(startForLinks);
-  if (flags.encryption) return compareWithFirst(startForEncryption);
+  if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
   if (systems.length === 0) return;
   if (flags.soak !== undefined) return soak(systems[0] as System);
   say(`warming up, ${warmUpSeconds} s each`);
-  for (const [operation, system] of turns()) await load(system, operation, connections, warmUpSeconds);
+  for (const [operation, system] of turns()) await load(system, operation, { seconds: warmUpSeconds });
   if (flags.record || flags.access) return measureRecord(systems[0] as System);
   const cells: Cell[] = [];
   for (let round = 1; round <= rounds; round++) {
@@ -160,41 +177,40 @@ async function measureRecord(system: System): Promise<void> {
   const pairs = Number(flags.rounds ?? 40);
   say(`${pairs} pairs of turns of ${turnSeconds} s for each operation, with it and without`);
   const withIt = flags.access ? await asUser(system) : system;
-  process.stdout.write(await recordCostTable({
-    system, operations: chosenOperations, pairs,
+  const lines = await recordCostLines({
+    system, operations: chosenOperations, pairs, aim: flags.access ? accessAim : undefined,
     prepare: flags.access ? undefined : (isOn) => setDetail(system, isOn ? "outline" : "off"),
-    load: (operation, isOn) => load(isOn ? withIt : system, operation, connections, turnSeconds),
-  }));
+    load: (operation, isOn) => load(isOn ? withIt : system, operation, { seconds: turnSeconds }),
+  });
+  for (const line of lines) say(line);
 }
 
-async function startForEncryption(): Promise<void> {
+function comparedSettings(): readonly Setting[] {
   const [items] = numbersOf("items");
-  await start("azimuth", "plain", { items });
-  await start("azimuth", "encrypted", { items, keyFile: join(directory, "key") });
-}
-
-async function startForLinks(): Promise<void> {
-  for (const [label, isPlain, isTcp] of [["plain", "1", "1"], ["Unix sockets", "0", "0"], ["mutual TLS", "0", "1"]]) {
-    Object.assign(process.env, { AZIMUTH_PLAIN_PEERS: isPlain, AZIMUTH_TCP_PEERS: isTcp });
-    await start("azimuth", label);
+  if (flags.tls) {
+    return (["plain", ...chosenLinks] as const).map((label) =>
+      ({ label, environment: { AZIMUTH_PLAIN_PEERS: links[label][0], AZIMUTH_TCP_PEERS: links[label][1] } }));
   }
+  return [
+    { label: "plain", shape: { items } },
+    flags.equal ? { label: "equal", shape: { items } }
+      : { label: "encrypted", shape: { items, keyFile: join(directory, "key") } },
+  ];
 }
 
-async function compareWithFirst(startAll: () => Promise<void>): Promise<void> {
-  const turn = (system: System, name: OperationName) => load(system, name, connections, numberOf("seconds", 0.5));
-  const pairs = numberOf("rounds", 40);
+async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
   const starts = numberOf("starts", 1);
   const costs: PairedCost[] = [];
   for (let started = 0; started < starts; started++) {
     if (starts > 1) say(`start ${started + 1} of ${starts}`);
-    await startAll();
-    for (const operation of chosenOperations.filter((name) => systems[0]?.operations.includes(name))) {
-      for (const system of systems) await load(system, operation, connections, warmUpSeconds);
-      for (const cost of await pairedCost({ systems, pairs, load: turn }, operation)) {
-        costs.push(cost);
-        say(lineOfStart(cost));
-      }
+    // No setting is always the older cluster.
+    const isReversed = started % 2 === 1;
+    for (const { label, shape, environment } of isReversed ? settings.toReversed() : settings) {
+      Object.assign(process.env, environment);
+      await start("azimuth", label, shape);
     }
+    if (isReversed) systems.reverse();
+    costs.push(...await costsOfThisStart());
     while (systems.length > 0) {
       const system = systems.pop() as Labelled;
       await system.stop();
@@ -202,6 +218,31 @@ async function compareWithFirst(startAll: () => Promise<void>): Promise<void> {
     }
   }
   if (starts > 1) for (const line of linesOfStarts(costs)) say(line);
+  else say("one start may be off by several per cent; --starts 6 gives the mean of six, and a verdict");
+}
+
+async function costsOfThisStart(): Promise<readonly PairedCost[]> {
+  const operations = chosenOperations.filter((name) => systems[0]?.operations.includes(name));
+  const turnsOf = (operation: OperationName): Turns<Labelled> =>
+    ({ systems, seconds: numberOf("seconds", 0.5), load: (system, length) => load(system, operation, length) });
+  const warmUp = async (names: readonly OperationName[], duration: number): Promise<void> => {
+    const until = performance.now() + duration * 1000;
+    for (let round = 0; performance.now() < until; round++) {
+      for (const name of names) await takeTurns(turnsOf(name), round);
+    }
+  };
+  say(`warming up, ${settlingSeconds} s`);
+  await warmUp(operations, settlingSeconds);
+  const costs: PairedCost[] = [];
+  for (const operation of operations) {
+    // The compactions that the operation before has left end meanwhile.
+    await warmUp([operation], warmUpSeconds);
+    for (const cost of await pairedCost(turnsOf(operation), numberOf("rounds", 40), operation)) {
+      costs.push(cost);
+      say(lineOfStart(cost));
+    }
+  }
+  return costs;
 }
 
 async function measureStart(): Promise<void> {
@@ -218,7 +259,7 @@ async function soak(system: System): Promise<void> {
   for (let minute = 1, turn = 0; minute <= numberOf("soak", 1); minute++) {
     while (performance.now() - began < minute * 60_000) {
       const operation = chosenOperations[turn++ % chosenOperations.length] as OperationName;
-      operations += (await load(system, operation, connections, seconds)).operations;
+      operations += (await load(system, operation, { seconds })).operations;
       await wait(numberOf("pause", 0) * 1000);
     }
     say(`minute ${minute}, ${operations} operations: ${memoryOf(system)}`);
@@ -257,7 +298,7 @@ function turns(): readonly (readonly [OperationName, Labelled])[] {
 async function measure(system: Labelled, operation: OperationName): Promise<Cell> {
   const pids = system.processes.map(({ pid }) => pid);
   const before = cpuMicroseconds(pids);
-  const result = await load(system, operation, connections, seconds);
+  const result = await load(system, operation, { seconds });
   const used = cpuMicroseconds(pids) - before;
   return {
     system: system.label, operation,
@@ -298,15 +339,17 @@ async function singleClientLatencies(): Promise<readonly Latency[]> {
   latencies.push({ what: "append of 1 KB and fdatasync", p50Ms: at(0.5), p99Ms: at(0.99) });
   for (let round = 1; round <= rounds; round++) {
     for (const system of round % 2 === 1 ? systems : systems.toReversed()) {
-      const { p50Ms, p99Ms } = await load(system, "PutItem", 1, latencySeconds);
+      const { p50Ms, p99Ms } = await load(system, "PutItem", { seconds: latencySeconds }, 1);
       latencies.push({ what: `${system.label}: put, one client`, p50Ms, p99Ms });
     }
   }
   return latencies;
 }
 
-function load(system: System, operation: OperationName, clients: number, duration: number): Promise<LoadResult> {
-  const order: LoadOrder = { target: system.target, operation, connections: clients, seconds: duration };
+function load(
+  system: System, operation: OperationName, length: LoadLength, clients = connections,
+): Promise<LoadResult> {
+  const order: LoadOrder = { target: system.target, operation, connections: clients, ...length };
   return new Promise((resolve, reject) => {
     const ended = (): void => reject(new Error("the load generator ended"));
     if (!generator.connected) return ended();

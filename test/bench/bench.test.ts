@@ -1,10 +1,17 @@
 import assert from "node:assert/strict";
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import { test } from "node:test";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest } from "@azimuth/auth/verify-request.ts";
-import { linesOfStarts } from "./paired-cost.ts";
+import type { LoadLength } from "./load-generator.ts";
+import { linesOfStarts, takeTurns } from "./paired-cost.ts";
+import { stopChild } from "./processes.ts";
 import { profileTable, sumProfile } from "./profile-summary.ts";
-import { medianInterval } from "./record-cost.ts";
+import { medianInterval, verdict } from "./record-cost.ts";
 import { compare, median } from "./report.ts";
 import { createSigner } from "./sign.ts";
 
@@ -57,9 +64,42 @@ test("the cost of a setting is the mean of its starts with Student's interval, o
   const gets = Array.from({ length: 16 }, (_, start) => ["get", 90, start % 2 === 0 ? 0.9 : 1.1] as const);
   const starts = [["put", 200, 1.2], ...gets, ["put", 180, 0.99], ["put", 190, 1.05]] as const;
   assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] }))), [
-    "put, 3 starts: 190 µs of CPU without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), in single starts from -1.0% to 20.0%",
-    "get, 16 starts: 90 µs of CPU without; it adds 0.0% in the mean (95% between -5.5% and 5.5%), in single starts from -10.0% to 10.0%",
+    "put, 3 starts: 190 µs of CPU without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), " +
+      "in single starts from -1.0% to 20.0%: too uncertain to tell from the aim of 10%",
+    "get, 16 starts: 90 µs of CPU without; it adds 0.0% in the mean (95% between -5.5% and 5.5%), in single starts from -10.0% to 10.0%: " +
+      "no cost beyond the noise, under the aim of 10%",
   ]);
+});
+
+test("a cost is under its aim, or over it, only if its whole interval is", () => {
+  assert.equal(verdict([0.01, 0.029], 0.03), "a cost, under the aim of 3%");
+  assert.equal(verdict([0.01, 0.031], 0.03), "too uncertain to tell from the aim of 3%");
+  assert.equal(verdict([0.031, 0.05], 0.03), "a cost, over the aim of 3%");
+  assert.equal(verdict([-0.05, -0.01], undefined), "a saving");
+});
+
+test("compared clusters serve equally many operations, as many as the one that opens the round", async () => {
+  const perSecond = { fast: 1000, slow: 700 };
+  const served: string[] = [];
+  const load = async (name: keyof typeof perSecond, { seconds = 0, operations = seconds * perSecond[name] }: LoadLength) => {
+    served.push(`${name} ${operations}`);
+    return { operations, seconds, p50Ms: 0, p99Ms: 0 };
+  };
+  for (const round of [0, 1]) await takeTurns({ systems: ["fast", "slow"] as const, seconds: 2, load }, round);
+  assert.deepEqual(served, ["fast 2000", "slow 2000", "slow 1400", "fast 1400"]);
+});
+
+test("the load generator sends exactly as many operations as it is told, over all its connections", async (context) => {
+  let arrived = 0;
+  const server = createServer((request, response) => request.resume().on("end", () => response.end(`${++arrived}`)));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const generator = fork(join(import.meta.dirname, "load-generator.ts"), { execArgv: ["--disable-warning=ExperimentalWarning"] });
+  context.after(() => stopChild(generator).finally(() => server.close()));
+  const { port } = server.address() as AddressInfo;
+  const target = { kind: "dynamodb", host: "127.0.0.1", port, region: "us-east-1", accessKeyId: "a", secretAccessKey: "b" };
+  generator.send({ target, operation: "PutItem", connections: 8, operations: 101 });
+  const [{ result }] = await once(generator, "message");
+  assert.deepEqual([result.operations, arrived], [101, 101]);
 });
 
 test("a difference between two systems is noise unless all rounds agree on it", () => {

@@ -9,11 +9,16 @@ export type LoadTarget =
   | ({ readonly kind: "dynamodb"; readonly items?: number } & DynamoTarget)
   | { readonly kind: "etcd"; readonly endpoints: readonly string[] };
 
-export interface LoadOrder {
+/** A load ends with the first of these that is reached. */
+export interface LoadLength {
+  readonly seconds?: number;
+  readonly operations?: number;
+}
+
+export interface LoadOrder extends LoadLength {
   readonly target: LoadTarget;
   readonly operation: OperationName;
   readonly connections: number;
-  readonly seconds: number;
 }
 
 export interface LoadResult {
@@ -44,14 +49,16 @@ function answer(message: LoadAnswer): void {
   process.send?.(message);
 }
 
-async function run({ target, operation, connections, seconds }: LoadOrder): Promise<LoadResult> {
+async function run(order: LoadOrder): Promise<LoadResult> {
+  const { target, operation, connections, seconds = Infinity, operations = Infinity } = order;
   const callers = Array.from({ length: connections }, (_, each) => createCaller(target, operation, each));
   const latencies: number[] = [];
   const began = performance.now();
   const until = began + seconds * 1000;
+  let sent = 0;
   try {
     await Promise.all(callers.map(async (caller) => {
-      for (let before = performance.now(); before < until; ) {
+      for (let before = performance.now(); before < until && sent++ < operations; ) {
         await caller.call();
         const after = performance.now();
         latencies.push(after - before);

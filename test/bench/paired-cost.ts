@@ -1,20 +1,19 @@
 // Measures what a setting of a whole cluster costs (`npm run bench -- --encryption`). A cluster without it and one for
-// each setting take short turns, so all are equally warm. The cost is the median ratio of their CPU time per operation.
-// Equal clusters differ by several per cent for as long as they run, by how V8 has compiled them. Only new starts even
-// that out.
-import type { LoadResult } from "./load-generator.ts";
-import type { OperationName } from "./operations.ts";
+// each setting take short turns, and all serve the same number of operations. So V8 compiles, and RocksDB flushes and
+// compacts, at about the same turn in each; in turns of equal time the slower one would pay for other work than the
+// faster. Equal clusters still differ by several per cent for as long as they run. Only new starts even that out.
+import type { LoadLength, LoadResult } from "./load-generator.ts";
 import { cpuMicrosecondsOfThreads } from "./processes.ts";
-import { medianInterval } from "./record-cost.ts";
+import { medianInterval, verdict } from "./record-cost.ts";
 import { median } from "./report.ts";
 import type { System } from "./systems.ts";
 
-export interface PairedCostOptions {
+export interface Turns<Each> {
   /** The first is without any setting. */
-  readonly systems: readonly (System & { readonly label: string })[];
-  readonly pairs: number;
-  /** One turn. */
-  load(system: System, operation: OperationName): Promise<LoadResult>;
+  readonly systems: readonly Each[];
+  /** Of the turn that opens a round. */
+  readonly seconds: number;
+  load(system: Each, length: LoadLength): Promise<LoadResult>;
 }
 
 export interface PairedCost {
@@ -28,30 +27,42 @@ export interface PairedCost {
   readonly overall: number;
 }
 
+type Labelled = Pick<System, "processes"> & { readonly label: string };
+
+/** What mutual TLS and encryption at rest may each add. */
+const aim = 0.1;
+
 /** One for each setting. */
-export async function pairedCost(
-  { systems, pairs, load }: PairedCostOptions, operation: OperationName,
+export async function pairedCost<Each extends Labelled>(
+  turns: Turns<Each>, rounds: number, operation: string,
 ): Promise<readonly PairedCost[]> {
-  const sides = systems.map((system) => {
+  const sides = turns.systems.map((system) => {
     const used = (): number => cpuMicrosecondsOfThreads(system.processes.map(({ pid }) => pid));
-    return { system, used, usedAtFirst: used(), operations: 0, turns: [] as number[] };
+    return { system, used, usedAtFirst: used(), costs: [] as number[] };
   });
-  for (let pair = 0; pair < pairs; pair++) {
-    for (const side of pair % 2 === 0 ? sides : sides.toReversed()) {
-      const before = side.used();
-      const { operations } = await load(side.system, operation);
-      side.turns.push((side.used() - before) / operations);
-      side.operations += operations;
-    }
-  }
+  const load = async (side: (typeof sides)[number], length: LoadLength): Promise<LoadResult> => {
+    const before = side.used();
+    const result = await turns.load(side.system, length);
+    side.costs.push((side.used() - before) / result.operations);
+    return result;
+  };
+  for (let round = 0; round < rounds; round++) await takeTurns({ systems: sides, seconds: turns.seconds, load }, round);
   const off = sides[0]!;
-  const overall = ({ used, usedAtFirst, operations }: typeof off): number => (used() - usedAtFirst) / operations;
+  const overall = ({ used, usedAtFirst }: typeof off): number => used() - usedAtFirst;
   return sides.slice(1).map((on) => ({
     what: `${on.system.label}, ${operation}`,
-    without: median(off.turns),
-    ratios: on.turns.map((cost, pair) => cost / off.turns[pair]!),
+    without: median(off.costs),
+    ratios: on.costs.map((cost, round) => cost / off.costs[round]!),
     overall: overall(on) / overall(off),
   }));
+}
+
+/** One round, every other one in the reverse order. The first turn goes by time, and gives the others their count. */
+export async function takeTurns<Each>({ systems, seconds, load }: Turns<Each>, round: number): Promise<void> {
+  let length: LoadLength = { seconds };
+  for (const system of round % 2 === 0 ? systems : systems.toReversed()) {
+    length = { operations: (await load(system, length)).operations };
+  }
 }
 
 export function lineOfStart({ what, without, ratios, overall }: PairedCost): string {
@@ -69,7 +80,8 @@ export function linesOfStarts(costs: readonly PairedCost[]): readonly string[] {
     const { mean, reach } = meanInterval(ratios);
     return `${what}, ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs of CPU without; ` +
       `it adds ${added(mean)} in the mean (95% between ${added(mean - reach)} and ${added(mean + reach)}), ` +
-      `in single starts from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))}`;
+      `in single starts from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))}: ` +
+      verdict([mean - reach - 1, mean + reach - 1], aim);
   });
 }
 

@@ -22,6 +22,8 @@ export interface RecordCostOptions {
   readonly load: (operation: OperationName, isOn: boolean) => Promise<LoadResult>;
   /** Is called before each turn. */
   readonly prepare?: (isOn: boolean) => Promise<void>;
+  /** The share of an operation's CPU time that it may add. */
+  readonly aim?: number | undefined;
 }
 
 /** CPU µs per operation. */
@@ -35,8 +37,9 @@ interface Pair {
   readonly on: Turn;
 }
 
-/** CPU µs per operation of the router and of all server processes without it, and what it adds. */
-export async function recordCostTable({ system, operations, pairs, load, prepare }: RecordCostOptions): Promise<string> {
+/** A line for each operation. */
+export async function recordCostLines(options: RecordCostOptions): Promise<readonly string[]> {
+  const { system, operations, pairs, load, prepare, aim } = options;
   const all = system.processes.map(({ pid }) => pid);
   const router = system.processes.filter(({ name }) => name.startsWith("router")).map(({ pid }) => pid);
   const turn = async (operation: OperationName, isOn: boolean): Promise<Turn> => {
@@ -61,19 +64,27 @@ export async function recordCostTable({ system, operations, pairs, load, prepare
       }
     }
   }
-  const lines = ["", "CPU µs/op".padEnd(28) + inColumns(["router", "all", "it adds", "95% between", "of all"])];
-  for (const [operation, ofOperation] of measured) lines.push(operation.padEnd(28) + inColumns(summary(ofOperation)));
-  return `${lines.join("\n")}\n`;
+  return Array.from(measured, ([operation, ofOperation]) => `${operation}: ${summary(ofOperation, aim)}`);
 }
 
-function summary(pairs: readonly Pair[]): readonly string[] {
+function summary(pairs: readonly Pair[], aim: number | undefined): string {
   const total = median(pairs.map(({ off }) => off.all));
   const added = pairs.map(({ off, on }) => on.router - off.router);
   const [low, high] = medianInterval(added);
-  return [
-    median(pairs.map(({ off }) => off.router)).toFixed(1), total.toFixed(1), median(added).toFixed(1),
-    `${low.toFixed(1)} … ${high.toFixed(1)}`, `${((median(added) / total) * 100).toFixed(1)}%`,
-  ];
+  const router = median(pairs.map(({ off }) => off.router));
+  const share = (microseconds: number): string => `${((microseconds / total) * 100).toFixed(1)}%`;
+  return `${total.toFixed(0)} µs of CPU without, ${router.toFixed(0)} of them the router's; ` +
+    `it adds ${median(added).toFixed(1)} µs to the router, ${share(median(added))} of all ` +
+    `(95% between ${share(low)} and ${share(high)}): ${verdict([low / total, high / total], aim)}`;
+}
+
+/** What the interval of an added share says about the aim, and whether it differs from nothing. */
+export function verdict([low, high]: readonly [number, number], aim: number | undefined): string {
+  const size = low > 0 ? "a cost" : high < 0 ? "a saving" : "no cost beyond the noise";
+  if (aim === undefined) return size;
+  const named = `the aim of ${Math.round(100 * aim)}%`;
+  if (high < aim) return `${size}, under ${named}`;
+  return low > aim ? `${size}, over ${named}` : `too uncertain to tell from ${named}`;
 }
 
 /** By order statistics: the ranks follow the binomial distribution, here its normal approximation. */
@@ -82,10 +93,6 @@ export function medianInterval(values: readonly number[]): readonly [number, num
   const reach = 0.98 * Math.sqrt(sorted.length);
   const low = Math.max(0, Math.floor(sorted.length / 2 - reach));
   return [sorted[low] as number, sorted[sorted.length - 1 - low] as number];
-}
-
-function inColumns(texts: readonly string[]): string {
-  return texts.map((each) => each.padStart(14)).join("");
 }
 
 export async function setDetail({ pages }: System, detail: RecordDetail): Promise<void> {

@@ -224,7 +224,7 @@ async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
 async function costsOfThisStart(): Promise<readonly PairedCost[]> {
   const operations = chosenOperations.filter((name) => systems[0]?.operations.includes(name));
   const turnsOf = (operation: OperationName): Turns<Labelled> =>
-    ({ systems, seconds: numberOf("seconds", 0.5), load: (system, length) => load(system, operation, length) });
+    ({ systems, seconds: numberOf("seconds", 0.25), load: (system, length) => load(system, operation, length) });
   const warmUp = async (names: readonly OperationName[], duration: number): Promise<void> => {
     const until = performance.now() + duration * 1000;
     for (let round = 0; performance.now() < until; round++) {
@@ -237,7 +237,7 @@ async function costsOfThisStart(): Promise<readonly PairedCost[]> {
   for (const operation of operations) {
     // The compactions that the operation before has left end meanwhile.
     await warmUp([operation], warmUpSeconds);
-    for (const cost of await pairedCost(turnsOf(operation), numberOf("rounds", 40), operation)) {
+    for (const cost of await pairedCost(turnsOf(operation), numberOf("rounds", flags.quick ? 10 : 80), operation)) {
       costs.push(cost);
       say(lineOfStart(cost));
     }

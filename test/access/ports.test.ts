@@ -155,10 +155,12 @@ test("a start describes the cluster that runs, whatever the environment of the c
   await assert.rejects(mistaken, { stderr: /^[^\n]*AZIMUTH_STRICT_SIGNATURES is 1 or 0, not "maybe"\n$/ });
   for (const variables of [own, own, {}]) {
     const { stdout, stderr } = await azimuthWith(variables, "start");
-    assert.match(stdout, /are good once[^]*your own certificate, .*own\.pem/);
-    assert.doesNotMatch(stdout + stderr, /login|runs without/);
+    assert.match(stdout, /your own login[^]*are good once[^]*your own certificate, .*own\.pem/);
+    assert.doesNotMatch(stdout + stderr, / login \S|runs without/);
   }
   assert.equal(await statusOf(`${readLocalCluster(directory)!.console}/api/status`, { auth: own.AZIMUTH_LOGIN }), 200);
+  await stopLocalCluster(directory);
+  assert.match((await azimuthWith({}, "start")).stderr, /last start had AZIMUTH_LOGIN [^]*last start had AZIMUTH_TLS_CERT /);
 });
 
 test("a shared cluster serves other machines by HTTPS, and its console asks them for a login", needsNetwork, async () => {

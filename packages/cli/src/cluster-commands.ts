@@ -108,8 +108,8 @@ function welcome(
 
 function facts({ cluster, credentials }: StartedCluster, directory: string, { surroundings }: ClusterDoors): string {
   const ownCertificate = cluster.inherited?.certificate;
-  const hasMadeLogin = (cluster.tls?.isStrict || cluster.shared) && !cluster.inherited?.hasLogin;
-  const login = hasMadeLogin ? `   login ${makeLogin(tlsFolder(directory))}` : "";
+  const login = cluster.inherited?.hasLogin ? "   asks for your own login, AZIMUTH_LOGIN"
+    : cluster.tls?.isStrict || cluster.shared ? `   login ${makeLogin(tlsFolder(directory))}` : "";
   const keyId = credentials?.accessKeyId ?? "any";
   const secret = credentials?.secretAccessKey ?? "any";
   const file = surroundings.shown(credentialsFile(directory));
@@ -123,7 +123,8 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, { su
   const trusted = ownCertificate ? `your own certificate, ${ownCertificate}`
     : `${surroundings.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust`;
   const openPorts = cluster.tls?.isStrict === true ? ""
-    : "  other ports take some calls without a certificate; to close them, stop it and start with --strict-tls\n";
+    : "  other ports take calls from this machine, also to stop nodes or for the root key,\n" +
+      "              without a certificate; to close them, stop it and start with --strict-tls\n";
   const others = otherEndpointsOf(cluster.ports).map((url) => `\n              ${url}`);
   const words = cluster.processes.flatMap((process) => process.arguments);
   for (const [id, port] of vpcEndpointsIn(words.filter((_, at) => words[at - 1] === "--vpc-endpoint"))) {

@@ -149,6 +149,13 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   }
   const variables = parseFlags(inheritedFlags, [], process.env);
   const isStrict = variables["strict-tls"] !== "" || (options.strictTls ?? last?.tls?.isStrict ?? false);
+  const inherited = { certificate: variables["tls-cert"], hasLogin: variables.login !== "" };
+  if (last?.inherited?.hasLogin && !inherited.hasLogin) {
+    options.tell?.("The last start had AZIMUTH_LOGIN and this one has not, so the console no longer asks for it.");
+  }
+  if (last?.inherited?.certificate && !inherited.certificate) {
+    options.tell?.("The last start had AZIMUTH_TLS_CERT and this one has not, so HTTPS has the cluster's certificate.");
+  }
   for (let tries = 1; ; tries++) {
     const layout = layoutOf(last?.nodes ?? [], options.nodesPerZone ?? (last === undefined ? 1 : 0));
     const nodesPerZone = nodesPerZoneOf(layout);
@@ -162,7 +169,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
     });
     try {
       const cluster = planLocalCluster({
-        ...options, ...keptArchive(last, options), nodesPerZone, layout, ports,
+        ...options, ...keptArchive(last, options), nodesPerZone, layout, ports, inherited,
         sources: options.sources ?? root,
         node: process.execPath,
         cluster: "local",
@@ -172,7 +179,6 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
         auth: options.auth ?? true,
         tls: { folder: tlsFolder(directory), isStrict },
         strictSignatures: variables["strict-signatures"] || (options.strictSignatures ?? last?.strictSignatures),
-        inherited: { certificate: variables["tls-cert"], hasLogin: variables.login !== "" },
         logLevel: options.logLevel ?? "info",
       });
       const service = await launch(cluster, options);

@@ -55,7 +55,8 @@ export function unmetWishes(wishes: StartWishes, cluster: LocalCluster): readonl
     unmet.push(wishes.strictTls ? "--strict-tls (it answers plain HTTP)" : "--no-strict-tls (it is strict)");
   }
   if (wishes.strictSignatures === !cluster.strictSignatures) {
-    unmet.push(cluster.strictSignatures ? "--no-strict-signatures (it is strict)" : "--strict-signatures (it is not)");
+    unmet.push(wishes.strictSignatures
+      ? "--strict-signatures (it lets a request in twice)" : "--no-strict-signatures (it is strict)");
   }
   if (wishes.noTableWait && !ofRouter.includes("--no-table-wait")) unmet.push("--no-table-wait (it waits)");
   if (wishes.noRecord && !ofRouter.includes("--record")) unmet.push("--no-record (it notes what requests do)");

@@ -82,7 +82,9 @@ const chosenSystems = pick(systemNames, isAlone || flags.tls ? "azimuth" : flags
 const links = { "plain": ["1", "1"], "Unix sockets": ["0", "0"], "mutual TLS": ["0", "1"] } as const;
 const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? flags.only : undefined);
 const chosenOperations = pick(operationNames, flags.operations ?? (isAlone ? "PutItem,GetItem" : undefined));
+/** The share of CPU time that authorization may add, and that of mutual TLS or encryption at rest. */
 const accessAim = 0.03;
+const settingAim = 0.1;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
@@ -147,6 +149,7 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 }
 
 async function bench(): Promise<void> {
+  say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
   if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
@@ -217,7 +220,7 @@ async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
       rmSync(join(directory, system.label), { recursive: true, force: true });
     }
   }
-  if (starts > 1) for (const line of linesOfStarts(costs)) say(line);
+  if (starts > 1) for (const line of linesOfStarts(costs, flags.equal ? undefined : settingAim)) say(line);
   else say("one start may be off by several per cent; --starts 6 gives the mean of six, and a verdict");
 }
 

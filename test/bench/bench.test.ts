@@ -62,20 +62,21 @@ test("the interval of a median grows with what the values differ by, and shrinks
 
 test("the cost of a setting is the mean of its starts with Student's interval, operation by operation", () => {
   const gets = Array.from({ length: 16 }, (_, start) => ["get", 90, start % 2 === 0 ? 0.9 : 1.1] as const);
-  const starts = [["put", 200, 1.2], ...gets, ["put", 180, 0.99], ["put", 190, 1.05]] as const;
-  assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] }))), [
-    "put, 3 starts: 190 µs of CPU without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), " +
-      "in single starts from -1.0% to 20.0%: too uncertain to tell from the aim of 10%",
+  const starts = [["put", 230, 1.2], ...gets, ["put", 180, 0.99], ["put", 190, 1.05]] as const;
+  assert.deepEqual(linesOfStarts(starts.map(([what, without, overall]) => ({ what, without, overall, ratios: [] })), 0.1), [
+    "put, 3 starts: 200 µs of CPU without; it adds 8.0% in the mean (95% between -18.9% and 34.9%), " +
+      "in single starts from -1.0% to 20.0%: under the aim of 10%, but the interval includes it",
     "get, 16 starts: 90 µs of CPU without; it adds 0.0% in the mean (95% between -5.5% and 5.5%), in single starts from -10.0% to 10.0%: " +
       "no cost beyond the noise, under the aim of 10%",
   ]);
 });
 
-test("a cost is under its aim, or over it, only if its whole interval is", () => {
-  assert.equal(verdict([0.01, 0.029], 0.03), "a cost, under the aim of 3%");
-  assert.equal(verdict([0.01, 0.031], 0.03), "too uncertain to tell from the aim of 3%");
-  assert.equal(verdict([0.031, 0.05], 0.03), "a cost, over the aim of 3%");
-  assert.equal(verdict([-0.05, -0.01], undefined), "a saving");
+test("a verdict says on which side of the aim a cost lies, and whether its whole interval does", () => {
+  assert.equal(verdict(0.02, [0.01, 0.029], 0.03), "a cost, under the aim of 3%");
+  assert.equal(verdict(0.02, [0.01, 0.031], 0.03), "under the aim of 3%, but the interval includes it");
+  assert.equal(verdict(0.04, [0.029, 0.05], 0.03), "over the aim of 3%, but the interval includes it");
+  assert.equal(verdict(0.04, [0.031, 0.05], 0.03), "a cost, over the aim of 3%");
+  assert.equal(verdict(-0.03, [-0.05, -0.01], undefined), "a saving");
 });
 
 test("compared clusters serve equally many operations, as many as the one that opens the round", async () => {

@@ -29,9 +29,6 @@ export interface PairedCost {
 
 type Labelled = Pick<System, "processes"> & { readonly label: string };
 
-/** What mutual TLS and encryption at rest may each add. */
-const aim = 0.1;
-
 /** One for each setting. */
 export async function pairedCost<Each extends Labelled>(
   turns: Turns<Each>, rounds: number, operation: string,
@@ -66,22 +63,23 @@ export async function takeTurns<Each>({ systems, seconds, load }: Turns<Each>, r
 }
 
 export function lineOfStart({ what, without, ratios, overall }: PairedCost): string {
-  return `${what}: ${without.toFixed(0)} µs of CPU without; it adds ${added(median(ratios))} in the median turn ` +
-    `(95% between ${medianInterval(ratios).map(added).join(" and ")}), over the whole time ${added(overall)}`;
+  return `${what}: ${without.toFixed(0)} µs of CPU without; it adds ${added(overall)} ` +
+    `(the median turn: ${added(median(ratios))}, 95% between ${medianInterval(ratios).map(added).join(" and ")})`;
 }
 
 /**
  * A line for each setting and operation, by the ratios over the whole time. Their mean counts a long compaction that
  * only some starts meet, which their median would leave out. There have to be two starts at least.
  */
-export function linesOfStarts(costs: readonly PairedCost[]): readonly string[] {
+export function linesOfStarts(costs: readonly PairedCost[], aim: number | undefined): readonly string[] {
   return Array.from(Map.groupBy(costs, ({ what }) => what), ([what, starts]) => {
     const ratios = starts.map(({ overall }) => overall);
     const { mean, reach } = meanInterval(ratios);
-    return `${what}, ${starts.length} starts: ${median(starts.map(({ without }) => without)).toFixed(0)} µs of CPU without; ` +
+    const without = starts.reduce((sum, start) => sum + start.without, 0) / starts.length;
+    return `${what}, ${starts.length} starts: ${without.toFixed(0)} µs of CPU without; ` +
       `it adds ${added(mean)} in the mean (95% between ${added(mean - reach)} and ${added(mean + reach)}), ` +
       `in single starts from ${added(Math.min(...ratios))} to ${added(Math.max(...ratios))}: ` +
-      verdict([mean - reach - 1, mean + reach - 1], aim);
+      verdict(mean - 1, [mean - reach - 1, mean + reach - 1], aim);
   });
 }
 

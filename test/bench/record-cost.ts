@@ -75,16 +75,18 @@ function summary(pairs: readonly Pair[], aim: number | undefined): string {
   const share = (microseconds: number): string => `${((microseconds / total) * 100).toFixed(1)}%`;
   return `${total.toFixed(0)} µs of CPU without, ${router.toFixed(0)} of them the router's; ` +
     `it adds ${median(added).toFixed(1)} µs to the router, ${share(median(added))} of all ` +
-    `(95% between ${share(low)} and ${share(high)}): ${verdict([low / total, high / total], aim)}`;
+    `(95% between ${share(low)} and ${share(high)}): ` +
+    verdict(median(added) / total, [low / total, high / total], aim);
 }
 
-/** What the interval of an added share says about the aim, and whether it differs from nothing. */
-export function verdict([low, high]: readonly [number, number], aim: number | undefined): string {
+/** What an added share and its interval say about the aim, and whether the share differs from nothing. */
+export function verdict(share: number, [low, high]: readonly [number, number], aim: number | undefined): string {
   const size = low > 0 ? "a cost" : high < 0 ? "a saving" : "no cost beyond the noise";
   if (aim === undefined) return size;
   const named = `the aim of ${Math.round(100 * aim)}%`;
   if (high < aim) return `${size}, under ${named}`;
-  return low > aim ? `${size}, over ${named}` : `too uncertain to tell from ${named}`;
+  if (low > aim) return `${size}, over ${named}`;
+  return `${share < aim ? "under" : "over"} ${named}, but the interval includes it`;
 }
 
 /** By order statistics: the ranks follow the binomial distribution, here its normal approximation. */

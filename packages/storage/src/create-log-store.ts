@@ -13,7 +13,6 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
-import type { Entry } from "@azimuth/raft/types.ts";
 import type { Files } from "./files.ts";
 import { encodeFrame, encodeSegmentHeader, type EncodedFrame } from "./log-format.ts";
 import { EntryCache, StoredGroup, type Segment, type Slot } from "./log-group.ts";
@@ -210,20 +209,22 @@ class Store implements LogStore {
     while (budget > 0 && this.#toRewrite.length > 0) {
       const work = this.#toRewrite.at(-1) as { group: number; indexes: number[] };
       const group = this.#log.groups.get(work.group);
-      const entries: Entry[] = [];
+      const moved: number[] = [];
       while (group !== undefined && budget > 0 && work.indexes.length > 0) {
         const index = work.indexes.at(-1) as number;
-        const previous = entries.at(-1);
-        if (previous !== undefined && index !== previous.index + 1) break;
+        const previous = moved.at(-1);
+        if (previous !== undefined && index !== previous + 1) break;
         work.indexes.pop();
-        if (group.slot(index)?.segment !== oldest) continue;
-        const [entry] = group.entries(index, index + 1, 0);
-        entries.push(entry as Entry);
-        budget -= (entry as Entry).data.length + 16;
+        const slot = group.slot(index);
+        if (slot === undefined || slot.segment !== oldest) continue;
+        moved.push(index);
+        budget -= slot.length + 16;
       }
       if (group === undefined || work.indexes.length === 0) this.#toRewrite.pop();
       if (group === undefined) continue;
       probe("live records were moved out of an old segment of the log");
+      const [low] = moved;
+      const entries = low === undefined ? [] : group.entries(low, low + moved.length, Infinity);
       taken.push({ section: group.section(this.#log.corrupted.get(work.group)), entries, rewrite: true });
       budget -= 128;
     }

@@ -9,6 +9,7 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry, EntryKind, HardState, SnapshotMeta } from "@azimuth/raft/types.ts";
 import type { AppendFile } from "./files.ts";
 import type { Section } from "./log-format.ts";
+import { readEntries } from "./log-read.ts";
 import type { GroupLog } from "./log-store.ts";
 
 export interface Segment {
@@ -128,28 +129,35 @@ export class StoredGroup implements GroupLog {
 
   entries(low: number, high: number, maxBytes: number): readonly Entry[] {
     assert(low > this.#start.index && low < high && high <= this.lastIndex() + 1, `no entries [${low}, ${high})`);
-    const found: Entry[] = [];
+    const slots: Slot[] = [];
     for (let index = low, bytes = 0; index < high; index++) {
       const slot = this.slot(index) as Slot;
       bytes += slot.length;
       if (index > low && bytes > maxBytes) break;
-      found.push({ index, term: slot.term, kind: slot.kind, data: this.#dataOf(slot, index) });
+      slots.push(slot);
     }
+    const absent = slots.filter(({ data }) => data === undefined);
+    const read = this.#readBack(absent);
+    let next = 0;
+    const found = slots.map(({ term, kind, data = read[next++]! }, at) => ({ index: low + at, term, kind, data }));
+    // Only now, because the cache may make room by giving up others of these entries.
+    absent.forEach((slot, at) => {
+      slot.data = read[at];
+      this.#cache.add(slot);
+    });
     return found;
   }
 
-  #dataOf(slot: Slot, index: number): Uint8Array {
-    if (slot.data !== undefined) return slot.data;
-    const data = slot.length === 0 ? new Uint8Array(0) : slot.segment.file.read(slot.offset, slot.length);
-    const right = data.length === slot.length && crc32(data) === slot.checksum;
-    if (!right) {
+  #readBack(slots: readonly Slot[]): readonly Uint8Array[] {
+    const read: Uint8Array[] = [];
+    readEntries(slots, (slot, data) => {
+      if (data.length === slot.length && crc32(data) === slot.checksum) return void read.push(data);
+      const index = this.firstIndex() + this.#slots.indexOf(slot);
       const error = new Error(`entry ${index} of group ${this.group} does not match its checksum any more`);
       this.#cache.onDamage(error);
       throw error;
-    }
-    slot.data = data;
-    this.#cache.add(slot);
-    return data;
+    });
+    return read;
   }
 
   /** The section that states this group as it is, for a checkpoint. */

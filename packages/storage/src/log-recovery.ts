@@ -11,6 +11,7 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import type { AppendFile, Files } from "./files.ts";
 import * as format from "./log-format.ts";
 import { StoredGroup, type EntryCache, type Segment, type Slot } from "./log-group.ts";
+import { readEntries } from "./log-read.ts";
 import { Tombstones } from "./log-tombstones.ts";
 
 export const segmentNamePattern = /^log-[0-9]{12}$/;
@@ -251,9 +252,9 @@ class Replay {
           this.#mark(id, `entry ${index} is missing`);
           break;
         }
-        slot.checksum = crc32(slot.segment.file.read(slot.offset, slot.length));
         slots.push(slot);
       }
+      readEntries(slots, (slot, data) => (slot.checksum = crc32(data)));
       group.apply({ ...state.section, keptLast: start.index }, state.segment, start.index + 1, slots);
       built.set(id, group);
     }

@@ -6,7 +6,9 @@ import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { ConfigState, Entry } from "@azimuth/raft/types.ts";
 import { createLogStore, type LogStoreOptions } from "../src/create-log-store.ts";
+import type { AppendFile, Files } from "../src/files.ts";
 import { encodeFrame } from "../src/log-format.ts";
+import { readEntries } from "../src/log-read.ts";
 import type { GroupLog, GroupWrite, LogStore } from "../src/log-store.ts";
 import { Tombstones } from "../src/log-tombstones.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "../src/simulated-files.ts";
@@ -18,6 +20,8 @@ class Subject {
   readonly clock: ManualClock = new ManualClock();
   readonly disk: SimulatedDisk = createSimulatedDisk({ clock: this.clock });
   readonly options: Partial<LogStoreOptions>;
+  /** The length of each read from a segment. */
+  reads: number[] = [];
   store: LogStore;
 
   constructor(options: Partial<LogStoreOptions> = {}) {
@@ -29,7 +33,12 @@ class Subject {
     const onFatal = (error: Error): never => {
       throw error;
     };
-    this.store = createLogStore({ files: this.disk.open(onFatal), log: silentLogger, onFatal, ...this.options });
+    const disk = this.disk.open(onFatal);
+    const watched = (file: AppendFile): AppendFile => Object.assign(Object.create(file), {
+      read: (offset: number, length: number) => (this.reads.push(length), file.read(offset, length)),
+    });
+    const files: Files = { ...disk, create: (...what) => watched(disk.create(...what)), open: (name) => watched(disk.open(name)) };
+    this.store = createLogStore({ files, log: silentLogger, onFatal, ...this.options });
     return this.store;
   }
 
@@ -295,6 +304,41 @@ test("entries beyond the cache are read from their files", () => {
   const offset = Buffer.from(subject.disk.content("log-000000000001") as Uint8Array).indexOf("5-yyy");
   subject.disk.flipByte("log-000000000001", offset + 3);
   assert.throws(() => subject.group(1).entries(1, 100, 1e9), /checksum/);
+});
+
+test("entries that lie together take one read of up to 256 KB, also at a restart", () => {
+  const subject = new Subject({ cacheBytes: 2000 });
+  const all = Array.from({ length: 300 }, (_, at) => entry(at + 1, 1, `${at}`.padEnd(at === 7 ? 0 : 1000, "y")));
+  subject.append({ group: 1, create: { replica: 1 } });
+  for (let at = 0; at < 300; at += 100) subject.append({ group: 1, entries: all.slice(at, at + 100) });
+  assert.deepEqual(read(subject.group(1)), all);
+  assert.deepEqual(subject.reads.map((bytes) => Math.round(bytes / 10_000)), [26, 4]);
+  subject.reads = [];
+  subject.crash(1);
+  assert.equal(subject.reads.length, 3, "one more reads the whole segment");
+  assert.deepEqual(read(subject.group(1)), all);
+});
+
+test("a read leaves out what other groups wrote between two entries, and names the entry that is damaged", () => {
+  const subject = new Subject({ cacheBytes: 10 });
+  subject.append({ group: 1, create: { replica: 1 } }, { group: 2, create: { replica: 2 } });
+  for (let i = 1; i <= 3; i++) {
+    subject.append({ group: 1, entries: entries(2 * i - 1, 2 * i, 1) }, { group: 2, entries: [entry(i, 1, "x".repeat(300))] });
+  }
+  assert.deepEqual(read(subject.group(1)), entries(1, 6, 1));
+  assert.deepEqual(subject.reads, [37, 37, 37]);
+  subject.disk.flipByte("log-000000000001", Buffer.from(subject.disk.content("log-000000000001")!).indexOf("entry 4 of"));
+  assert.throws(() => subject.group(1).entries(2, 7, 1e9), /entry 4 of group 1 does not match its checksum/);
+});
+
+test("entries are read each from its own place, in whatever order and segments they lie", () => {
+  const segmentOf = (text: string) => ({ file: { read: (at: number, length: number) => utf8(text.slice(at, at + length)) } });
+  const [one, other] = [segmentOf("abcdefgh"), segmentOf("ABCDEFGH")];
+  const places = ([[one, 4, 2], [one, 0, 2], [other, 2, 0], [other, 2, 2], [one, 4, 1], [one, 6, 5]] as const)
+    .map(([segment, offset, length]) => ({ segment, offset, length }));
+  const found: string[] = [];
+  readEntries(places, (_, data) => found.push(Buffer.from(data).toString()));
+  assert.deepEqual(found, ["ef", "ab", "", "CD", "e", "gh"]);
 });
 
 test("entries that are gone take no room in the cache from those that are there", () => {

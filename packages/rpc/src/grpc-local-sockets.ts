@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
 export interface LocalSockets {
-  /** Stands in for a port of loopback that the process `name` has just taken. */
+  /** Stands in for a port of loopback that the process `name` is about to take. It listens when this returns. */
   listen(name: string, port: number, accept: (socket: Socket) => void): Server | undefined;
   /** "port": something listens at the port, but that process has no socket here. "nobody": nothing listens at all. */
   call(name: string, host: string, port: number): Promise<Socket | "port" | "nobody">;
@@ -31,7 +31,7 @@ export function openLocalSockets(authority: string | undefined, parent = tmpdir(
     listen(name, port, accept) {
       const path = pathOf(name, port);
       if (path === undefined) return undefined;
-      // Left by a crash: a living process would have the port.
+      // Left by a crash. If it is a living process's, this one fails at the port, where that one goes on serving.
       rmSync(path, { force: true });
       return createServer(accept).on("error", () => {}).listen(path);
     },
@@ -40,7 +40,7 @@ export function openLocalSockets(authority: string | undefined, parent = tmpdir(
       if (path === undefined) return "port";
       const socket = await connected({ path });
       if (socket !== undefined) return socket;
-      // A process that starts right now would otherwise be reached at its port, for as long as both live.
+      // A process that starts right now may have opened its socket, and then its port, since the first try.
       if ((await connected({ host, port }))?.destroy() === undefined) return "nobody";
       return await connected({ path }) ?? "port";
     },

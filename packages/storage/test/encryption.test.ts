@@ -81,6 +81,12 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
     Array.from(plain, (byte, at) => (offsetAfter(plain.subarray(0, at)) + byte).toString(16).padStart(4, "0")).join("")));
 });
 
+test("the codes of a key owe nothing to the keys of an earlier call", () => {
+  const long = random.bytes(20);
+  const [whole] = inOrder(key, [long, long]);
+  assert.equal(toHex(inOrder(key, [long, long.subarray(0, 3)])[1]!), toHex(whole!.subarray(0, 6)));
+});
+
 test("the ordered cipher gives back the beginning of a key, over any number of steps", () => {
   const cipher = new OrderedCipher(key);
   const keys = [Buffer.alloc(47), Buffer.alloc(47, 255), ...Array.from({ length: 50 }, () => random.bytes(47))];

@@ -13,8 +13,24 @@ const stepBytes = blockBytes - 1;
 const offsets = 0x10000 - 0xff;
 /** The blocks of one step of so many keys fill a piece. */
 const keysAtOnce = pieceBytes / (stepBytes + 1) / blockBytes;
+const blockWords = blockBytes / 4;
 
-const firstStates: DataView = new DataView(new ArrayBuffer(blockBytes));
+// What a step works on. V8 reaches arrays that never change faster than any view that it is given. Their words are
+// little-endian, like all machines for which RocksDB's binding is built.
+/** The blocks of all prefixes, and then their MACs. */
+const blocks = new Int32Array(pieceBytes / 4);
+const bytesOfBlocks = new Uint8Array(blocks.buffer);
+const blocksView = viewOf(bytesOfBlocks);
+/** A block for each key: its bytes of this step, and whatever follows them. */
+const texts = new Int32Array(keysAtOnce * blockWords);
+const bytesOfTexts = new Uint8Array(texts.buffer);
+/** A block for each key: the state of its MAC after the steps before. */
+const states = new Int32Array(keysAtOnce * blockWords);
+/** For each key: so many of its bytes in this step get the codes of the key before it. */
+const shared = new Int32Array(keysAtOnce);
+/** The block number n keeps the first n bytes of a text. */
+const masks = new Int32Array(Uint8Array.from({ length: blockBytes * blockBytes }, (_, at) =>
+  (at % blockBytes < Math.floor(at / blockBytes) ? 0xff : 0)).buffer);
 
 /** So many keys, from the `first`, advance together by 15 bytes, from the byte `from` of each. */
 interface Step {
@@ -26,10 +42,6 @@ interface Step {
 
 export class OrderedCipher {
   readonly #blocks: Blocks;
-  /** For each key of a step: so many of its first 15 bytes are those of the key before it, and get the same codes. */
-  readonly #shared = new Int32Array(keysAtOnce);
-  /** For each key of a step: where the last step left the state of its MAC. */
-  readonly #stateAt = new Int32Array(keysAtOnce);
 
   constructor(key: Uint8Array) {
     this.#blocks = new Blocks(key);
@@ -37,112 +49,36 @@ export class OrderedCipher {
 
   /** Fills the codes of all keys, but for their tails. */
   encrypt(keys: KeyList, codes: DataView): void {
-    const room = this.#blocks.room(pieceBytes);
+    const plain = viewOf(keys.memory);
     for (let first = 0; first < keys.count; first += keysAtOnce) {
       const count = Math.min(keysAtOnce, keys.count - first);
-      let states = firstStates;
-      for (let from = 0, longest = this.#begin(keys, first, count); from < longest; from += stepBytes) {
+      states.fill(0, 0, count * blockWords);
+      for (let from = 0, longest = 1; from < longest; from += stepBytes) {
         const step = { keys, first, count, from };
-        const bytes = this.#writePrefixes(step, states, room);
-        if (states !== firstStates) free(states);
-        states = viewOf(this.#blocks.encrypt(room, bytes));
-        this.#addOffsets(step, states, codes);
+        longest = takeTexts(step, plain);
+        const macs = this.#blocks.encrypt(blocksView, writePrefixes(step));
+        bytesOfBlocks.set(macs);
+        free(macs);
+        addOffsets(step, codes);
       }
-      if (states !== firstStates) free(states);
-    }
-  }
-
-  /** Returns the length of the longest key. */
-  #begin(keys: KeyList, first: number, count: number): number {
-    const { memory } = keys;
-    let [longest, beforeAt, beforeLength] = [0, 0, 0];
-    for (let each = 0; each < count; each++) {
-      const keyAt = keys.keyAt(first + each);
-      const length = keys.orderedBytes(first + each);
-      const most = Math.min(beforeLength, length, stepBytes);
-      let shared = 0;
-      while (shared < most && memory[beforeAt + shared] === memory[keyAt + shared]) shared++;
-      this.#shared[each] = shared;
-      this.#stateAt[each] = 0;
-      longest = Math.max(longest, length);
-      beforeAt = keyAt;
-      beforeLength = length;
-    }
-    return longest;
-  }
-
-  /**
-   * Writes a block for each prefix of a key's step, from the shared bytes on. That of all 15 bytes is the next step's
-   * state, and needed only if one follows. Returns where the blocks end.
-   */
-  #writePrefixes({ keys, first, count, from }: Step, states: DataView, room: DataView): number {
-    const { memory } = keys;
-    let at = 0;
-    for (let each = 0; each < count; each++) {
-      const last = Math.min(stepBytes, keys.orderedBytes(first + each) - from - 1);
-      if (last < 0) continue;
-      const keyAt = keys.keyAt(first + each) + from;
-      const shared = from === 0 ? this.#shared[each]! : 0;
-      const stateAt = this.#stateAt[each]!;
-      let one = states.getInt32(stateAt, true);
-      let two = states.getInt32(stateAt + 4, true);
-      let three = states.getInt32(stateAt + 8, true);
-      let four = states.getInt32(stateAt + 12, true);
-      for (let bytes = 0; bytes <= last; bytes++) {
-        if (bytes >= shared) {
-          room.setInt32(at, one, true);
-          room.setInt32(at + 4, two, true);
-          room.setInt32(at + 8, three, true);
-          room.setInt32(at + 12, four ^ (bytes << 24), true);
-          at += blockBytes;
-        }
-        const byte = memory[keyAt + bytes]! << (8 * (bytes & 3));
-        if (bytes < 4) one ^= byte;
-        else if (bytes < 8) two ^= byte;
-        else if (bytes < 12) three ^= byte;
-        else four ^= byte;
-      }
-    }
-    return at;
-  }
-
-  #addOffsets({ keys, first, count, from }: Step, macs: DataView, codes: DataView): void {
-    const { memory } = keys;
-    let at = 0;
-    for (let each = 0; each < count; each++) {
-      const length = keys.orderedBytes(first + each);
-      if (length <= from) continue;
-      const keyAt = keys.keyAt(first + each);
-      const codesAt = keys.codesAt(first + each);
-      let place = from;
-      if (from === 0 && each > 0) {
-        const beforeAt = keys.codesAt(first + each - 1);
-        for (const shared = this.#shared[each]!; place < shared; place++) {
-          codes.setUint16(codesAt + 2 * place, codes.getUint16(beforeAt + 2 * place, true), true);
-        }
-      }
-      for (const end = Math.min(length, from + stepBytes); place < end; place++, at += blockBytes) {
-        codes.setUint16(codesAt + 2 * place, offsetAt(macs, at) + memory[keyAt + place]!);
-      }
-      this.#stateAt[each] = at;
-      if (length > place) at += blockBytes;
     }
   }
 
   /** The first `length` bytes of each key. An offset needs the byte before it, so each byte takes a native call. */
   decrypt(encrypted: readonly Uint8Array[], length: number): readonly Uint8Array[] {
     const keys = encrypted.map(() => Buffer.allocUnsafe(length));
-    const blocks = Buffer.alloc(encrypted.length * blockBytes);
-    const room = viewOf(blocks);
+    const prefixes = Buffer.alloc(encrypted.length * blockBytes);
+    const room = viewOf(prefixes);
     for (let place = 0; place < length; place++) {
       const count = place % stepBytes;
-      if (count === 0 && place > 0) blocks.set(this.#blocks.encrypt(room, blocks.length));
-      const macs = viewOf(this.#blocks.encrypt(room, blocks.length));
+      if (count === 0 && place > 0) prefixes.set(this.#blocks.encrypt(room, prefixes.length));
+      const macs = viewOf(this.#blocks.encrypt(room, prefixes.length));
       for (let each = 0, at = 0; each < keys.length; each++, at += blockBytes) {
-        const byte = (encrypted[each]![2 * place]! << 8 | encrypted[each]![2 * place + 1]!) - offsetAt(macs, at);
+        const code = encrypted[each]![2 * place]! << 8 | encrypted[each]![2 * place + 1]!;
+        const byte = code - offsetOf(macs.getInt32(at, true));
         keys[each]![place] = byte;
-        blocks[at + count]! ^= byte;
-        blocks[at + stepBytes]! ^= count ^ (count + 1);
+        prefixes[at + count]! ^= byte;
+        prefixes[at + stepBytes]! ^= count ^ (count + 1);
       }
       free(macs);
     }
@@ -150,6 +86,80 @@ export class OrderedCipher {
   }
 }
 
-function offsetAt(macs: DataView, at: number): number {
-  return (macs.getInt32(at, true) >>> 2) % offsets;
+/** Fills `texts` and `shared`. Returns the length of the longest key. */
+function takeTexts({ keys, first, count, from }: Step, plain: DataView): number {
+  const { byteLength: end } = plain;
+  let [longest, lengthBefore] = [0, 0];
+  for (let each = 0; each < count; each++) {
+    const length = keys.orderedBytes(first + each);
+    const at = keys.keyAt(first + each) + from;
+    const text = each * blockWords;
+    if (at + blockBytes > end) {
+      for (let byte = 0; at + byte < end; byte++) bytesOfTexts[each * blockBytes + byte] = plain.getUint8(at + byte);
+    } else if (length > from) {
+      texts[text] = plain.getInt32(at, true);
+      texts[text + 1] = plain.getInt32(at + 4, true);
+      texts[text + 2] = plain.getInt32(at + 8, true);
+      texts[text + 3] = plain.getInt32(at + 12, true);
+    }
+    shared[each] = from > 0 || each === 0 ? 0 : Math.min(bytesLikeBefore(text), lengthBefore, length, stepBytes);
+    longest = Math.max(longest, length);
+    lengthBefore = length;
+  }
+  return longest;
+}
+
+/** How many bytes a text begins with as the one before it does. */
+function bytesLikeBefore(text: number): number {
+  for (let word = 0; word < blockWords; word++) {
+    const difference = texts[text + word]! ^ texts[text + word - blockWords]!;
+    if (difference !== 0) return 4 * word + ((31 - Math.clz32(difference & -difference)) >> 3);
+  }
+  return blockBytes;
+}
+
+/**
+ * Writes a block for each prefix of a key's step, from the shared bytes on. That of all 15 bytes is the next step's
+ * state, and needed only if one follows. Returns the bytes of all blocks.
+ */
+function writePrefixes({ keys, first, count, from }: Step): number {
+  let at = 0;
+  for (let each = 0; each < count; each++) {
+    const last = Math.min(stepBytes, keys.orderedBytes(first + each) - from - 1);
+    const own = each * blockWords;
+    const state0 = states[own]!, state1 = states[own + 1]!, state2 = states[own + 2]!, state3 = states[own + 3]!;
+    const text0 = texts[own]!, text1 = texts[own + 1]!, text2 = texts[own + 2]!, text3 = texts[own + 3]!;
+    for (let bytes = shared[each]!; bytes <= last; bytes++, at += 4) {
+      const mask = bytes << 2;
+      blocks[at] = state0 ^ (text0 & masks[mask]!);
+      blocks[at + 1] = state1 ^ (text1 & masks[mask + 1]!);
+      blocks[at + 2] = state2 ^ (text2 & masks[mask + 2]!);
+      blocks[at + 3] = state3 ^ (text3 & masks[mask + 3]!) ^ (bytes << 24);
+    }
+  }
+  return 4 * at;
+}
+
+/** Writes the step's codes, and keeps the states for the next one. */
+function addOffsets({ keys, first, count, from }: Step, codes: DataView): void {
+  let [at, codesBefore] = [0, 0];
+  for (let each = 0; each < count; each++) {
+    const left = keys.orderedBytes(first + each) - from;
+    const codesAt = keys.codesAt(first + each) + 2 * from;
+    const own = each * blockWords;
+    let place = shared[each]!;
+    for (let copied = 0; copied < 2 * place; copied += 2) {
+      codes.setUint16(codesAt + copied, codes.getUint16(codesBefore + copied, true), true);
+    }
+    for (const end = Math.min(left, stepBytes); place < end; place++, at += blockWords) {
+      codes.setUint16(codesAt + 2 * place, offsetOf(blocks[at]!) + bytesOfTexts[4 * own + place]!);
+    }
+    if (left > stepBytes) for (let word = 0; word < blockWords; word++) states[own + word] = blocks[at++]!;
+    codesBefore = codesAt;
+  }
+}
+
+/** From the first word of a MAC. */
+function offsetOf(word: number): number {
+  return (word >>> 2) % offsets;
 }

@@ -82,7 +82,7 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
 });
 
 test("the codes of a key owe nothing to the keys of an earlier call", () => {
-  const long = random.bytes(20);
+  const long = random.bytes(10);
   const [whole] = inOrder(key, [long, long]);
   assert.equal(toHex(inOrder(key, [long, long.subarray(0, 3)])[1]!), toHex(whole!.subarray(0, 6)));
 });

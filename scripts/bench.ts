@@ -178,14 +178,15 @@ async function bench(): Promise<void> {
 async function measureRecord(system: System): Promise<void> {
   const turnSeconds = Number(flags.seconds ?? 1);
   const pairs = Number(flags.rounds ?? 40);
-  say(`${pairs} pairs of turns of ${turnSeconds} s for each operation, with it and without`);
+  const what = flags.access ? "authorization" : "the record of requests";
+  say(`${pairs} pairs of turns of ${turnSeconds} s for each operation, with ${what} and without`);
   const withIt = flags.access ? await asUser(system) : system;
   const lines = await recordCostLines({
     system, operations: chosenOperations, pairs, aim: flags.access ? accessAim : undefined,
     prepare: flags.access ? undefined : (isOn) => setDetail(system, isOn ? "outline" : "off"),
     load: (operation, isOn) => load(isOn ? withIt : system, operation, { seconds: turnSeconds }),
   });
-  for (const line of lines) say(line);
+  for (const line of lines) say(`${what}, ${line}`);
 }
 
 function comparedSettings(): readonly Setting[] {

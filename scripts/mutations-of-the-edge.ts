@@ -38,8 +38,8 @@ export const mutationsOfTheEdge: readonly Mutation[] = [
   {
     name: "send the checksum of an answer before it was compressed",
     file: `${router}/http-server.ts`,
-    from: "(compressed) => this.#send(exchange, id, answer, type, compressed, encoding)",
-    to: "() => this.#send(exchange, id, answer, type, body, encoding)",
+    from: "send(compressed, encoding)",
+    to: "send(body, encoding)",
     outOfSight,
   },
   {

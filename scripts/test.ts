@@ -2,11 +2,12 @@
 // path (npm test -- raft). Failures are printed whole as they come, with the seed or the transcript that replays
 // them; the last line is `N passed, N failed`. Tests of several processes (test/) run after the others and one
 // file at a time, because they measure time.
-import { globSync } from "node:fs";
-import { availableParallelism } from "node:os";
-import { relative } from "node:path";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join, relative } from "node:path";
 import { run } from "node:test";
 import type { EventData } from "node:test";
+import { unexpectedErrorsVariable } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { root } from "./source-files.ts";
 
 interface Tally {
@@ -32,12 +33,29 @@ if (units.length + whole.length === 0) {
   process.stderr.write(`azimuth: no test file's path contains ${words.join(" or ")}.\n`);
   process.exitCode = 1;
 } else {
-  await runFiles(units, Math.max(2, availableParallelism()));
-  await runFiles(whole, 1);
+  await countingUnexpectedErrors(async () => {
+    await runFiles(units, Math.max(2, availableParallelism()));
+    await runFiles(whole, 1);
+  });
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   process.stdout.write(`\n${units.length + whole.length} files, ${tally.skipped} skipped, ${seconds} s\n`);
   process.stdout.write(`${tally.passed} passed, ${tally.failed} failed\n`);
   process.exitCode = tally.failed === 0 ? 0 : 1;
+}
+
+/** A router or node survives an unexpected exception. In a cluster that a test has started, each is a failure. */
+async function countingUnexpectedErrors(work: () => Promise<void>): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "azimuth-errors-"));
+  const file = join(folder, "unexpected.jsonl");
+  writeFileSync(file, "");
+  process.env[unexpectedErrorsVariable] = file;
+  await work();
+  for (const line of new Set(readFileSync(file, "utf8").split("\n").slice(0, -1))) {
+    const { process: name, source, stack } = JSON.parse(line) as Record<string, string>;
+    process.stdout.write(`\nFAILED an unexpected exception in ${name} (${source})\n${stack}\n`);
+    tally.failed++;
+  }
+  rmSync(folder, { recursive: true });
 }
 
 function pick(globs: readonly string[]): readonly string[] {

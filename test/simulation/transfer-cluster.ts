@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { World } from "@azimuth/simulation/world/world.ts";
+import { World, type WorldOptions } from "@azimuth/simulation/world/world.ts";
 
 export interface Items {
   readonly Items: readonly Readonly<Record<string, object>>[];
@@ -34,10 +34,10 @@ export class TransferCluster {
   readonly files: ObjectStore = createMemoryObjectStore();
   readonly world: World;
 
-  constructor(seed: string) {
+  constructor(seed: string, options: Partial<WorldOptions> = {}) {
     const buckets = { open: (name: string) => (name === "files" ? this.files : undefined) };
     const random = createSeededRandom(seed);
-    this.world = new World({ random, zones: 3, nodesPerZone: 1, routers: 3, partitionsPerTable: 3, buckets });
+    this.world = new World({ random, zones: 3, nodesPerZone: 1, routers: 3, partitionsPerTable: 3, buckets, ...options });
     this.world.startAll();
   }
 

@@ -1,10 +1,12 @@
 // Reads one shard for one consumer, as long as this worker has the lease: reads on, hands over, notes how far that
 // went, and only then hands over more. So whoever takes over begins at most one batch too early, and never too late.
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { recordsPerReadMax } from "@azimuth/streams/limits.ts";
 import type { Consumer, ShardHandler } from "./consumer.ts";
+import { logJobFailure } from "./job-failure.ts";
 import type { Lease, Leases } from "./leases.ts";
 import { pollMs, retryMs } from "./limits.ts";
 import { oldest, type Entry } from "./stream-source.ts";
@@ -43,13 +45,15 @@ export class ShardReader {
   }
 
   async #readWhileHeld(): Promise<void> {
+    const backoff = new Backoff();
     while (!this.#isStopped && this.#isHeld()) {
+      const moves = this.#lease.moves;
       const pauseMs = await this.#step().catch((error: unknown) => {
-        if (!(error instanceof DynamoDbException)) throw error;
-        const { shard } = this.#lease;
-        this.#doors.log.warn("a shard is not read on", { consumer: this.#consumer.id, shard, error: error.message });
-        return retryMs;
+        const fields = { consumer: this.#consumer.id, shard: this.#lease.shard };
+        logJobFailure(this.#doors.log, error, { source: "consumer", warning: "a shard is not read on", fields });
+        return error instanceof DynamoDbException ? retryMs : backoff.next();
       });
+      if (this.#lease.moves > moves) backoff.reset();
       if (this.#lease.position === undefined) return;
       if (pauseMs > 0) await new Promise<void>((resolve) => void this.#doors.clock.after(pauseMs, resolve));
     }

@@ -6,9 +6,9 @@
 // A worker without consumers does nothing at all.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { chooseWorker } from "./choose-worker.ts";
 import type { Consumer } from "./consumer.ts";
+import { logJobFailure } from "./job-failure.ts";
 import type { KeptItems } from "./kept-items.ts";
 import { type Lease, Leases } from "./leases.ts";
 import { beatMs, beatsPerDiscovery } from "./limits.ts";
@@ -84,8 +84,8 @@ export class Worker {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof DynamoDbException)) throw error;
-      this.#doors.log.warn("the shards of change streams are not shared out", { error: error.message });
+      const warning = "the shards of change streams are not shared out";
+      logJobFailure(this.#doors.log, error, { source: "consumer", warning });
     }
   }
 
@@ -131,7 +131,7 @@ export class Worker {
     const key = `${consumer.id}/${lease.shard}`;
     const reader = new ShardReader({ clock, log, leases, isValid: () => this.#sessions.isValid() }, consumer, lease);
     this.#readers.set(key, reader);
-    void reader.run().then(() => {
+    void this.#tried(() => reader.run()).then(() => {
       this.#readers.delete(key);
       // Its children have waited for that.
       served.discoverIn = 0;

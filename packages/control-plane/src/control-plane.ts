@@ -31,9 +31,10 @@ import type {
 import { ControlMachine } from "./state/control-machine.ts";
 import { encodeEffects, type ControlEffect } from "./state/control-records.ts";
 import { checkInvariants, type ControlState } from "./state/control-state.ts";
+import { internalError } from "@azimuth/model/exceptions.ts";
 import { decide } from "./decide/decide.ts";
 import { decideOnce, type CommandIdentity } from "./decide/once.ts";
-import type { DecisionContext, DecisionOptions } from "./decide/decision.ts";
+import { refused, type ControlDecision, type DecisionContext, type DecisionOptions } from "./decide/decision.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import { keptArchives, type KeptArchive } from "./state/kept-archives.ts";
 import { clusterMapOf, deltaSince } from "./state/map-view.ts";
@@ -288,7 +289,8 @@ class GroupZero implements ControlPlane {
     while (batch.length < batchMax) {
       const next = this.#queue.shift();
       if (next === undefined) break;
-      const answerNow = (): ControlOutcome => decide(state, next.command, this.#decisionContext()).outcome;
+      const answerNow = (): ControlOutcome =>
+        this.#decideFor(next, () => decide(state, next.command, this.#decisionContext())).outcome;
       if (!this.#waitingRoom.takes(next, state, answerNow)) batch.push(next);
     }
     return batch;
@@ -310,7 +312,7 @@ class GroupZero implements ControlPlane {
     const effects: ControlEffect[] = [];
     let state: ControlState = this.#machine.state;
     const decided = batch.map((waiting, position) => {
-      const decision = decideOnce(state, waiting.command, waiting.identity, context);
+      const decision = this.#decideFor(waiting, () => decideOnce(state, waiting.command, waiting.identity, context));
       if (decision.effects.length > 0 && position < batch.length - 1) {
         if (state === this.#machine.state) state = state.clone();
         state.apply(decision.effects);
@@ -319,6 +321,21 @@ class GroupZero implements ControlPlane {
       return { waiting, outcome: this.#complete(decision.outcome, waiting.command) };
     });
     return { decided, effects };
+  }
+
+  /**
+   * A decision changes nothing, so an unexpected exception in that of a client's command fails only the command. The
+   * cluster's own commands rest on invariants of the replicated state, and end the process.
+   */
+  #decideFor({ command, identity }: Waiting, decision: () => ControlDecision): ControlDecision {
+    try {
+      return decision();
+    } catch (error) {
+      if (identity === undefined && !("patienceMs" in command)) throw error;
+      this.#doors.log.unexpected("request", error, { operation: command.operation });
+      const { type, message } = internalError();
+      return refused(type, message);
+    }
   }
 
   #complete(outcome: ControlOutcome, command: ControlCommand): ControlOutcome {

@@ -73,7 +73,9 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
     answer()
       .catch((error: unknown): AdminAnswer => {
         if (error instanceof Refusal) return { status: error.status, json: { error: error.message } };
-        options.log.error("a page of the admin server failed", { path, error: String(error) });
+        // The client has closed the connection in the middle of its document.
+        if (error === request.errored) return { status: 400, json: { error: "the document is incomplete" } };
+        options.log.unexpected("admin request", error, { path });
         return { status: 500, json: { error: "internal error" } };
       })
       .then((result) => {

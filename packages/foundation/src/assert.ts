@@ -1,10 +1,11 @@
-// Assertions that stay on in production: a broken invariant ends the process instead of spreading.
+// Assertions that stay on in production. A broken invariant of replicated state ends the process; one in a request
+// handler or background job fails that request or job (STYLE.md, rule 5).
 
 export class AssertionError extends Error {
   override readonly name = "AssertionError";
 }
 
-/** Throws {@link AssertionError} unless `condition` holds. Nothing may catch it and go on. */
+/** Throws {@link AssertionError} unless `condition` holds. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }

@@ -2,7 +2,7 @@
 // (ISO 8601), `level` and `message` first, then the fields of the logger and of the line.
 import { Writable } from "node:stream";
 import { createLogger, format, type Logger as Winston, transports } from "winston";
-import type { LogFields, Logger } from "./logger.ts";
+import { stackOf, unexpectedMessage, type LogFields, type Logger } from "./logger.ts";
 import { createFileOutput, createStandardOutput, type LogOutput } from "./real-log-output.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
@@ -22,6 +22,8 @@ export interface WinstonLoggerConfig {
   readonly file?: string;
   /** In place of standard output. */
   readonly output?: LogOutput;
+  /** Called after each line about an unexpected exception. */
+  readonly onUnexpected?: (source: string, error: unknown) => void;
 }
 
 export interface ClosableLogger extends Logger {
@@ -41,7 +43,7 @@ export function createWinstonLogger(config: WinstonLoggerConfig): ClosableLogger
     exitOnError: false,
   });
   return {
-    ...withFields(winston, fields),
+    ...withFields(winston, fields, config.onUnexpected),
     close(done) {
       let open = destinations.length;
       for (const destination of destinations) {
@@ -68,7 +70,7 @@ function toLine({ timestamp, level, message, ...fields }: Record<string, unknown
   return JSON.stringify({ timestamp, level, message, ...fields });
 }
 
-function withFields(winston: Winston, fields: LogFields): Logger {
+function withFields(winston: Winston, fields: LogFields, onUnexpected: WinstonLoggerConfig["onUnexpected"]): Logger {
   const at = (level: LogLevel) => (message: string, lineFields?: LogFields): void => {
     if (!winston.isLevelEnabled(level)) return;
     winston.log({ ...fields, ...lineFields, level, message });
@@ -79,6 +81,10 @@ function withFields(winston: Winston, fields: LogFields): Logger {
     info: at("info"),
     warn: at("warn"),
     error: at("error"),
-    child: (more) => withFields(winston, { ...fields, ...more }),
+    unexpected(source, error, more) {
+      at("error")(unexpectedMessage, { ...more, source, error: stackOf(error) });
+      onUnexpected?.(source, error);
+    },
+    child: (more) => withFields(winston, { ...fields, ...more }, onUnexpected),
   };
 }

@@ -40,6 +40,11 @@ export class DynamoDbException extends Error {
   }
 }
 
+/** What a client receives for an unexpected exception. The cause is only in the log, under the request's id. */
+export function internalError(): DynamoDbException {
+  return new DynamoDbException("InternalServerError", "Internal server error", 500);
+}
+
 export function validationException(message: string): DynamoDbException {
   return new DynamoDbException("ValidationException", message);
 }

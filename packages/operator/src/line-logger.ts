@@ -2,7 +2,7 @@
 // before everything else of a local cluster, so it does not load the logging library that the other processes
 // use; the lines have the same form.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { LogFields, Logger } from "@azimuth/foundation/logger.ts";
+import { stackOf, unexpectedMessage, type LogFields, type Logger } from "@azimuth/foundation/logger.ts";
 
 export function createLineLogger(clock: Clock, write: (line: string) => void, fields: LogFields): Logger {
   const line = (level: string) => (message: string, more: LogFields = {}): void => {
@@ -15,6 +15,7 @@ export function createLineLogger(clock: Clock, write: (line: string) => void, fi
     info: line("info"),
     warn: line("warn"),
     error: line("error"),
+    unexpected: (source, error, more) => line("error")(unexpectedMessage, { ...more, source, error: stackOf(error) }),
     child: (more) => createLineLogger(clock, write, { ...fields, ...more }),
   };
 }

@@ -2,6 +2,7 @@
 // node's copy of the cluster map, and the ways to other partitions.
 import type { ObjectStore, StoreProblem } from "@azimuth/archive/object-store.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import type { ReplicationHost } from "@azimuth/replication/host-api.ts";
@@ -15,6 +16,7 @@ import type { Growth } from "./writes/write-task.ts";
 
 export interface PartitionDoors {
   readonly clock: Clock;
+  readonly log: Logger;
   readonly engine: Engine;
   readonly host: ReplicationHost;
   /** States of the engine from before, for reads that ask for them. Absent: there are none. */

@@ -1,10 +1,12 @@
-// Turns the exception by which an operation refuses a request into an outcome, which travels to the router and there
-// becomes the client's error. Any other error is a broken invariant and is thrown on.
-import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+// Turns the exception that ends an operation into an outcome, which travels to the router and there becomes the
+// client's error. Operations decide and read without changing the replica, so an unexpected exception in one fails
+// only its request. If it ended the process, the router's retries would end the other replicas' processes too.
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { DynamoDbException, internalError } from "@azimuth/model/exceptions.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 
-/** A DynamoDB exception becomes a refused outcome; anything else is a broken invariant and goes on. */
-export function refusalOf(error: unknown): Outcome {
-  if (error instanceof DynamoDbException) return { refused: { type: error.type, message: error.message } };
-  throw error;
+export function refusalOf(error: unknown, log: Logger): Outcome {
+  if (!(error instanceof DynamoDbException)) log.unexpected("request", error);
+  const { type, message } = error instanceof DynamoDbException ? error : internalError();
+  return { refused: { type, message } };
 }

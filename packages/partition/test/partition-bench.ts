@@ -1,5 +1,6 @@
 // A partition leader on a test bench: the real Partition over an in-memory engine, with a host whose commits and
 // leadership the test decides. Time stands still unless the test sets it; `settle` runs everything that was deferred.
+import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -172,7 +173,7 @@ export class PartitionBench {
     const tableId = options.tableId ?? (options.table ?? table).tableId;
     const findTable = (id: number) => (id === tableId ? this.table : undefined);
     this.doors = {
-      clock, engine: this.engine, host, findTable, indexes, transactions, changed: () => {},
+      clock, log: silentLogger, engine: this.engine, host, findTable, indexes, transactions, changed: () => {},
       born: (birth: Birth) => void this.births.push(birth), rangeReplaced: () => {},
       ...(options.capacity === undefined ? {} : { capacity: options.capacity }),
       ...(options.archive === undefined ? {} : { archive: options.archive }),

@@ -1,5 +1,6 @@
 // A table with its indexes, whole: its partitions and theirs lie in one engine in memory, and operations that read ranges
 // go from partition to partition as a router takes them. Where partitions end is the test's choice, at any time.
+import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -61,7 +62,7 @@ export class WholeTable {
       status: () => status,
     } as unknown as ReplicationHost;
     this.#doors = {
-      clock, engine, host, findTable: () => table,
+      clock, log: silentLogger, engine, host, findTable: () => table,
       indexes: { locate: () => undefined, deliver: () => {} }, transactions: pendingLedger,
       changed() {}, born() {}, rangeReplaced() {},
     };

@@ -39,12 +39,9 @@ function weightIn(parameters: string): number {
   return Number.isNaN(weight) ? 1 : Math.min(1, weight);
 }
 
-/** `done` gets the compressed bytes later: a long answer must not hold up the others. */
-export function compress(encoding: Encoding, body: string | Buffer, done: (bytes: Buffer) => void): void {
-  const finish = (error: Error | null, bytes: Buffer): void => {
-    if (error !== null) throw error;
-    done(bytes);
-  };
+/** `done` gets the compressed bytes later, or undefined if zlib fails: a long answer must not hold up the others. */
+export function compress(encoding: Encoding, body: string | Buffer, done: (bytes: Buffer | undefined) => void): void {
+  const finish = (error: Error | null, bytes: Buffer): void => done(error === null ? bytes : undefined);
   if (encoding === "gzip") gzip(body, compressOptions, finish);
   else deflate(body, compressOptions, finish);
 }

@@ -6,6 +6,8 @@ import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { openEncryptedArchive, openRealArchive, openRealBuckets } from "@azimuth/archive/real-buckets.ts";
 import { createStruckClock } from "@azimuth/faults/struck-clock.ts";
 import { startAdminServer, type AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import { createPrometheusMetrics, type PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
@@ -31,12 +33,10 @@ function main(): void {
   const { config, network, listen, http, logLevel: level, logFile } = told;
   const { name, zone, region } = config;
   const fields = { process: name, zone };
-  const log = createWinstonLogger({ level, fields, ...(logFile === undefined ? {} : { file: logFile }) });
-  process.on("uncaughtException", (error) => {
-    log.error("a broken invariant; this router stops", { error: error.stack ?? error.message });
-    process.stderr.write(`${name}: ${error.stack ?? error.message}\n`);
-    process.exit(70);
-  });
+  const metrics = createPrometheusMetrics({ labels: fields, processMetrics: true });
+  const onUnexpected = createErrorCounter(metrics, name);
+  const log = createWinstonLogger({ level, fields, onUnexpected, ...(logFile === undefined ? {} : { file: logFile }) });
+  handleEscapedErrors(log, name);
   const clusterKey = clusterKeyOf(told.key);
   // A key file that cannot be read is told now, and not at the first export.
   clusterKey();
@@ -44,7 +44,6 @@ function main(): void {
   const faults = new ActiveFaults(realClock);
   const clock = createStruckClock(realClock, faults);
   const random = createRealRandom();
-  const metrics = createPrometheusMetrics({ labels: fields, processMetrics: true });
   const transport = createGrpcTransport({
     self: name,
     clusterId: network,
@@ -82,12 +81,12 @@ function main(): void {
     certificates,
     isHealthy: () => router.isReady(),
     unanswered: (requestId) => router.recorder.unanswered(requestId),
-    handleOther(request, respond) {
+    handleOther(request, respond, fail) {
       const answer = router.handleOther({ ...withoutUrl(request), vpcEndpoint });
-      void answer?.then(respond);
+      void answer?.then(respond, fail);
       return answer !== undefined;
     },
-    handle: (request, respond) => void router.handle(routerRequest(request, vpcEndpoint)).then(respond),
+    handle: (request, respond, fail) => void router.handle(routerRequest(request, vpcEndpoint)).then(respond, fail),
   });
   stopOnSignals(router, [serve(listen.port), ...Array.from(told.vpcEndpoints, ([id, port]) => serve(+port, id))]);
   const status = (): unknown => ({ ...routerStatus(router, told), peers: transport.peers() });
@@ -99,6 +98,19 @@ function main(): void {
   };
   startAdminServer({ ...http, log, routes, tls: told.tls }, (port) => {
     log.info("request router started", { listen: told.endpoint, http: port });
+  });
+}
+
+/**
+ * A router's promises belong to requests and background jobs, so a rejection that no caller handles is only reported.
+ * An exception out of a callback may have left the copy of the map or a connection half changed: the process ends.
+ */
+function handleEscapedErrors(log: Logger, name: string): void {
+  process.on("unhandledRejection", (error) => log.unexpected("background job", error));
+  process.on("uncaughtException", (error) => {
+    log.error("a broken invariant; this router stops", { error: error.stack ?? error.message });
+    process.stderr.write(`${name}: ${error.stack ?? error.message}\n`);
+    process.exit(70);
   });
 }
 

@@ -13,6 +13,7 @@ import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { admitRequest, type AdmittedRequest } from "./admission.ts";
 import { withoutAnswer } from "./disturber.ts";
 import { errorAnswer, nameReplicas, type HttpAnswer } from "./http-answer.ts";
+import { clientErrorOf } from "./http/unexpected.ts";
 import { failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure } from "./outcomes.ts";
 import type { PipelineDoors } from "./pipeline-doors.ts";
 import { beginPassage, type Passage } from "./record/passage.ts";
@@ -55,8 +56,8 @@ export function createPipeline(doors: PipelineDoors): (request: RouterRequest) =
       if (doors.log.isDebugging)
         doors.log.debug("answered", { requestId: request.id, operation: operationName });
       return recorded({ status: 200, body, replicas: nameReplicas(answeredBy) }, ended);
-    } catch (error) {
-      if (!(error instanceof DynamoDbException)) throw error;
+    } catch (thrown) {
+      const error = clientErrorOf(thrown, doors.log, { requestId: request.id, operation: operationName });
       if (passage.disturbance !== null) await doors.disturber?.delay(passage);
       nameThrottledResources(error, doors.parseContext);
       passage.error = error.type;

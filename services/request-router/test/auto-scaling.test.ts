@@ -1,6 +1,7 @@
 // Tests the operations of Application Auto Scaling as the AWS tools send them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -52,7 +53,7 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
   return async (operation: string, input: object | string): Promise<Answer> => {
     const body = Buffer.from(typeof input === "string" ? input : JSON.stringify({ ServiceNamespace: "dynamodb", ...input }));
     const headers = { "x-amz-target": `AnyScaleFrontendService.${operation}` };
-    const answer = await answerCompanion(doors, { id: "1", method: "POST", path: "/", query: "", headers, body });
+    const answer = await answerCompanion({ ...doors, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", headers, body });
     return { status: answer?.status, ...JSON.parse(String(answer?.body)) } as Answer;
   };
 }

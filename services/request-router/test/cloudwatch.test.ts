@@ -1,5 +1,6 @@
 // Tests the CloudWatch API in the three protocols in which AWS tools speak it.
 import assert from "node:assert/strict";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { InsightDoors } from "../src/companions/cloudwatch/insight-rules.ts";
@@ -53,7 +54,7 @@ function send(request: Pick<CompanionRequest, "headers" | "body"> & { readonly p
   };
   const authenticate = (_request: CompanionRequest, service: string): void => assert.equal(service, "monitoring");
   const doors = { companions: [createCloudWatch({ clock, metrics, alarms: {} as Alarms, insights })], authenticate };
-  return answerCompanion(doors, { id: "1", method: "POST", path: "/", query: "", ...request });
+  return answerCompanion({ ...doors, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", ...request });
 }
 
 async function sendForm(form: Readonly<Record<string, string>>): Promise<string> {

@@ -16,7 +16,7 @@ export interface TestServer {
   connect(host?: string): RawClient;
 }
 
-type Given = "host" | "port" | "isHealthy" | "handleGet" | "handleOther" | "unanswered";
+type Given = "log" | "host" | "port" | "isHealthy" | "handleGet" | "handleOther" | "unanswered";
 
 export interface TestServerOptions extends Partial<Pick<HttpServerConfig, Given>> {
   readonly limits?: Partial<HttpLimits>;

@@ -59,7 +59,8 @@ function bench() {
     const companions = [createKinesis(service)];
     const authenticate = (_request: unknown, signedFor: string): void => assert.equal(signedFor, "kinesis");
     const send = async (path: string, headers: Record<string, string>, body: Buffer) => {
-      const answer = await answerCompanion({ companions, authenticate }, { id: "1", method: "POST", path, query: "", headers, body });
+      const doors = { companions, authenticate, log: silentLogger };
+      const answer = await answerCompanion(doors, { id: "1", method: "POST", path, query: "", headers, body });
       assert.ok(answer !== undefined, "the request is for Kinesis");
       return answer;
     };

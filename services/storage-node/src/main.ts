@@ -9,6 +9,7 @@ import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { createStruckClock } from "@azimuth/faults/struck-clock.ts";
 import { startAdminServer, type AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { createPrometheusMetrics, type PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { keepToOwner } from "@azimuth/foundation/real-folders.ts";
@@ -40,7 +41,9 @@ function main(): void {
   const { config, data, listen, http, logLevel: level, logFile } = told;
   const { name, zone } = config;
   const fields = { process: name, zone };
-  const log = createWinstonLogger({ level, fields, ...(logFile === undefined ? {} : { file: logFile }) });
+  const metrics = createPrometheusMetrics({ labels: fields, processMetrics: true });
+  const onUnexpected = createErrorCounter(metrics, name);
+  const log = createWinstonLogger({ level, fields, onUnexpected, ...(logFile === undefined ? {} : { file: logFile }) });
   const onFatal = (error: Error): void => {
     const reason = explainFailure(error, data);
     log.error("the storage failed; this node stops so that nothing unsynced is acknowledged", { error: reason });
@@ -56,7 +59,6 @@ function main(): void {
   const realClock = createRealClock();
   const faults = new ActiveFaults(realClock);
   const clock = createStruckClock(realClock, faults);
-  const metrics = createPrometheusMetrics({ labels: fields, processMetrics: true });
   const random = createRealRandom();
   const clusterKey = clusterKeyOf(told.key);
   const opening = { directory: data, clusterKey: clusterKey(), clock, random, log, onFatal };

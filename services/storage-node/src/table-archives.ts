@@ -72,7 +72,9 @@ export function createTableArchives(doors: TableArchivesDoors): TableArchives {
       if (isSweeping || doors.controlPlane() === undefined) return;
       isSweeping = true;
       sweepAll().catch((problem: unknown) => {
-        if (!(problem instanceof StoreProblem)) throw problem;
+        // The next sweep is the retry.
+        if (problem instanceof StoreProblem) log.warn("the archive is not swept", { reason: problem.message });
+        else log.unexpected("archive", problem);
       }).finally(() => {
         isSweeping = false;
       });

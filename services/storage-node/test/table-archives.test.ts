@@ -24,3 +24,17 @@ test("a cluster deletes its own archive that nothing needs, and leaves that of a
     assert.equal((await listArchive(store, table)).changes.length, left);
   }
 });
+
+test("a sweep that meets an unexpected exception reports it, and the next sweep runs", async () => {
+  const reported: string[] = [];
+  const archives = createTableArchives({
+    clock: createRealClock(), log: { ...silentLogger, unexpected: (source) => void reported.push(source) },
+    metrics: createSilentMetrics(), follower: { clusterId: "one" }, controlPlane: () => ({ archives: (done) => done([]) }),
+    store: { ...createMemoryObjectStore(), list: () => assert.fail("planted") },
+  });
+  for (let sweep = 0; sweep < 2; sweep++) {
+    archives.sweep();
+    await nextTurn();
+  }
+  assert.deepEqual(reported, ["archive", "archive"]);
+});

@@ -43,7 +43,8 @@ export function transactionCancelled(refusals: readonly Refusal[]): DynamoDbExce
 function reasonOf(refusal: Refusal): { readonly Code: string; readonly [member: string]: unknown } {
   if (refusal === undefined || refusal === null) return { Code: "None" };
   const Code = codes[refusal.type];
-  if (Code === undefined) throw new DynamoDbException(refusal.type, refusal.message);
+  const status = refusal.type === "InternalServerError" ? 500 : 400;
+  if (Code === undefined) throw new DynamoDbException(refusal.type, refusal.message, status);
   const Item = refusal.item ? { Item: itemToJson(decodeItem(refusal.item)) } : {};
   return { Code, ...Item, Message: refusal.message };
 }

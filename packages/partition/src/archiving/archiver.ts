@@ -14,9 +14,9 @@ import { ChangesWriter, encodeItems, type ArchivedChange, type ArchivedItem } fr
 import {
   changesKey, itemsKey, wholeItemsKey, type ArchivedRange, type ItemsObject,
 } from "@azimuth/archive/archive-names.ts";
-import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
+import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { endOfTime } from "@azimuth/model/backup.ts";
 import type { TableArchiving } from "@azimuth/model/table.ts";
@@ -28,7 +28,7 @@ import { walkRange } from "@azimuth/storage/walk-range.ts";
 import type { ArchiveDoors, PartitionDoors } from "../doors.ts";
 import { decodeEntry } from "../entry-codec.ts";
 import {
-  archivedPieceBytes, archiveRetryPauseMs, changesBetweenItemsMin, itemsLastMs, rangeChunkBytes, recordedBytesMax,
+  archivedPieceBytes, changesBetweenItemsMin, itemsLastMs, rangeChunkBytes, recordedBytesMax,
   recordedForMs,
 } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
@@ -36,6 +36,7 @@ import { changedItem } from "../streams/item-change.ts";
 import { decodeLock } from "../transactions/transaction-locks.ts";
 import type { WritePath } from "../writes/write-path.ts";
 import { nothingToDo, ownTask } from "../writes/write-task.ts";
+import { pauseAfterFailure } from "./archive-failure.ts";
 import type { ArchiveWork } from "./archive-work.ts";
 
 export class Archiver {
@@ -45,6 +46,7 @@ export class Archiver {
   readonly #busy = new Set<"table" | "changes" | "items">();
   /** By Clock.now. */
   #restsUntil = 0;
+  readonly #backoff = new Backoff();
   #sentAt = 0;
 
   constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath) {
@@ -78,11 +80,11 @@ export class Archiver {
     if (this.#busy.has(what)) return;
     this.#busy.add(what);
     work().then(() => {
-      if (what !== "table") this.#restsUntil = 0;
+      if (what === "table") return;
+      this.#restsUntil = 0;
+      this.#backoff.reset();
     }, (problem: unknown) => {
-      if (!(problem instanceof StoreProblem)) throw problem;
-      this.#restsUntil = this.#doors.clock.now() + archiveRetryPauseMs;
-      this.#doors.archive?.failed(problem);
+      this.#restsUntil = this.#doors.clock.now() + pauseAfterFailure(this.#doors, problem, this.#backoff);
     }).finally(() => this.#busy.delete(what));
   }
 

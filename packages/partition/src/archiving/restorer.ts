@@ -1,27 +1,29 @@
 // Loads the items of a restored table, on the leader of each of its partitions, from the archive of the source. They
 // take the path of writes, so the replicas and the table's indexes get them as they get any change. How far that is
 // goes into the log with every page, and the next leader goes on from there: to load an item twice changes nothing.
-import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
+import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import type { TableDefinition, TableRestore } from "@azimuth/model/table.ts";
 import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import type { ArchiveDoors, PartitionDoors } from "../doors.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
 import {
-  archiveRetryPauseMs, queuedChangesForSweepMax, queueRetryPauseMs, restoredBytesPerEntry, restoredItemsPerEntry,
+  queuedChangesForSweepMax, queueRetryPauseMs, restoredBytesPerEntry, restoredItemsPerEntry,
 } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { collectionKeyOf, followDecision } from "../writes/item-changes.ts";
 import type { WritePath } from "../writes/write-path.ts";
 import { nothingToDo, ownTask, type Look, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
+import { pauseAfterFailure } from "./archive-failure.ts";
 
 export class Restorer {
   readonly #doors: PartitionDoors;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #indexQueue: IndexQueue;
+  readonly #backoff = new Backoff();
   #isBusy = false;
   /** By Clock.now. */
   #restsUntil = 0;
@@ -43,9 +45,7 @@ export class Restorer {
     if (restore?.isReady !== true || restore.isDone || clock.now() < this.#restsUntil) return;
     this.#isBusy = true;
     this.#load(doors, restore).catch((problem: unknown) => {
-      if (!(problem instanceof StoreProblem)) throw problem;
-      this.#restsUntil = clock.now() + archiveRetryPauseMs;
-      doors.failed(problem);
+      this.#restsUntil = clock.now() + pauseAfterFailure(this.#doors, problem, this.#backoff);
     }).finally(() => {
       this.#isBusy = false;
     });

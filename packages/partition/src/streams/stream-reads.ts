@@ -49,7 +49,7 @@ export class StreamReads {
         try {
           this.#serve(command, answer);
         } catch (error) {
-          answer(refusalOf(error));
+          answer(refusalOf(error, this.#doors.log));
         }
       });
     });

@@ -13,6 +13,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import { encodedItemSize } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Decision, Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -78,7 +79,7 @@ interface Keys {
 }
 
 export function transactionWrite(
-  clock: Clock,
+  { clock, log }: Pick<Prepare, "clock" | "log">,
   { command, epoch }: WriteRequest<TransactionCommand>,
   table: TableDefinition,
   generations: Iterable<number>,
@@ -96,7 +97,7 @@ export function transactionWrite(
     case "TransactionPrepare":
       return {
         ...task, requestToken: noToken, keys: [...all, ...records], grows: command.part && growthOf(command.part),
-        decide: (look, current) => prepare({ clock, timeNow, command, keys, records }, current, look),
+        decide: (look, current) => prepare({ clock, log, timeNow, command, keys, records }, current, look),
       };
     case "TransactionCommit":
       return {
@@ -121,6 +122,7 @@ function recordKeys(
 
 interface Prepare {
   readonly clock: Clock;
+  readonly log: Logger;
   readonly timeNow: () => number | undefined;
   readonly command: TransactionCommand;
   readonly keys: Keys;
@@ -128,7 +130,7 @@ interface Prepare {
 }
 
 function prepare(
-  { clock, timeNow, command, keys, records }: Prepare, table: TableDefinition, look: Look,
+  { clock, log, timeNow, command, keys, records }: Prepare, table: TableDefinition, look: Look,
 ): TaskDecision {
   if (records.some((record) => look(record) !== undefined)) return nothingToDo({ state: "over" });
   const held = look(keys.lock);
@@ -157,7 +159,7 @@ function prepare(
     const effects = [{ kind: "put" as const, key: keys.lock, value: encodeLock(lock) }];
     return { ...nothingToDo({ state: "prepared", answer, ...dated(lock.since) }), effects };
   } catch (error) {
-    return nothingToDo(refusalOf(error));
+    return nothingToDo(refusalOf(error, log));
   }
 }
 

@@ -2,11 +2,11 @@
 // the log entry follows from the item before and after (item-changes.ts). A write that makes data grow is marked, so
 // that it is refused while the disks are nearly full.
 import { assert } from "@azimuth/foundation/assert.ts";
-import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { WriteCommand, WriteOperation } from "@azimuth/operations/operation.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
+import type { PartitionDoors } from "../doors.ts";
 import { refusalOf } from "../refusal.ts";
 import type { WriteRequest } from "../requests.ts";
 import { refuseLocked, type LockTable } from "../transactions/transaction-locks.ts";
@@ -14,7 +14,7 @@ import { collectionKeyOf, followDecision } from "./item-changes.ts";
 import { nothingToDo, type Growth, type WriteTask } from "./write-task.ts";
 
 export function clientWrite(
-  clock: Clock,
+  { clock, log }: Pick<PartitionDoors, "clock" | "log">,
   { command, epoch, requestToken, attempt }: WriteRequest<WriteCommand>,
   table: TableDefinition,
   locks: LockTable,
@@ -34,7 +34,7 @@ export function clientWrite(
         const decision = operation.decide(before, command, { table: current, now: clock.wallNow() });
         return followDecision(current, { key, collection, before }, decision, look);
       } catch (error) {
-        return nothingToDo(refusalOf(error));
+        return nothingToDo(refusalOf(error, log));
       }
     },
   };

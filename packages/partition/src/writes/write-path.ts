@@ -119,7 +119,7 @@ class LeaderWritePath implements WritePath {
     const { clock } = this.#doors;
     const { locks, recordGenerations } = this.#state;
     const { command } = request;
-    if (!isTransactionCommand(command)) return clientWrite(clock, request, table, locks);
+    if (!isTransactionCommand(command)) return clientWrite(this.#doors, request, table, locks);
     locks.noteUse();
     // Until it is decided the next one may begin.
     const current = recordGenerations.current();
@@ -127,7 +127,7 @@ class LeaderWritePath implements WritePath {
     const state = this.#state;
     const timeNow = (): number | undefined =>
       (state.archive.isOpen ? state.changeClock.next(clock.wallNow()) : undefined);
-    return transactionWrite(clock, { ...request, command }, table, generations, timeNow);
+    return transactionWrite(this.#doors, { ...request, command }, table, generations, timeNow);
   }
 
   submitTask(task: WriteTask, done: (reply: PartitionReply) => void): void {

@@ -7,7 +7,7 @@ import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { silentLogger, type Logger } from "@azimuth/foundation/logger.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Buckets } from "@azimuth/archive/object-store.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
@@ -68,6 +68,8 @@ export interface WorldOptions {
   readonly canBeTold?: boolean;
   /** Called now and then between events, also in the middle of any work; throws when something is wrong. */
   readonly inspect?: (world: World) => void;
+  /** For tests of what follows an unexpected exception. Absent: such an exception fails the run. */
+  readonly onUnexpected?: (source: string, error: unknown) => void;
   /** Takes one line for everything worth telling. */
   readonly trace?: (line: string) => void;
 }
@@ -546,15 +548,21 @@ export class World implements WorkloadTime {
   }
 
   #logger(name: string): Logger {
-    if (this.#options.trace === undefined) return silentLogger;
-    const write = (level: string) => (message: string, fields?: object) =>
+    const write = (level: string) => (message: string, fields?: object): void => {
+      if (this.#options.trace === undefined) return;
       this.note(name, `${level} ${message}${fields === undefined ? "" : ` ${JSON.stringify(fields)}`}`);
+    };
     const logger: Logger = {
       isDebugging: false,
       debug() {},
       info: write("info"),
       warn: write("warn"),
       error: write("error"),
+      unexpected: (source, error) => {
+        this.note(name, `has an unexpected exception in ${source}: ${String(error)}`);
+        if (this.#options.onUnexpected === undefined) this.failure ??= error as Error;
+        else this.#options.onUnexpected(source, error);
+      },
       child: () => logger,
     };
     return logger;

@@ -1,10 +1,12 @@
 // AWS services beside DynamoDB that its users call for their tables, such as Application Auto Scaling: they are
 // answered on the same endpoint, so that tools work unchanged with one address. Each is a Companion: it recognises its
 // requests, says for which service they have to be signed, and carries them out.
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Sender } from "../access/sender.ts";
 import type { Caller } from "../authenticate.ts";
 import type { HttpAnswer } from "../http-answer.ts";
+import { clientErrorOf } from "../http/unexpected.ts";
 import type { RouterRequest } from "../router-request.ts";
 
 /** A request for one of them, before anybody knows who sent it. */
@@ -48,6 +50,7 @@ export interface CompanionGate {
 }
 
 export interface CompanionDoors {
+  readonly log: Logger;
   /** Absent: every caller may do everything. */
   readonly gate?: CompanionGate;
   readonly companions: readonly Companion[];
@@ -65,7 +68,7 @@ export function answerCompanion(doors: CompanionDoors, request: CompanionRequest
 }
 
 async function answerCall(
-  { authenticate, gate }: CompanionDoors, request: CompanionRequest, companion: Companion, call: CompanionCall,
+  { authenticate, gate, log }: CompanionDoors, request: CompanionRequest, companion: Companion, call: CompanionCall,
 ): Promise<HttpAnswer> {
   let note: ((result: object) => void) | undefined;
   try {
@@ -81,8 +84,8 @@ async function answerCall(
     const output = await companion.answer(call.operation, input, sender);
     note?.(output);
     return await call.reply(output);
-  } catch (error) {
-    if (!(error instanceof DynamoDbException)) throw error;
+  } catch (thrown) {
+    const error = clientErrorOf(thrown, log, { requestId: request.id, operation: call.operation.slice(0, 100) });
     note?.(error);
     return call.refuse(error);
   }

@@ -25,5 +25,6 @@ export function createCompanions(
     createLambda({ ...doors, random: doors.random.split("lambda") }),
     ...access.services,
   ];
-  return (request) => answerCompanion({ companions, authenticate, gate: access.companionGate }, request);
+  const all = { companions, authenticate, log: doors.log, gate: access.companionGate };
+  return (request) => answerCompanion(all, request);
 }

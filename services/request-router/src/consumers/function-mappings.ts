@@ -2,6 +2,7 @@
 // $consumers. Every router looks there for them, and reads the streams of those whose functions it can call; the
 // routers share the shards (packages/consumers/src/worker.ts). There each router also writes how its functions do, so
 // that all can tell.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Consumer } from "@azimuth/consumers/consumer.ts";
 import { FunctionShard } from "@azimuth/consumers/functions/function-shard.ts";
 import { noFunctions, type FunctionDoor } from "@azimuth/consumers/functions/function-door.ts";
@@ -14,7 +15,6 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { BoundCounter, BoundGauge, Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { MinuteSeries } from "../metrics/minute-series.ts";
 import type { StreamReaders } from "./stream-readers.ts";
 
@@ -170,8 +170,7 @@ export class FunctionMappings {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof DynamoDbException)) throw error;
-      this.#doors.log.warn("event source mappings are not looked at", { error: error.message });
+      logJobFailure(this.#doors.log, error, { source: "consumer", warning: "event source mappings are not looked at" });
     }
   }
 

@@ -139,8 +139,8 @@ export class KinesisDelivery {
         const settled = await this.#settled(table, destination);
         if (settled !== undefined) await this.#tell(table, destination, settled);
       } catch (error) {
-        if (!(error instanceof DynamoDbException)) throw error;
-        this.#complain(table, error);
+        if (error instanceof DynamoDbException) this.#complain(table, error);
+        else this.#doors.log.unexpected("kinesis", error, { table: table.name });
       }
     }
     this.#isSettling = false;
@@ -199,7 +199,7 @@ export class KinesisDelivery {
     this.#forgotten.add(id);
     const { steadyClock, readers } = this.#doors;
     steadyClock.after(forgottenAfterMs, () => void new Leases(readers.table, id).dropAll().catch((error: unknown) => {
-      if (!(error instanceof DynamoDbException)) throw error;
+      if (!(error instanceof DynamoDbException)) this.#doors.log.unexpected("kinesis", error);
       this.#forgotten.delete(id);
     }));
   }

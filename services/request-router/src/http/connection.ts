@@ -113,6 +113,15 @@ export class Connection implements Line, RequestEvents {
   }
 
   #take(piece: Buffer): void {
+    try {
+      this.#read(piece);
+    } catch (error) {
+      this.#owner.log.unexpected("connection", error, { remote: this.remote });
+      this.destroy();
+    }
+  }
+
+  #read(piece: Buffer): void {
     if (!this.#hasServed && !this.#parser.isWithin && !this.#isClosing) {
       if (piece[0] === tlsHandshake && !this.isEncrypted && this.#owner.secure) return this.#leaveToTls(piece);
       // Over TLS node:http2 takes only clients that have asked for it in the handshake.

@@ -2,6 +2,7 @@
 // table $metrics. Once that table exists, each router writes there every minute that is over, first the last three
 // hours. They expire after fifteen days, when CloudWatch drops its minutes. What happened in the last minute before a
 // router ended is not kept.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { textOf } from "@azimuth/consumers/kept-items.ts";
@@ -51,7 +52,7 @@ export class KeptSeries {
         this.#keptUntil = minute;
       }
     } catch (error) {
-      log.warn("metrics are not kept yet", { error: (error as Error).message });
+      logJobFailure(log, error, { source: "metrics", warning: "metrics are not kept yet" });
     } finally {
       this.#isKeeping = false;
     }

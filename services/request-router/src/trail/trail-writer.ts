@@ -5,6 +5,7 @@ import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Trail } from "@azimuth/iam/account/records.ts";
@@ -41,6 +42,9 @@ export class TrailWriter {
   readonly #doors: TrailDoors;
   readonly #filesByPlace = new Map<string, LogFiles>();
   readonly #problemByFiles = new WeakMap<LogFiles, string>();
+  readonly #backoff = new Backoff();
+  /** The files whose flush last met an unexpected exception. */
+  #backingOff: LogFiles | undefined;
   #timer: Timer | undefined;
   #flushed: Promise<void> = Promise.resolve();
   #isStopped = false;
@@ -110,8 +114,8 @@ export class TrailWriter {
     this.#flushSoon();
   }
 
-  #flushSoon(): void {
-    if (!this.#isStopped) this.#timer ??= this.#doors.clock.after(flushAfterMs, () => void this.flush());
+  #flushSoon(afterMs = flushAfterMs): void {
+    if (!this.#isStopped) this.#timer ??= this.#doors.clock.after(afterMs, () => void this.flush());
   }
 
   async #flushOne(files: LogFiles): Promise<void> {
@@ -121,8 +125,14 @@ export class TrailWriter {
     try {
       await files.flush(clock.wallNow());
       this.#problemByFiles.delete(files);
+      if (files === this.#backingOff) this.#backoff.reset();
     } catch (problem) {
-      if (!(problem instanceof StoreProblem)) throw problem;
+      if (!(problem instanceof StoreProblem)) {
+        log.unexpected("trail", problem);
+        this.#problemByFiles.set(files, "InternalError");
+        this.#backingOff = files;
+        return this.#flushSoon(this.#backoff.next());
+      }
       if (!this.#problemByFiles.has(files)) log.warn("the trail cannot be written", { reason: problem.message });
       this.#problemByFiles.set(files, problem.code);
       this.#flushSoon();

@@ -54,10 +54,10 @@ export class JobRunner {
     this.#running.set(id, held);
     void this.#doors.run(held, stored.kind).then(() => store.close(id)).catch((error: unknown) => {
       if (error instanceof JobLost) log.info(`another router goes on with an ${stored.kind}`, { id });
+      // In both other cases the job stays open, and a router takes it again when its beat has stood still.
       else if (error instanceof DynamoDbException) {
-        // It stays open, and is taken again.
         log.warn(`an ${stored.kind} is interrupted`, { id, error: error.message });
-      } else throw error;
+      } else log.unexpected("transfer", error, { id });
     }).finally(() => {
       held.stop();
       this.#running.delete(id);
@@ -72,7 +72,7 @@ export class JobRunner {
       for (const id of this.#seen.keys()) if (!open.includes(id)) this.#seen.delete(id);
       for (const id of open) if (!this.#running.has(id)) await this.#maybeTake(id);
     } catch (error) {
-      if (!(error instanceof DynamoDbException)) throw error;
+      if (!(error instanceof DynamoDbException)) this.#doors.log.unexpected("transfer", error);
     } finally {
       this.#isLooking = false;
     }

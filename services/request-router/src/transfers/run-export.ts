@@ -57,7 +57,7 @@ export async function runExport(doors: ExportDoors, held: HeldJob<ExportJob>): P
   try {
     ending = { status: "COMPLETED", manifest: await writeExport(doors, held) };
   } catch (error) {
-    ending = { status: "FAILED", failure: transferFailure(error) };
+    ending = { status: "FAILED", failure: transferFailure(error, doors.log, held.job.id) };
   }
   const { state, id } = held.job;
   await held.save({ ...held.job, state: { ...state, ...ending, endedAt: doors.clock.wallNow() } });

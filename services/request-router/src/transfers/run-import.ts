@@ -48,7 +48,7 @@ export async function runImport(doors: ImportDoors, held: HeldJob<ImportJob>): P
       await run.run();
       if (run.state.errors > 0) failure = someFailed;
     } catch (error) {
-      failure = transferFailure(error);
+      failure = transferFailure(error, doors.log, held.job.id);
     }
     await change(held, { ...run.state, ending: failure === undefined ? {} : { failure } });
   }
@@ -172,7 +172,7 @@ class ImportRun {
       errorMessages: [problem],
     });
     const logged = store.log(job, this.state.errors, { at: clock.wallNow(), message });
-    // The next note throws its failure. Until then it would count as unhandled, and end the router.
+    // The next note throws its failure. Until then it would count as unhandled.
     logged.catch(() => undefined);
     this.#logging.push(logged);
   }

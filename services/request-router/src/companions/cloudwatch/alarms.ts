@@ -1,5 +1,6 @@
 // The alarms of the cluster: kept in the table $metrics, judged once a minute by whichever router is first, and told by
 // DescribeAlarms and DescribeAlarmHistory.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
@@ -58,7 +59,7 @@ export class Alarms {
   minuteClosed(): void {
     if (this.#doors.table.table === undefined) return;
     this.#doors.clock.after(judgedAfterMs, () => void this.judge().catch((error: unknown) => {
-      this.#doors.log.warn("alarms are not judged", { error: (error as Error).message });
+      logJobFailure(this.#doors.log, error, { source: "alarms", warning: "alarms are not judged" });
     }));
   }
 

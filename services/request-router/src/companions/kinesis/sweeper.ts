@@ -2,6 +2,7 @@
 // batches, and the records of deleted streams. One router does it each minute.
 //
 // The last batch of a shard stays, whatever its age, because the next one is numbered after it.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { retentionMsOf, withoutOldShards, type KinesisStream } from "@azimuth/streams/kinesis/kinesis-stream.ts";
@@ -39,7 +40,7 @@ export class Sweeper {
     if (table.table === undefined || this.#isSweeping) return;
     this.#isSweeping = true;
     void this.sweep()
-      .catch((error: unknown) => log.warn("old records are not removed yet", { error: (error as Error).message }))
+      .catch((error) => logJobFailure(log, error, { source: "kinesis", warning: "old records are not removed yet" }))
       .finally(() => void (this.#isSweeping = false));
   }
 

@@ -1,0 +1,18 @@
+// Reports a failed step of archiving or restoring. Both change the partition only through its log, and both can
+// repeat any step, so no failure of theirs has to end the process.
+import { StoreProblem } from "@azimuth/archive/object-store.ts";
+import type { Backoff } from "@azimuth/foundation/errors/backoff.ts";
+import type { PartitionDoors } from "../doors.ts";
+import { archiveRetryPauseMs } from "../limits.ts";
+
+/** Returns the milliseconds until the retry. */
+export function pauseAfterFailure(
+  { archive, log }: Pick<PartitionDoors, "archive" | "log">, error: unknown, backoff: Backoff,
+): number {
+  if (error instanceof StoreProblem) {
+    archive?.failed(error);
+    return archiveRetryPauseMs;
+  }
+  log.unexpected("archive", error);
+  return backoff.next();
+}

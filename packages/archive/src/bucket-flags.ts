@@ -11,6 +11,7 @@ export const bucketFlags = {
   "s3-region": { kind: "text", default: "us-east-1" },
   "s3-access-key-id": { kind: "text" },
   "s3-secret-access-key": { kind: "text" },
+  "s3-session-token": { kind: "text" },
 } as const;
 
 export interface BucketSettings {
@@ -26,7 +27,7 @@ export interface S3Settings {
   /** Without a slash at the end. */
   readonly endpoint: string;
   readonly region: string;
-  readonly credentials: Credentials;
+  readonly credentials: Credentials & { readonly sessionToken?: string };
 }
 
 const nameForm = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
@@ -48,6 +49,7 @@ export function bucketSettingsIn(flags: FlagValues<typeof bucketFlags>): BucketS
   };
   const credentials = {
     accessKeyId: secret("s3-access-key-id"), secretAccessKey: secret("s3-secret-access-key"),
+    ...(flags["s3-session-token"] === "" ? {} : { sessionToken: flags["s3-session-token"] }),
   };
   return { ...common, s3: { endpoint, region: flags["s3-region"], credentials } };
 }

@@ -13,9 +13,15 @@ export interface StoredObject {
 
 export type Content = Uint8Array | AsyncIterable<Uint8Array>;
 
+/** Server-side encryption, in S3's terms. */
+export interface Encryption {
+  readonly algorithm: "AES256" | "aws:kms";
+  readonly keyId?: string | undefined;
+}
+
 export interface ObjectStore {
-  /** Durable when it resolves. Replaces an object of the same key. */
-  put(key: string, content: Content): Promise<void>;
+  /** Durable when it resolves. Replaces an object of the same key. Only an S3 endpoint applies `encryption`. */
+  put(key: string, content: Content, encryption?: Encryption): Promise<void>;
   /** Undefined when there is none. The stream throws a StoreProblem when it breaks off. */
   get(key: string): Promise<AsyncIterable<Uint8Array> | undefined>;
   /** Those whose keys begin with the prefix, which may end within a name, in the order of the keys' UTF-8 bytes. */

@@ -2,8 +2,9 @@
 //
 //   PREFIX/AWSDynamoDB/ID/_started
 //   PREFIX/AWSDynamoDB/ID/data/NAME.json.gz                   of changes between two moments: PREFIX/AWSDynamoDB/data/
-//   PREFIX/AWSDynamoDB/ID/manifest-files.json, .checksum      a line for each data file
-//   PREFIX/AWSDynamoDB/ID/manifest-summary.json, .checksum    written last
+//   PREFIX/AWSDynamoDB/ID/manifest-files.json                 a line for each data file
+//   PREFIX/AWSDynamoDB/ID/manifest-summary.json               written last
+//   PREFIX/AWSDynamoDB/ID/manifest-*.md5, .checksum           the MD5 of each manifest, in base64
 import { hash } from "node:crypto";
 
 export interface ExportFolder {

@@ -12,6 +12,8 @@ export interface ExportWish {
   readonly prefix?: string | undefined;
   readonly format: "DYNAMODB_JSON" | "ION";
   readonly encryption: "AES256" | "KMS";
+  /** False or absent: `encryption` is only the default, and the bucket decides. */
+  readonly isEncryptionRequested?: boolean;
   readonly encryptionKey?: string | undefined;
   /** The changes between two moments; absent: all items at one. */
   readonly changes?: {

@@ -66,6 +66,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
     bucket: request.S3Bucket, owner: request.S3BucketOwner, prefix: request.S3Prefix,
     format: request.ExportFormat ?? "DYNAMODB_JSON",
     encryption: request.S3SseAlgorithm ?? "AES256", encryptionKey: request.S3SseKmsKeyId,
+    isEncryptionRequested: request.S3SseAlgorithm !== undefined,
     changes: changesOf(request, json, context.now ?? 0),
     filter: request.FilterSpecification, clientToken: request.ClientToken,
   };

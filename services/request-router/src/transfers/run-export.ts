@@ -67,7 +67,7 @@ export async function runExport(doors: ExportDoors, held: HeldJob<ExportJob>): P
 /** Returns the key of the summary. */
 async function writeExport(doors: ExportDoors, held: HeldJob<ExportJob>): Promise<string> {
   const { id, wish } = held.job;
-  const bucket = openBucket(doors.buckets, wish.bucket);
+  const bucket = encrypting(openBucket(doors.buckets, wish.bucket), wish);
   const folder: ExportFolder = { id, prefix: wish.prefix, isIncremental: wish.changes !== undefined };
   await bucket.put(exportKey(folder, "_started"), new Uint8Array(0));
   const table = await untilArchived(doors, held);
@@ -82,6 +82,13 @@ async function writeExport(doors: ExportDoors, held: HeldJob<ExportJob>): Promis
     await held.save({ ...held.job, state: { ...state, files: [...state.files, file] } });
   }
   return writeManifests(doors, held.job, bucket, folder);
+}
+
+/** Many S3 servers refuse encryption that they are not set up for, so it is asked for only if the client did. */
+function encrypting(bucket: ObjectStore, wish: ExportJob["wish"]): ObjectStore {
+  if (wish.isEncryptionRequested !== true) return bucket;
+  const algorithm = wish.encryption === "KMS" ? "aws:kms" : "AES256";
+  return { ...bucket, put: (key, content) => bucket.put(key, content, { algorithm, keyId: wish.encryptionKey }) };
 }
 
 async function untilArchived(
@@ -138,7 +145,10 @@ async function writeManifests(
 ): Promise<string> {
   const { wish, state: { files } } = job;
   const put = async (name: string, text: string): Promise<void> => {
-    await bucket.put(exportKey(folder, `${name}.checksum`), utf8(checksum(text)));
+    // The service writes .md5, and its guide says .checksum.
+    for (const ending of ["md5", "checksum"]) {
+      await bucket.put(exportKey(folder, `${name}.${ending}`), utf8(checksum(text)));
+    }
     await bucket.put(exportKey(folder, `${name}.json`), utf8(text));
   };
   await put("manifest-files", files.map(({ items, md5, etag, key }) => `${JSON.stringify({

@@ -6,13 +6,15 @@ import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { DynamoDB, type KeySchemaElement } from "@aws-sdk/client-dynamodb";
 import { IAM } from "@aws-sdk/client-iam";
 import { cutPower, startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
+import { isSealed, unseal } from "@azimuth/storage/encryption/envelope.ts";
+import { readClusterKey } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { tryFor } from "../try-for.ts";
 import { Load } from "./load.ts";
 import { startTestCluster } from "./test-cluster.ts";
@@ -122,6 +124,22 @@ test("the router, which was not restarted, exports from the encrypted archive", 
   const { TableArn } = (await db.describeTable({ TableName })).Table!;
   const { ExportArn } = (await db.exportTableToPointInTime({ TableArn, S3Bucket: "exports" })).ExportDescription!;
   await tryFor(patienceMs, async () => assert.equal((await db.describeExport({ ExportArn })).ExportDescription?.ItemCount, 1));
+});
+
+test("an unsealed object in the converted archive is refused, also after the command has run again", async () => {
+  const archive = join(directory, "archive");
+  const objects = readdirSync(archive, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name)).map((path) => ({ path, content: readFileSync(path) }))
+    .filter(({ content }) => isSealed(content));
+  const key = readClusterKey(keyFile).key;
+  for (const { path, content } of objects) writeFileSync(path, unseal(content, { key, label: relative(archive, path) })!);
+  await azimuth("encrypt");
+  const { TableArn } = (await db.describeTable({ TableName })).Table!;
+  const { ExportArn } = (await db.exportTableToPointInTime({ TableArn, S3Bucket: "exports" })).ExportDescription!;
+  await tryFor(patienceMs, async () =>
+    assert.notEqual((await db.describeExport({ ExportArn })).ExportDescription?.ExportStatus, "IN_PROGRESS"));
+  for (const { path, content } of objects) writeFileSync(path, content);
+  assert.match((await db.describeExport({ ExportArn })).ExportDescription?.FailureMessage ?? "", /is not encrypted/);
 });
 
 test("a power cut leaves no byte of a new item, nor the key", async () => {

@@ -1,5 +1,7 @@
 // The archive of an encrypted cluster: each object of a table is an envelope under the cluster key. Objects that were
-// written before the cluster had a key are read as they are, until `encryptArchive` replaces them.
+// written before the cluster had a key are read as they are, until `encryptArchive` replaces them. After that
+// an unsealed object can only come from somebody without the key, and is refused. The control plane records that the
+// conversion is complete, because a note in the bucket could be deleted by the same person.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { isSealed, seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { tableOfKey } from "./archive-names.ts";
@@ -11,10 +13,21 @@ export interface EncryptedStore extends ObjectStore {
   encryptArchive(clusterId: string): Promise<number>;
 }
 
-/** `keyOf` gives undefined while the cluster has no key. */
-export function encryptStore(store: ObjectStore, keyOf: () => Uint8Array | undefined, random: Random): EncryptedStore {
+export interface ArchiveEncryption {
+  /** Undefined while the cluster has no key. */
+  readonly keyOf: () => Uint8Array | undefined;
+  /** True once every object of the cluster's tables is sealed. */
+  readonly isComplete: () => boolean;
+  readonly random: Random;
+}
+
+export function encryptStore(store: ObjectStore, { keyOf, isComplete, random }: ArchiveEncryption): EncryptedStore {
+  const mustBeSealed = (label: string): boolean => tableOfKey(label) !== undefined && isComplete();
   const put: ObjectStore["put"] = async (label, content) => {
     const key = keyOf();
+    if (key === undefined && mustBeSealed(label)) {
+      throw new StoreProblem("AccessDenied", "the cluster's archive is encrypted, and --key-file is missing");
+    }
     // Other clusters in the bucket read the notes of owners.
     if (key === undefined || tableOfKey(label) === undefined) return store.put(label, content);
     const chunks: Uint8Array[] = [];
@@ -26,7 +39,11 @@ export function encryptStore(store: ObjectStore, keyOf: () => Uint8Array | undef
     put,
     async get(label) {
       const stored = await readWhole(store, label);
-      if (stored === undefined || !isSealed(stored)) return stored && chunksOf(stored);
+      if (stored === undefined) return undefined;
+      if (!isSealed(stored)) {
+        if (!mustBeSealed(label)) return chunksOf(stored);
+        throw new StoreProblem("AccessDenied", `${label} is not encrypted, so this cluster has not written it`);
+      }
       const key = keyOf();
       if (key === undefined) throw new StoreProblem("AccessDenied", `${label} is encrypted, and --key-file is missing`);
       const content = unseal(stored, { key, label });

@@ -1,8 +1,7 @@
 // Opens the buckets that a process was told of.
-import type { Random } from "@azimuth/foundation/random.ts";
 import { KeyProblem, type ClusterKey } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import type { BucketSettings } from "./bucket-flags.ts";
-import { encryptStore, type EncryptedStore } from "./encrypted-store.ts";
+import { encryptStore, type ArchiveEncryption, type EncryptedStore } from "./encrypted-store.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "./object-store.ts";
 import { createRealFolderStore } from "./real-folder-store.ts";
 import { createRealS3Store } from "./real-s3-store.ts";
@@ -14,7 +13,7 @@ export function openRealArchive(settings: BucketSettings): ObjectStore | undefin
 
 /** The same, with the objects of tables encrypted as soon as the cluster has a key. */
 export function openEncryptedArchive(
-  settings: BucketSettings, clusterKey: () => ClusterKey | undefined, random: Random,
+  settings: BucketSettings, clusterKey: () => ClusterKey | undefined, rest: Omit<ArchiveEncryption, "keyOf">,
 ): EncryptedStore | undefined {
   const store = openRealArchive(settings);
   const keyOf = (): Uint8Array | undefined => {
@@ -24,7 +23,7 @@ export function openEncryptedArchive(
       throw error instanceof KeyProblem ? new StoreProblem("AccessDenied", error.message) : error;
     }
   };
-  return store && encryptStore(store, keyOf, random);
+  return store && encryptStore(store, { ...rest, keyOf });
 }
 
 export function openRealBuckets({ folders, s3 }: BucketSettings): Buckets {

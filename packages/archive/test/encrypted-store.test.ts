@@ -14,7 +14,7 @@ test("only the cluster's own objects are converted, once, and they open only wit
   const objectOf = (table: number): string => `0000000${table}-0000-4000-8000-000000000000/items`;
   const [old, recent, foreign] = [objectOf(1), objectOf(2), objectOf(3)];
   const bucket = createMemoryObjectStore();
-  const store = encryptStore(bucket, () => key, random);
+  const store = encryptStore(bucket, { keyOf: () => key, isComplete: () => false, random });
   await withOwners(bucket, () => "ours").put(old, utf8("item"));
   await withOwners(store, () => "ours").put(recent, utf8("item"));
   await withOwners(bucket, () => "theirs").put(foreign, utf8("item"));
@@ -24,6 +24,21 @@ test("only the cluster's own objects are converted, once, and they open only wit
     assert.equal(fromUtf8((await readWhole(store, name))!), "item");
     assert.equal(Buffer.from((await readWhole(bucket, name))!).includes("item"), name !== old && name !== recent, name);
   }
-  await assert.rejects(encryptStore(bucket, () => undefined, random).get(old), /--key-file is missing/);
-  await assert.rejects(encryptStore(bucket, () => random.bytes(32), random).get(old), /another key/);
+  const withKey = (other?: Uint8Array) => encryptStore(bucket, { keyOf: () => other, isComplete: () => false, random });
+  await assert.rejects(withKey(undefined).get(old), /--key-file is missing/);
+  await assert.rejects(withKey(random.bytes(32)).get(old), /another key/);
+});
+
+test("once the conversion is complete, no unsealed object of a table is read or written", async () => {
+  const random = createSeededRandom("complete");
+  const [key, bucket, name] = [random.bytes(32), createMemoryObjectStore(), "00000001-0000-4000-8000-000000000000/items"];
+  let isComplete = false;
+  const store = encryptStore(bucket, { keyOf: () => key, isComplete: () => isComplete, random });
+  await withOwners(bucket, () => "ours").put(name, utf8("item"));
+  assert.equal(fromUtf8((await readWhole(store, name))!), "item");
+  isComplete = true;
+  await assert.rejects(store.get(name), { code: "AccessDenied", message: /is not encrypted/ });
+  assert.equal(fromUtf8((await readWhole(store, `owners/${name.split("/")[0]}`))!), "ours");
+  const keyless = encryptStore(bucket, { keyOf: () => undefined, isComplete: () => true, random });
+  await assert.rejects(keyless.put(name, utf8("item")), /--key-file is missing/);
 });

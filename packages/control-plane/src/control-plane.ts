@@ -57,6 +57,8 @@ export interface ControlPlaneConfig extends DecisionOptions {
   readonly autoadmin: AutoadminOptions;
   /** Numbers of the nodes that found the cluster, reserved for them. */
   readonly foundingNodes?: readonly number[];
+  /** This node has a cluster key. */
+  readonly isEncrypted?: boolean;
 }
 
 export interface ControlPlane extends StateMachine, MapSource {
@@ -159,7 +161,8 @@ class GroupZero implements ControlPlane {
     if (this.#machine.state.meta !== undefined || this.#queue.length > 0) return;
     const voters = this.#doors.host.status(controlGroup)?.config.voters;
     assert(voters !== undefined, "a leader knows its group's members");
-    this.handle({ operation: "Bootstrap", voters, foundingNodes: this.#config.foundingNodes ?? [] }, () => {});
+    const { foundingNodes = [], isEncrypted = false } = this.#config;
+    this.handle({ operation: "Bootstrap", voters, foundingNodes, isEncrypted }, () => {});
   }
 
   remainsIn(_reader: EngineReader, done: (ranges: readonly KeyRange[]) => void): void {

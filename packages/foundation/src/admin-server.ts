@@ -7,7 +7,7 @@
 import type { IncomingMessage, Server } from "node:http";
 import { createServer } from "./real-http.ts";
 import type { Logger } from "./logger.ts";
-import { findForeign, isOnThisMachine, operatorsPorts } from "./operators-port.ts";
+import { findForeign, isExemptFromHostRule, isOnThisMachine, operatorsPorts } from "./operators-port.ts";
 import { needsCertificate } from "./tls/plain-routes.ts";
 import { isOfAnotherUser } from "./tls/real-caller.ts";
 import { acceptMembers, isFromMember, lacksCertificate } from "./tls/real-ports.ts";
@@ -31,6 +31,10 @@ export type AdminRoutes = Readonly<Record<string, (request: AdminRequest) => Adm
 
 const requestTimeoutMs = 10_000;
 const bodyBytesMax = 64 * 1024;
+const refusalByForeign = {
+  origin: "requests from web pages are refused",
+  host: "this process is not known by that host name: use its address, or add the name to --http-names",
+};
 
 /** Ends a route; the message tells the caller why. */
 class Refusal extends Error {
@@ -48,6 +52,8 @@ interface AdminOptions {
   readonly routes: AdminRoutes;
   readonly log: Logger;
   readonly tls?: PortTls;
+  /** Host names with dots that are served, besides `host`. */
+  readonly names?: readonly string[];
 }
 
 export function startAdminServer(options: AdminOptions, listening: (port: number) => void): Server {
@@ -61,9 +67,11 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       const error = `no such page: ${request.method} ${path}`;
       if (route === undefined) return { status: 404, json: { error } };
       const { host, origin } = request.headers;
-      if (findForeign(operatorsPorts.process, { method: request.method ?? "", host, origin }) !== undefined) {
-        return { status: 403, json: { error: "requests from web pages are refused" } };
-      }
+      const asked = { route: `${request.method} ${path}`, host, isMember: isFromMember(request) };
+      const servesAnyHost = isExemptFromHostRule(asked, [options.host, ...options.names ?? []]);
+      const sender = { method: request.method ?? "", host, origin };
+      const foreign = findForeign({ ...operatorsPorts.process, servesAnyHost }, sender);
+      if (foreign !== undefined) return { status: 403, json: { error: refusalByForeign[foreign] } };
       if (lacksCertificate(request, options.tls)) return { status: 403, json: { error: needsCertificate } };
       const { socket } = request;
       const mayKnowSecrets = async (): Promise<boolean> => isFromMember(request)

@@ -22,8 +22,8 @@ interface PortRule {
 }
 
 export const operatorsPorts = {
-  /** Of a node or router. Monitors and consoles on other machines know it by their own names for it, or by none. */
-  process: { servesAnyHost: true, hasPage: false },
+  /** Of a node or router. */
+  process: { servesAnyHost: false, hasPage: false },
   agent: { servesAnyHost: false, hasPage: false },
   console: { servesAnyHost: false, hasPage: true },
 } as const satisfies Readonly<Record<string, PortRule>>;
@@ -33,6 +33,19 @@ export function findForeign(port: PortRule, { method, host = "", origin }: Sende
   if (!port.servesAnyHost && !isPlainHost(host)) return "host";
   if (method === "GET" || method === "HEAD" || origin === undefined) return undefined;
   return port.hasPage && [`http://${host}`, `https://${host}`].includes(origin) ? undefined : "origin";
+}
+
+/**
+ * Whether a node or router serves this request although its Host has dots or is absent. A browser always sends a Host
+ * and has no certificate of the cluster. Monitors on other machines use names of their own.
+ */
+export function isExemptFromHostRule(
+  { route, host, isMember }: { readonly route: string; readonly host: string | undefined; readonly isMember: boolean },
+  ownNames: readonly string[],
+): boolean {
+  if (isMember || host === undefined || route === "GET /health" || route === "GET /metrics") return true;
+  const name = host.replace(/:\d+$/, "").toLowerCase();
+  return ownNames.some((own) => own.toLowerCase() === name);
 }
 
 /** Of a socket's address, or of the host in a flag. */

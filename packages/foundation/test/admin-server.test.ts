@@ -16,11 +16,14 @@ async function ask(
 ): Promise<Told> {
   const routes = {
     "GET /secret": async ({ mayKnowSecrets }: AdminRequest) => ({ status: 200, json: { isLocal: await mayKnowSecrets() } }),
+    "GET /status": () => ({ status: 200, json: {} }),
+    "GET /health": () => ({ status: 200, json: {} }),
+    "GET /metrics": () => ({ status: 200, json: {} }),
     "POST /press": () => ({ status: 200, json: { pressed: true } }),
     "POST /tell": async ({ readJson }: AdminRequest) => ({ status: 200, json: { told: (await readJson()) ?? null } }),
   };
   return new Promise((resolve, reject) => {
-    const server = startAdminServer({ host: "127.0.0.1", port: 0, routes, log: silentLogger }, (port) => {
+    const server = startAdminServer({ host: "127.0.0.1", port: 0, routes, log: silentLogger, names: ["node-1.example.com"] }, (port) => {
       const path = target ?? (method === "GET" ? "/secret" : "/press");
       const sent = request({ host: "127.0.0.1", port, method, path, headers, agent: false }, (response) => {
         response.setEncoding("utf8");
@@ -43,8 +46,16 @@ test("a tool on this machine is local, whatever loopback name it uses", async ()
   }
 });
 
-test("a page whose host name was made to point here is not local, nor is one that names its origin", async () => {
-  for (const host of ["evil.example:7400", "127.0.0.1.evil.example", "localhost.evil.example", "router-1:7400"]) {
+test("a foreign host name gets a 403 everywhere but at the routes for monitors", async () => {
+  for (const host of ["evil.example:7400", "127.0.0.1.evil.example", "localhost.evil.example", "node-1.example.com.evil.example"]) {
+    const statuses = [];
+    for (const path of ["/status", "/secret", "/health", "/metrics"]) statuses.push((await ask("GET", { host }, path)).status);
+    assert.deepEqual(statuses, [403, 403, 200, 200], host);
+  }
+});
+
+test("a caller that uses another name of this process is not local, nor is one that names its origin", async () => {
+  for (const host of ["Node-1.example.com:7400", "router-1:7400"]) {
     assert.deepEqual(await ask("GET", { host }), { status: 200, body: '{"isLocal":false}' }, host);
   }
   const foreign = { host: "127.0.0.1:7400", origin: "http://evil.example" };

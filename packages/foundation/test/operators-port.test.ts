@@ -21,8 +21,8 @@ function refusedAt(port: keyof typeof operatorsPorts): readonly string[] {
 const foreignPages = ["a page of another site", "a page from a file", "a page whose name was made to point here"];
 const namesWithDotsOrNone = ["a health check that names no host", "a monitor that knows a name with dots"];
 
-test("a node or router takes orders from no web page, and is read by whatever name a monitor has for it", () => {
-  assert.deepEqual(refusedAt("process"), ["a page that is served at this port", ...foreignPages]);
+test("a node or router takes orders from no web page, and serves no foreign host name", () => {
+  assert.deepEqual(refusedAt("process"), [...namesWithDotsOrNone, "a page that is served at this port", ...foreignPages]);
 });
 
 test("a host agent takes orders from no web page, and serves no host name with dots", () => {

@@ -29,6 +29,8 @@ export interface RouterArguments {
   readonly vpcEndpoints: ReadonlyMap<string, string>;
   /** For operators. */
   readonly http: Address;
+  /** Host names with dots by which operators reach that port. */
+  readonly httpNames: readonly string[];
   /** The URL by which clients reach it, to be shown to people. */
   readonly endpoint: string;
   /** Only processes that name the same one are talked to. */
@@ -60,6 +62,7 @@ export const routerFlags = {
   instance: { kind: "text" },
   members: { kind: "text", required: true },
   http: { kind: "text", default: "127.0.0.1:0" },
+  "http-names": { kind: "text" },
   region: { kind: "text", default: "us-east-1" },
   "account-id": { kind: "text", default: "000000000000" },
   "no-auth": { kind: "boolean" },
@@ -96,6 +99,7 @@ export function parseRouterArguments(
     certificate: certificateIn(flags),
     vpcEndpoints: vpcEndpointsIn(flags["vpc-endpoint"]),
     http: parseListen("http", flags.http),
+    httpNames: namesIn(flags["http-names"]),
     endpoint: flags.endpoint === "" ? reachableAt(listen) : endpointUrl(flags.endpoint),
     network: networkOf(flags),
     tls: tlsSettingsIn(flags),

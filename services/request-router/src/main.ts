@@ -61,10 +61,12 @@ function main(): void {
   const functions = createRealFunctions(told.functions, { log, environment });
   const hosts = [listen.host, new URL(told.endpoint).hostname.replace(/^\[|\]$/g, "")];
   const ownHosts = told.hasStrictSignatures ? ownHostsOf({ ...told, ...listen, names: publicNames(hosts) }) : undefined;
+  const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
   const router: RequestRouter = createRequestRouter(
     {
       clock, random, log, metrics, transport, faults, functions,
-      buckets: openRealBuckets(told.buckets), archive: openEncryptedArchive(told.buckets, clusterKey, random),
+      buckets: openRealBuckets(told.buckets),
+      archive: openEncryptedArchive(told.buckets, clusterKey, { random, isComplete }),
       history: openRealArchive(told.buckets), envelopes: { seal, unseal },
     },
     { ...config, ownHosts },
@@ -96,7 +98,7 @@ function main(): void {
     "POST /network": networkRoute(transport),
     "POST /faults": faultsRoute(faults),
   };
-  startAdminServer({ ...http, log, routes, tls: told.tls }, (port) => {
+  startAdminServer({ ...http, log, routes, tls: told.tls, names: [...hosts, ...told.httpNames] }, (port) => {
     log.info("request router started", { listen: told.endpoint, http: port });
   });
 }

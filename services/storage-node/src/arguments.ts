@@ -22,6 +22,8 @@ export interface NodeArguments {
   readonly listen: string;
   /** For operators. */
   readonly http: ReturnType<typeof parseListen>;
+  /** Host names with dots by which operators reach that port. */
+  readonly httpNames: readonly string[];
   readonly data: string;
   readonly tls: TlsSettings;
   readonly logLevel: LogLevel;
@@ -48,6 +50,7 @@ export const nodeFlags = {
   members: { kind: "text", required: true },
   "account-id": { kind: "text", default: "000000000000" },
   http: { kind: "text", default: "127.0.0.1:0" },
+  "http-names": { kind: "text" },
   "log-level": { kind: "text", default: "info" },
   "log-file": { kind: "text" },
   "node-dead-after-ms": { kind: "text" },
@@ -85,6 +88,7 @@ export function parseNodeArguments(
   return {
     listen,
     http: parseListen("http", flags.http),
+    httpNames: [parseListen("advertise", advertise).host, ...namesIn(flags["http-names"])],
     data: flags.data,
     tls: tlsSettingsIn(flags),
     logLevel: logLevel(flags["log-level"]),

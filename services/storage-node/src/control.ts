@@ -42,6 +42,7 @@ export interface ControlDoors {
     readonly partitionUnits: Throughput | undefined;
     readonly gathersLeaders: boolean;
     readonly hasArchive: boolean;
+    readonly isEncrypted: boolean;
     /** Replica ids that group 0 starts with. */
     readonly founders: readonly number[];
     /** Numbers of all the nodes that found the cluster. */
@@ -65,6 +66,7 @@ export function createControl(doors: ControlDoors): Control {
       partitionsPerTable: config.partitionsPerTable,
       accountId: config.accountId,
       hasArchive: config.hasArchive,
+      isEncrypted: config.isEncrypted,
       timeToLiveIntervalMs: config.timeToLiveIntervalMs,
       foundingNodes: config.foundingNodes,
       autoadmin: { ...defaultAutoadminOptions, nodeDeadAfterMs, partitionUnits, gathersLeaders: config.gathersLeaders },

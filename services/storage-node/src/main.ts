@@ -82,11 +82,12 @@ function main(): void {
     }
     transport.cutOffFrom(told.cutFrom);
     faults.set(told.faults);
-    const archive = openEncryptedArchive(told.buckets, clusterKey, random);
+    const isComplete = (): boolean => node.isArchiveEncrypted();
+    const archive = openEncryptedArchive(told.buckets, clusterKey, { random, isComplete });
     const disk = strikeDisk(createRealDisk([join(data, "log"), databasePath]), faults);
     const node = createStorageNode(
       { clock, random, log, metrics, engine, files, logStore, transport, disk, faults, archive },
-      config,
+      { ...config, isEncrypted: clusterKey() !== undefined },
     );
     node.start();
     let stopping = false;
@@ -112,9 +113,9 @@ function main(): void {
     const routes = {
       ...adminRoutes(node, transport, metrics),
       "POST /faults": faultsRoute(faults),
-      "POST /encrypt-archive": () => encryptArchive(archive, node),
+      "POST /encrypt-archive": ({ query }: AdminRequest) => encryptArchive(archive, node, query.has("again")),
     };
-    startAdminServer({ ...http, log, routes, tls: told.tls }, (port) => {
+    startAdminServer({ ...http, log, routes, tls: told.tls, names: told.httpNames }, (port) => {
       log.info("storage node started", { listen, http: port });
     });
   });
@@ -151,9 +152,14 @@ function adminRoutes(node: StorageNode, transport: GrpcTransport, metrics: Prome
   };
 }
 
-async function encryptArchive(archive: EncryptedStore | undefined, node: StorageNode) {
+/** After a complete conversion an unsealed object is suspect, so it is sealed only if the operator says `again`. */
+async function encryptArchive(archive: EncryptedStore | undefined, node: StorageNode, again: boolean) {
+  if (archive === undefined || (node.isArchiveEncrypted() && !again)) return { status: 200, json: { objects: 0 } };
   try {
-    return { status: 200, json: { objects: await archive?.encryptArchive(node.status().clusterId) ?? 0 } };
+    const objects = await archive.encryptArchive(node.status().clusterId);
+    const failure = await new Promise<string | undefined>((done) => node.noteArchiveEncrypted(done));
+    if (failure === undefined) return { status: 200, json: { objects } };
+    return { status: 503, json: { error: `the control plane does not respond: ${failure}` } };
   } catch (problem) {
     if (!(problem instanceof StoreProblem)) throw problem;
     return { status: 503, json: { error: problem.message } };

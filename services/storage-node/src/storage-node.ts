@@ -92,6 +92,8 @@ export interface StorageNodeDoors {
 }
 
 export interface StorageNodeConfig extends HousekeepingPeriods {
+  /** The node has a cluster key. */
+  readonly isEncrypted?: boolean;
   readonly cluster: string;
   readonly name: string;
   readonly zone: string;
@@ -128,6 +130,10 @@ export interface StorageNode {
   split(request: SplitRequest, done: (answer: SplitAnswer) => void): void;
   /** Asks the control plane for what an operator wishes for a node, this one or another. */
   wish(request: NodeRequest, done: (answer: NodeAnswer) => void): void;
+  /** Whether the conversion of the archive is complete, by this node's map. */
+  isArchiveEncrypted(): boolean;
+  /** Tells the control plane that it is. `done` gets the reason if that failed. */
+  noteArchiveEncrypted(done: (failure: string | undefined) => void): void;
   /** Of every node, by this node's map. */
   copies(): readonly NodeCopies[];
   /** Hands leaderships to others, as far as there are any, and follows no instructions meanwhile. */
@@ -382,6 +388,7 @@ class NodeProcess implements StorageNode {
         partitionUnits,
         gathersLeaders: this.#config.gathersLeaders === true,
         hasArchive: this.#archives !== undefined,
+        isEncrypted: this.#config.isEncrypted === true,
         founders: this.#names.founders.map((number) => replicaIdOf(0, number)),
         foundingNodes: members.map((_, position) => position + 1),
       },
@@ -506,6 +513,16 @@ class NodeProcess implements StorageNode {
 
   split(request: SplitRequest, done: (answer: SplitAnswer) => void): void {
     askForSplit({ controlClient: this.#connection.controlClient, follower: this.#follower }, request, done);
+  }
+
+  isArchiveEncrypted(): boolean {
+    return this.#follower.isArchiveEncrypted;
+  }
+
+  noteArchiveEncrypted(done: (failure: string | undefined) => void): void {
+    const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
+    this.#connection.controlClient.send({ operation: "ArchiveEncrypted" }, options, (answer) =>
+      done(answer.status === "ok" ? undefined : answer.reason));
   }
 
   wish(request: NodeRequest, done: (answer: NodeAnswer) => void): void {

@@ -62,6 +62,13 @@ export interface BootstrapCommand {
   readonly voters: readonly number[];
   /** Numbers that the founding members took by their position, whether or not they hold group 0. */
   readonly foundingNodes?: readonly number[];
+  /** The cluster has a key from its first start. */
+  readonly isEncrypted?: boolean;
+}
+
+/** Records that the conversion of the archive is complete. It cannot be undone. */
+export interface ArchiveEncryptedCommand {
+  readonly operation: "ArchiveEncrypted";
 }
 
 /** The autoadmin's own. Each is decided again against the state, so that a repeated or late one does nothing. */
@@ -162,7 +169,7 @@ export interface DrawCapacityCommand {
 
 export type ControlCommand =
   | TableCommand
-  | RegisterNodeCommand | SetNodeStateCommand | NodeWishCommand | ForgetNodeCommand
+  | RegisterNodeCommand | SetNodeStateCommand | NodeWishCommand | ForgetNodeCommand | ArchiveEncryptedCommand
   | CreateCredentialCommand | DeleteCredentialCommand | ChangeAccountCommand
   | BootstrapCommand | TableEventCommand | ArchiveEventCommand | IndexEventCommand | StartReplacementCommand
   | CancelReplacementCommand | RecordMembershipCommand | StartSplitCommand | RecordSplitCommand

@@ -18,6 +18,7 @@ const operations: Readonly<Record<ControlRequest["operation"], true>> = {
   ChangeAccount: true,
   SetResourcePolicy: true,
   Bootstrap: true,
+  ArchiveEncrypted: true,
   TableEvent: true,
   IndexEvent: true,
   ForgetNode: true,

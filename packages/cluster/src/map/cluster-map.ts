@@ -82,6 +82,8 @@ export interface ClusterMap {
   readonly nextTable: number;
   /** The same of partitions by their numbers. */
   readonly nextPartition: number;
+  /** Every object of the archive is sealed under the cluster key. */
+  readonly isArchiveEncrypted?: boolean;
   /** The control plane's own group (0); undefined until it has been set up. */
   readonly control: PartitionRecord | undefined;
   readonly nodes: readonly NodeRecord[];

@@ -28,6 +28,7 @@ export class MapFollower implements GroupLookup {
   #revision = 0;
   #nextTable = 0;
   #nextPartition = 0;
+  #isArchiveEncrypted = false;
   #control: PartitionRecord | undefined = undefined;
   readonly #nodes = new Map<number, NodeRecord>();
   readonly #tables = new Map<number, TableDefinition>();
@@ -53,6 +54,10 @@ export class MapFollower implements GroupLookup {
     return this.#nextPartition;
   }
 
+  get isArchiveEncrypted(): boolean {
+    return this.#isArchiveEncrypted;
+  }
+
   /** A copy that follows this one automatically. Splits that replicas report to the copy do not reach this one. */
   mirror(): MapFollower {
     assert(this.#revision === 0, "a mirror follows from the beginning");
@@ -70,6 +75,7 @@ export class MapFollower implements GroupLookup {
     this.#revision = delta.revision;
     this.#nextTable = delta.nextTable;
     this.#nextPartition = delta.nextPartition;
+    this.#isArchiveEncrypted ||= delta.isArchiveEncrypted === true;
     this.#control = delta.control ?? undefined;
     for (const node of delta.nodes) this.#nodes.set(node.number, node);
     for (const table of delta.tables) this.#tables.set(table.tableId, table);
@@ -203,6 +209,7 @@ export class MapFollower implements GroupLookup {
       revision: this.#revision,
       nextTable: this.#nextTable,
       nextPartition: this.#nextPartition,
+      ...(this.#isArchiveEncrypted ? { isArchiveEncrypted: true } : {}),
       control: this.#control,
       nodes: [...this.#nodes.values()],
       tables: [...this.#tables.values()],

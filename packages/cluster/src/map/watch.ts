@@ -29,6 +29,7 @@ export interface MapDelta {
   readonly full: boolean;
   readonly nextTable: number;
   readonly nextPartition: number;
+  readonly isArchiveEncrypted?: boolean;
   readonly control: PartitionRecord | undefined;
   readonly nodes: readonly NodeRecord[];
   readonly tables: readonly TableDefinition[];

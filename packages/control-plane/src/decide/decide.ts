@@ -7,7 +7,9 @@ import { decideAccess, isAccessCommand } from "./access/access.ts";
 import { decideCancelReplacement, decideRecordMembership, decideStartReplacement } from "./membership.ts";
 import { decideBackupCommand } from "./backups.ts";
 import { decideIndexEvent } from "./index.ts";
-import { decideBootstrap, decideForgetNode, decideRegisterNode, decideSetNodeState } from "./node.ts";
+import {
+  decideArchiveEncrypted, decideBootstrap, decideForgetNode, decideRegisterNode, decideSetNodeState,
+} from "./node.ts";
 import { decideNodeWish } from "./node-wish.ts";
 import {
   decideCreateTable, decideDeleteTable, decideDescribeTable, decideListTables, decideTableEvent, decideUpdateTable,
@@ -27,6 +29,8 @@ export function decide(state: ControlState, command: ControlCommand, context: De
   switch (command.operation) {
     case "Bootstrap":
       return decideBootstrap(state, command, context);
+    case "ArchiveEncrypted":
+      return decideArchiveEncrypted(state);
     case "CreateTable":
       return decideCreateTable(state, command, context);
     case "DeleteTable":

@@ -38,6 +38,7 @@ export function decideBootstrap(
       nextTable: 1,
       nextPartition: controlGroup + 1,
       founders,
+      ...(command.isEncrypted === true ? { isArchiveEncrypted: true } : {}),
     }),
     putPartition({
       partition: controlGroup, tableId: 0, firstToken, lastToken, epoch: 0,
@@ -113,6 +114,11 @@ export function decideSetNodeState(state: ControlState, command: SetNodeStateCom
 }
 
 /** A retired node is forgotten once no membership mentions it. */
+export function decideArchiveEncrypted({ meta }: ControlState): ControlDecision {
+  if (meta === undefined || meta.isArchiveEncrypted === true) return ignored;
+  return { effects: [putMeta({ ...meta, isArchiveEncrypted: true })], outcome: {} };
+}
+
 export function decideForgetNode(state: ControlState, command: ForgetNodeCommand): ControlDecision {
   const node = state.nodes.get(command.node);
   if (node === undefined || !node.retired || isMentioned(state, command.node)) return ignored;

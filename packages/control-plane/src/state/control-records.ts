@@ -18,6 +18,8 @@ export interface ClusterMeta {
   readonly nextPartition: number;
   /** Numbers that the founding members of group 0 use and have not registered yet. */
   readonly founders: readonly number[];
+  /** Every object of the archive is sealed under the cluster key. */
+  readonly isArchiveEncrypted?: boolean;
 }
 
 /** The partitions that a deleted table had, until no node holds a replica of them any more. */

@@ -1,6 +1,7 @@
 // ExportTableToPointInTime in the simulator, while the table is written to: an export is the table at one moment, and
 // an import of it is the same table.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { readWhole } from "@azimuth/archive/object-store.ts";
@@ -66,8 +67,17 @@ test("an export is the table at one moment while money moves, and can be importe
     const exported = await cluster.within(cluster.export("bank", { S3Prefix: ExportFormat, ExportFormat }));
     assert.deepEqual([exported.ExportStatus, exported.ItemCount, exported.FailureMessage], ["COMPLETED", accounts, undefined]);
     const name = `copy-${ExportFormat}`;
-    const over = await cluster.within(
-      cluster.import(ExportFormat, name, { InputFormat: ExportFormat }).then((begun) => cluster.imported(begun)));
+    const root = exported.ExportManifest.replace("manifest-summary.json", "");
+    const from = (prefix: string, table: string) => cluster.within(
+      cluster.import(prefix, table, { InputFormat: ExportFormat, InputCompressionType: "GZIP" }).then((begun) => cluster.imported(begun)));
+    const { ImportStatus, FailureCode } = await from(root, `root-${ExportFormat}`);
+    assert.deepEqual([ImportStatus, FailureCode], ["FAILED", "ItemValidationError"], "manifests are no items");
+    for (const manifest of ["manifest-files", "manifest-summary"]) {
+      const [content, ...sums] = await Promise.all(["json", "md5", "checksum"].map(async (ending) =>
+        Buffer.from((await readWhole(cluster.files, `${root}${manifest}.${ending}`))!).toString()));
+      assert.deepEqual(sums, Array(2).fill(createHash("md5").update(content!).digest("base64")));
+    }
+    const over = await from(`${root}data/`, name);
     assert.deepEqual([over.ImportStatus, over.ImportedItemCount], ["COMPLETED", accounts]);
     const copy = await cluster.within(cluster.items(name)) as unknown as readonly { money: { N: string } }[];
     assert.equal(copy.reduce((sum, { money }) => sum + Number(money.N), 0), accounts * 100);
@@ -161,4 +171,15 @@ test("the answer that enables recovery names a second that can be restored and e
   assert.equal(ItemCount, 1);
   await cluster.within(cluster.world.sleep(10_000));
   assert.deepEqual(await cluster.within(cluster.items("then")), [idOf(1)]);
+});
+
+test("an export asks the bucket for the encryption that its request names, and for no other", async (t) => {
+  const cluster = new TransferCluster("export-with-encryption");
+  await cluster.within((await cluster.within(startBank(cluster, "bank")))());
+  const put = t.mock.method(cluster.files, "put");
+  for (const [more, expected] of [[{}, undefined], [{ S3SseAlgorithm: "KMS", S3SseKmsKeyId: "k" }, { algorithm: "aws:kms", keyId: "k" }]]) {
+    put.mock.resetCalls();
+    assert.equal((await cluster.within(cluster.export("bank", more))).ExportStatus, "COMPLETED");
+    assert.deepEqual(put.mock.calls.map((call) => call.arguments[2]), Array(10).fill(expected));
+  }
 });

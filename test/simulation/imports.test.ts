@@ -46,10 +46,19 @@ test("what cannot be read leaves no table, and an import without a bucket says s
   };
   assert.deepEqual(await failure("bad", { InputFormat: "CSV" }), [
     "FAILED", "ItemValidationError", 'bad.csv: Row 2 has a quote (") that does not end. Nothing was imported.']);
-  assert.deepEqual(await failure("none", {}), [
-    "FAILED", "S3NoSuchKey", 'The bucket files has no object whose key begins with "none"']);
   assert.deepEqual(await failure("", { S3BucketSource: { S3Bucket: "others" } }), ["FAILED", "S3NoSuchBucket",
     "The specified bucket does not exist: no --bucket others=DIR was given, nor an --s3-endpoint"]);
+});
+
+test("a prefix without objects gives an empty table, and a wrong compression type fails", async () => {
+  const cluster = new TransferCluster("import-as-the-service");
+  await cluster.files.put("plain.json", lines(0, 1));
+  const run = (prefix: string, more: object = {}) =>
+    cluster.within(cluster.import(prefix, prefix, more).then((begun) => cluster.imported(begun)));
+  assert.equal((await run("none")).ImportStatus, "COMPLETED");
+  assert.deepEqual(await cluster.within(cluster.items("none")), []);
+  const { ImportStatus, FailureCode } = await run("plain", { InputCompressionType: "GZIP" });
+  assert.deepEqual([ImportStatus, FailureCode], ["FAILED", "ItemValidationError"]);
 });
 
 test("an import with wrong items outlasts a time in which no partition has a majority", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { itemToJson, parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
-import { ionItems, readIonItem } from "@azimuth/transfer/ion/read-ion.ts";
+import { ionItems, readIonItems } from "@azimuth/transfer/ion/read-ion.ts";
 import { ionMarker, ionStruct } from "@azimuth/transfer/ion/write-ion.ts";
 
 const written = (item: JsonObject): string => `${ionMarker}{Item:${ionStruct(parseItem(item))}}`;
@@ -54,6 +54,6 @@ const value = fc.letrec((tie) => ({
 test("every item comes back as it was", () => {
   fc.assert(fc.property(fc.dictionary(fc.string({ minLength: 1, unit: "binary" }), value), (item) => {
     const parsed = parseItem(JSON.parse(JSON.stringify(item)) as JsonObject);
-    assert.deepEqual(itemToJson(readIonItem(`${ionMarker}{Item:${ionStruct(parsed)}}`)), itemToJson(parsed));
+    assert.deepEqual(Array.from(readIonItems(`${ionMarker}{Item:${ionStruct(parsed)}}`), itemToJson), [itemToJson(parsed)]);
   }), { numRuns: 300 });
 });

@@ -38,11 +38,15 @@ class FakeService {
   }
 }
 
-async function importSheet(service: FakeService, content: string, ...flags: string[]): Promise<string> {
+function importSheet(service: FakeService, content: string, ...flags: string[]): Promise<string> {
+  return importFile(service, "sheet.csv", content, ...flags);
+}
+
+async function importFile(service: FakeService, name: string, content: string, ...flags: string[]): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-import-"));
   try {
-    writeFileSync(join(folder, "sheet.csv"), content);
-    const command = parseCommandLine(["import", "sheet.csv", "Orders", ...flags]) as ImportCommand;
+    writeFileSync(join(folder, name), content);
+    const command = parseCommandLine(["import", name, "Orders", ...flags]) as ImportCommand;
     let told = "";
     const output = { isTTY: false, write: (text: string) => (told += text) };
     const { sentence } = await importTable(service as unknown as TableClient, command, folder, output);
@@ -70,7 +74,7 @@ test("ImportTable spells keys of indexes as the table has them", async () => {
   const store = createMemoryObjectStore();
   await store.put("sheet.csv", Buffer.from(sheet));
   const table = { key: { partition: attributes[0], sort: undefined }, attributes } as unknown as TableDefinition;
-  const source = await ImportSource.open(store, "", { format: "CSV", delimiter: undefined, headers: undefined, table });
+  const source = await ImportSource.open(store, "", { format: "CSV", compression: "NONE", async yieldTurn() {}, table });
   const found: unknown[] = [];
   for await (const row of source.rows("sheet.csv", await source.survey("sheet.csv"))) {
     found.push("item" in row ? { ...itemToJson(row.item) } : row.problem);
@@ -88,4 +92,80 @@ test("a sheet without rows makes its table, and one whose rows are all wrong mak
     AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
     KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
   });
+});
+
+async function imported(name: string, content: string, ...flags: string[]): Promise<unknown> {
+  const service = new FakeService();
+  await importFile(service, name, content, ...flags);
+  return JSON.parse(JSON.stringify(service.items));
+}
+
+/** As it is written by a program, by hand, and by an editor on Windows. */
+function spellingsOf(document: object): readonly string[] {
+  const indented = JSON.stringify(document, null, 4);
+  return [JSON.stringify(document), indented, `\ufeff${indented.replaceAll("\n", "\r\n")}\r\n`];
+}
+
+const [first, second] = [{ id: { N: "1" }, tags: { SS: ["a"] } }, { id: { N: "2" } }];
+const puts = (...items: object[]) => items.map((Item) => ({ PutRequest: { Item } }));
+
+test("a request file of BatchWriteItem is imported, and a table is chosen among several", async () => {
+  for (const text of [{ Any: puts(first, second) }, { RequestItems: { Any: puts(first, second) } }].flatMap(spellingsOf)) {
+    assert.deepEqual(await imported("requests.json", text, "--key", "id"), [first, second]);
+  }
+  const twoBatches = [first, second].map((each) => JSON.stringify({ Any: puts(each) })).join("\n");
+  assert.deepEqual(await imported("requests.jsonl", twoBatches, "--key", "id"), [first, second]);
+  const several = JSON.stringify({ Others: puts(first), Orders: puts(second) });
+  assert.deepEqual(await imported("requests.json", several, "--key", "id"), [second]);
+  assert.deepEqual(await imported("requests.json", several, "--key", "id", "--from-table", "Others"), [first]);
+  await assert.rejects(imported("requests.json", JSON.stringify({ A: puts(first), B: [] }), "--key", "id"),
+    /It has no table Orders; name one of its tables with --from-table: A, B\./);
+  const withDelete = JSON.stringify({ Any: [{ DeleteRequest: { Key: second } }, ...puts(first)] });
+  assert.match(await importFile(new FakeService(), "requests.json", withDelete, "--key", "id"),
+    /1 item imported.*1 row left out, the first is request 1 for Any: It is no PutRequest/);
+});
+
+test("a Workbench model gives its items, those of its facets, and its key", async () => {
+  const table = {
+    TableName: "Shop", KeyAttributes: { PartitionKey: { AttributeName: "id", AttributeType: "N" } },
+    GlobalSecondaryIndexes: [{ IndexName: "byTag" }], TableData: [first], TableFacets: [{ FacetName: "Plain", TableData: [second] }],
+  };
+  for (const text of spellingsOf({ ModelName: "Shop", ModelMetadata: { Version: "1.0" }, DataModel: [table] })) {
+    const service = new FakeService();
+    assert.match(await importFile(service, "model.json", text), /without the model's indexes: byTag[^]*2 items imported/);
+    assert.deepEqual(JSON.parse(JSON.stringify(service.items)), [first, second]);
+    assert.match(JSON.stringify(service.table), /"AttributeName":"id","AttributeType":"N"/);
+  }
+  assert.deepEqual(await imported("items.jsonl", '{"ModelName":"a"}\n', "--key", "ModelName"), [{ ModelName: { S: "a" } }]);
+});
+
+test("the CSV download of the AWS console keeps its lists, maps, sets and types", async () => {
+  const list = { L: [{ S: "C" }] };
+  const newer = '"id","list","map","text"\n"a","[{""S"":""C""}]","{""n"":{""N"":""1""}}","[1]"\n"b","[]","","[]"\n';
+  assert.deepEqual(await imported("results.csv", newer, "--key", "id"), [
+    { id: { S: "a" }, list, map: { M: { n: { N: "1" } } }, text: { S: "[1]" } }, { id: { S: "b" }, list: { L: [] }, text: { S: "[]" } },
+  ]);
+  const older = '"id (N)","zip (S)","list (L)","tags (SS)","sizes (NS)","on (BOOL)"\n' +
+    '"1","12","[  { ""S"" : ""C"" } ]","{ ""a"", ""b,c"" }","{ 1, 2.5 }","true"\n';
+  assert.deepEqual(await imported("results.csv", older, "--key", "id"), [
+    { id: { N: "1" }, zip: { S: "12" }, list, tags: { SS: ["a", "b,c"] }, sizes: { NS: ["1", "2.5"] }, on: { BOOL: true } },
+  ]);
+  assert.deepEqual(await imported("units.csv", "id,Force (N)\na,high\n", "--key", "id"),
+    [{ id: { S: "a" }, "Force (N)": { S: "high" } }]);
+  assert.deepEqual(await imported("results.csv", 'id,list\na,"[{""S"":""C""}]"\n', "--key", "id", "--all-text"),
+    [{ id: { S: "a" }, list: { S: '[{"S":"C"}]' } }]);
+});
+
+test("an empty file is refused in every format, and makes no table", async () => {
+  for (const name of ["items.csv", "items.jsonl", "items.json", "items.ion"]) {
+    const service = new FakeService();
+    await assert.rejects(importFile(service, name, "\ufeff\r\n", "--key", "id"),
+      { message: `${name}: The file is empty. Nothing was imported.` });
+    assert.equal(service.table, undefined);
+  }
+});
+
+test("quoted cells keep their spaces, and are still numbers in a column of numbers", async () => {
+  assert.deepEqual(await imported("sheet.csv", 'id,n\n"a "," 1"\n a ,2\n', "--key", "id"),
+    [{ id: { S: "a " }, n: { N: "1" } }, { id: { S: "a" }, n: { N: "2" } }]);
 });

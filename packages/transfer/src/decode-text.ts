@@ -15,9 +15,13 @@ export function isEncoding(name: string): boolean {
   return iconv.encodingExists(name);
 }
 
+export function isDamaged(text: string): boolean {
+  return text.includes(damageMark);
+}
+
 /** Throws when the text has a byte that could not be decoded; `place` begins the sentence. */
 export function refuseDamage(text: string, place: string): void {
-  if (!text.includes(damageMark)) return;
+  if (!isDamaged(text)) return;
   const guess = text.replaceAll(damageMark, "");
   throw new FileProblem(`${place} is not UTF-8`, {
     flags: `. As ${western} it is ${shown(guess.trim())}: if that is right, add --encoding ${western}, ` +

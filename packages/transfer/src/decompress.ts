@@ -1,13 +1,26 @@
-// Decompresses the content of a file, whatever its name or anybody says: the first bytes tell gzip and zstd.
+// Decompresses the content of a file, which has to be compressed as stated. The first bytes tell gzip and zstd.
 import { Readable } from "node:stream";
 import { createGunzip, createZstdDecompress } from "node:zlib";
 import { FileProblem } from "./file-problem.ts";
-import { compressionOfBytes } from "./formats.ts";
+import { compressionOfBytes, type Compression } from "./formats.ts";
 
 const signBytes = 4;
 
-export async function* decompressed(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+export async function* decompressed(
+  chunks: AsyncIterable<Uint8Array>, stated: Compression | undefined,
+): AsyncGenerator<Uint8Array> {
   const source = chunks[Symbol.asyncIterator]();
+  try {
+    yield* decompressedFrom(source, stated);
+  } finally {
+    // A reader that stops early must not leave the file or the connection open.
+    await source.return?.();
+  }
+}
+
+async function* decompressedFrom(
+  source: AsyncIterator<Uint8Array>, stated: Compression | undefined,
+): AsyncGenerator<Uint8Array> {
   let opening: Uint8Array = new Uint8Array(0);
   let isOver = false;
   while (!isOver && opening.length < signBytes) {
@@ -23,6 +36,10 @@ export async function* decompressed(chunks: AsyncIterable<Uint8Array>): AsyncGen
     throw new FileProblem("This is a workbook or a zip archive; save its sheet as CSV first");
   }
   const compression = compressionOfBytes(opening);
+  if (compression !== stated && opening.length > 0) {
+    const found = compression === undefined ? "not compressed" : `compressed with ${compression}`;
+    throw new FileProblem(`The file is ${found}, but InputCompressionType is ${stated?.toUpperCase() ?? "NONE"}`);
+  }
   if (compression === undefined) return yield* whole;
   const decompress = compression === "zstd" ? createZstdDecompress : createGunzip;
   if (decompress === undefined) {

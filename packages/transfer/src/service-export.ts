@@ -6,6 +6,7 @@
 //   PREFIX/AWSDynamoDB/ID/manifest-summary.json               written last
 //   PREFIX/AWSDynamoDB/ID/manifest-*.md5, .checksum           the MD5 of each manifest, in base64
 import { hash } from "node:crypto";
+import { FileProblem, shown } from "./file-problem.ts";
 
 export interface ExportFolder {
   readonly id: string;
@@ -44,6 +45,19 @@ export interface DataFile {
   readonly md5Checksum: string;
   readonly etag: string;
   readonly dataFileS3Key: string;
+}
+
+/** The keys that a manifest-files.json lists. Throws a FileProblem for any other text. */
+export function dataFileKeysIn(manifest: string): readonly string[] {
+  return manifest.split("\n").filter((line) => line.trim() !== "").map((line) => {
+    try {
+      const { dataFileS3Key } = JSON.parse(line.trim()) as DataFile;
+      if (typeof dataFileS3Key === "string") return dataFileS3Key;
+    } catch {
+      // The sentence below covers it.
+    }
+    throw new FileProblem(`The export's manifest-files.json is damaged: ${shown(line)} names no data file`);
+  });
 }
 
 export function checksum(content: string): string {

@@ -2,7 +2,7 @@
 // may be that one, one above it, or one that `aws s3 sync` made of it. The manifest says which files there must be.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import type { DataFile } from "@azimuth/transfer/service-export.ts";
+import { dataFileKeysIn } from "@azimuth/transfer/service-export.ts";
 import { CommandError } from "../run-command.ts";
 
 export interface DataFilePath {
@@ -23,10 +23,10 @@ export async function exportedFiles(folder: string): Promise<readonly DataFilePa
     const names = [manifest, ...more].map((path) => relative(folder, dirname(path)));
     throw new CommandError(`${folder} has ${names.length} exports; name one of them: ${names.join(", ")}.`);
   }
-  const lines = readFileSync(manifest, "utf8").split("\n").filter((line) => line.trim() !== "");
-  return lines.map((line) => {
-    const name = basename((JSON.parse(line) as DataFile).dataFileS3Key);
-    const path = paths.find((one) => basename(one) === name);
+  const pathByName = new Map(paths.toReversed().map((path) => [basename(path), path]));
+  return dataFileKeysIn(readFileSync(manifest, "utf8")).map((key) => {
+    const name = basename(key);
+    const path = pathByName.get(name);
     if (path !== undefined) return { name: relative(folder, path), path };
     throw new CommandError(`The export in ${folder} is not complete: its file ${name} is missing.`);
   });

@@ -4,18 +4,15 @@
 import { createWriteStream, type WriteStream } from "node:fs";
 import { resolve } from "node:path";
 import { base64, itemToJson } from "@azimuth/model/attribute-json.ts";
-import type { Item, KeyType } from "@azimuth/model/attribute-value.ts";
+import type { Item } from "@azimuth/model/attribute-value.ts";
 import { itemSize, itemSizeMax } from "@azimuth/model/item-size.ts";
 import { keyOfJsonItem } from "@azimuth/model/key.ts";
-import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
-import { csvItems, surveyCsv, type CsvOptions } from "@azimuth/transfer/csv/read-csv.ts";
-import { decodeText, isEncoding } from "@azimuth/transfer/decode-text.ts";
+import type { KeySchema } from "@azimuth/model/table.ts";
+import { isEncoding } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
-import { formatOfName, isSheet, type Format } from "@azimuth/transfer/formats.ts";
-import { ionItems } from "@azimuth/transfer/ion/read-ion.ts";
-import { jsonItems } from "@azimuth/transfer/json/read-json.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 import { CommandError } from "../run-command.ts";
+import { Source } from "./import-source.ts";
 import { openInput, type InputFile } from "./input-file.ts";
 import { counted, Progress, type ProgressOutput } from "./progress.ts";
 import { SeenKeys } from "./seen-keys.ts";
@@ -40,15 +37,19 @@ export async function importTable(
   }
   const found = await keyOfTable(client, table);
   if (found !== undefined) refuseOtherKey(table, found, command.key);
-  else if (command.key.length === 0) {
-    throw new CommandError(`There is no table ${table}. To make it, name its key: --key Id, or --key Artist,Year:N.`);
-  }
   const path = command.file === "-" ? "-" : resolve(folder, command.file);
-  const input = await openInput(path);
   const progress = new Progress(output);
+  let input: InputFile | undefined;
   try {
-    const source = new Source(input, command);
+    input = await openInput(path);
+    const source = await Source.open(input, command);
     const key = found ?? await source.wishedKey();
+    if (key === undefined) {
+      throw new CommandError(`There is no table ${table}. To make it, name its key: --key Id, or --key Artist,Year:N.`);
+    }
+    if (found === undefined && source.indexNames.length > 0) {
+      progress.tell(`${table} is made without the model's indexes: ${source.indexNames.join(", ")}.`);
+    }
     const rows = await source.rows({ key, indexKeys: found?.attributes ?? [] }, progress);
     const errorsPath = `${path === "-" ? resolve(folder, "stdin") : path}.errors.jsonl`;
     return await writeRows(rows, { client, table, key, isNew: found === undefined, input, progress, errorsPath });
@@ -57,89 +58,8 @@ export async function importTable(
     throw new CommandError(`${command.file}: ${error.message}. Nothing was imported.`);
   } finally {
     progress.end();
-    input.close();
+    input?.close();
   }
-}
-
-class Source {
-  readonly #input: InputFile;
-  readonly #command: ImportCommand;
-
-  constructor(input: InputFile, command: ImportCommand) {
-    this.#input = input;
-    this.#command = command;
-  }
-
-  #text(): AsyncIterable<string> {
-    return decodeText(this.#input.open(), this.#command.encoding);
-  }
-
-  /** For the first time through, when nothing is written yet. */
-  async *#watchedText(progress: Progress): AsyncGenerator<string> {
-    for await (const chunk of this.#text()) {
-      if (progress.isStopped) throw new CommandError("Stopped before anything was imported.");
-      progress.show(() => `${Math.floor(this.#input.share * 100)}% of the file looked at`);
-      yield chunk;
-    }
-  }
-
-  /** By the name; else by the first sign in the file. */
-  async #format(): Promise<Format> {
-    const name = this.#input.parts?.[0]?.name ?? this.#command.file;
-    const known = this.#command.format ?? formatOfName(name).format;
-    if (known !== undefined) return known;
-    for await (const chunk of this.#text()) {
-      const [first] = chunk.trimStart();
-      if (first !== undefined) return first === "{" || first === "[" ? "jsonl" : "csv";
-    }
-    throw new FileProblem("The file is empty");
-  }
-
-  /** Types that --key leaves out are those of the first item; in a sheet, where the key may be anything, text. */
-  async wishedKey(): Promise<KeySchema> {
-    const [partition, sort] = this.#command.key;
-    const isKnown = this.#command.key.every(({ type }) => type !== undefined) || isSheet(await this.#format());
-    const first = isKnown ? undefined : await this.#firstItem(partition?.name ?? "");
-    const attribute = (wish: typeof partition): KeyAttribute | undefined =>
-      wish && { name: wish.name, type: wish.type ?? keyTypeOf(first, wish.name) };
-    return { partition: attribute(partition) as KeyAttribute, sort: attribute(sort) };
-  }
-
-  async #firstItem(partitionKey: string): Promise<Item | undefined> {
-    for await (const row of this.#items(await this.#format(), partitionKey)) if ("item" in row) return row.item;
-    return undefined;
-  }
-
-  /** Of everything but a sheet. */
-  async *#items(format: Format, partitionKey: string): AsyncGenerator<ReadRow> {
-    const { parts } = this.#input;
-    const read = (text: AsyncIterable<string>): AsyncIterable<ReadRow> =>
-      (format === "ion" ? ionItems(text) : jsonItems(text, partitionKey));
-    if (parts === undefined) return yield* read(this.#text());
-    for (const { name, open } of parts) {
-      for await (const row of read(decodeText(open(), this.#command.encoding))) {
-        yield { ...row, place: `${row.place} of ${name}` };
-      }
-    }
-  }
-
-  async rows(
-    { key, indexKeys }: Required<Pick<CsvOptions, "key" | "indexKeys">>, progress: Progress,
-  ): Promise<AsyncIterable<ReadRow>> {
-    const format = await this.#format();
-    if (!isSheet(format)) return this.#items(format, key.partition.name);
-    const { separator, decimalMark, types, allText } = this.#command;
-    const tab = format === "tsv" ? "\t" : undefined;
-    const options = { key, indexKeys, separator: separator ?? tab, decimalMark, types, allText };
-    const plan = await surveyCsv(() => this.#watchedText(progress), options);
-    for (const note of plan.notes) progress.tell(`${note}.`);
-    return csvItems(this.#text(), plan);
-  }
-}
-
-function keyTypeOf(item: Item | undefined, name: string): KeyType {
-  const type = item?.get(name)?.type;
-  return type === "N" || type === "B" ? type : "S";
 }
 
 interface Target {

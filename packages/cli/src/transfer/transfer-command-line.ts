@@ -30,6 +30,8 @@ export interface ImportCommand extends Omit<ExportCommand, "kind"> {
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly allText: boolean;
   readonly encoding: string | undefined;
+  /** Which table of a request file or a Workbench model is read. */
+  readonly fromTable?: string;
 }
 
 export type TransferCommand = ExportCommand | ImportCommand;
@@ -39,9 +41,10 @@ export const transferVerbs: readonly string[] = ["export", "import"];
 export const transferFlags = {
   format: { type: "string" }, separator: { type: "string" }, decimal: { type: "string" }, key: { type: "string" },
   types: { type: "string" }, "all-text": { type: "boolean" }, encoding: { type: "string" },
+  "from-table": { type: "string" },
 } as const;
 
-const importFlags = ["key", "types", "all-text", "encoding"];
+const importFlags = ["key", "types", "all-text", "encoding", "from-table"];
 
 export function isTransferCommand(command: { readonly kind: string }): command is TransferCommand {
   return command.kind === "export-table" || command.kind === "import-table";
@@ -81,7 +84,7 @@ export function parseTransferCommand(
 function importCommand(
   common: Omit<ExportCommand, "kind">, values: Readonly<Record<string, unknown>>,
 ): ImportCommand | string {
-  const { key, types, encoding } = values as Readonly<Record<string, string | undefined>>;
+  const { key, types, encoding, "from-table": fromTable } = values as Readonly<Record<string, string | undefined>>;
   const named = key === undefined ? [] : namesWithTypes(key);
   if (named.length > 2 || named.some(({ name, type }) => name === "" || !["S", "N", "B", undefined].includes(type))) {
     return `--key is the partition key and perhaps a sort key, each S, N or B: Artist:S,Year:N, not ${key}`;
@@ -92,7 +95,7 @@ function importCommand(
   return {
     kind: "import-table", ...common, key: named as readonly WishedKeyAttribute[],
     types: new Map(typed.map(({ name, type }) => [name, type as AttributeType])),
-    allText: values["all-text"] === true, encoding,
+    allText: values["all-text"] === true, encoding, ...(fromTable === undefined ? {} : { fromTable }),
   };
 }
 

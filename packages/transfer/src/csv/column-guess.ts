@@ -1,11 +1,14 @@
 // Finds out what a column holds, from all its cells: numbers, true and false, or text. One cell that is neither makes
 // the column text, so that no column has two types. What can be read in two ways is said with its row, and not decided.
+import { documentKind } from "./console-cells.ts";
 import { isGuarded, isMarkedCell } from "./guarded-text.ts";
 import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
 
 export type GuessedType =
   | { readonly kind: "text"; readonly because?: Cell }
   | { readonly kind: "boolean" }
+  /** Lists and maps as the AWS console writes them. */
+  | { readonly kind: "document" }
   | { readonly kind: "number"; readonly mark: DecimalMark }
   /** `choices` are its readings. */
   | { readonly kind: "unclear"; readonly cell: Cell; readonly choices: readonly string[] };
@@ -24,6 +27,8 @@ export class ColumnGuess {
   #booleans = 0;
   #numbers = 0;
   #words = 1;
+  #documents = 0;
+  #hasTypedDocument = false;
   /** The first that is neither a number nor true nor false. */
   #text: Cell | undefined;
   readonly #readings = { ".": new Reading(), ",": new Reading() };
@@ -34,7 +39,9 @@ export class ColumnGuess {
   /** A cell without spaces around it. Empty ones and marked ones say nothing. */
   see(text: string, row: number): void {
     if (text === "" || isMarkedCell(text)) return;
-    this.#cells++;
+    const kind = this.#documents === this.#cells++ ? documentKind(text) : undefined;
+    if (kind !== undefined) this.#documents++;
+    this.#hasTypedDocument ||= kind === "typed";
     if (this.#text !== undefined) return void this.#seeMore(text);
     if (/^(true|false)$/i.test(text)) this.#booleans++;
     else this.#seeNumber(text, row);
@@ -67,6 +74,7 @@ export class ColumnGuess {
 
   /** `usual` is the decimal mark of the file; undefined: nothing tells it, and each column may have its own. */
   type(usual: DecimalMark | undefined): GuessedType {
+    if (this.#hasTypedDocument && this.#documents === this.#cells) return { kind: "document" };
     if (this.#text !== undefined) return { kind: "text", ...(this.#numbers >= this.#words && { because: this.#text }) };
     if (this.#cells === 0 || (this.#booleans > 0 && this.#numbers > 0)) return { kind: "text" };
     if (this.#booleans > 0) return { kind: "boolean" };

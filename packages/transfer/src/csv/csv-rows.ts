@@ -1,23 +1,25 @@
 // The rows of a CSV file, one after the other, as a spreadsheet counts them: empty rows and rows above the header have
 // a number, too. Line ends may be those of any system, also mixed, and quoted cells may have line breaks.
 import { Readable } from "node:stream";
-import { parse, type CsvError, type Options } from "csv-parse";
+import { CsvError, parse, type Options } from "csv-parse";
 import { FileProblem } from "../file-problem.ts";
+import { columnsReadMax, figure, rowLengthMax } from "../limits.ts";
 
 export interface CsvRow {
   /** From 1. */
   readonly row: number;
-  /** Without spaces around them. */
+  /** A quoted one is as it is written; the others are without spaces around them. */
   readonly cells: readonly string[];
 }
-
-/** The largest item has 400 KB. */
-const rowLengthMax = 4 * 1024 * 1024;
 
 export function csvOptions(separator: string): Options {
   return {
     delimiter: separator, record_delimiter: ["\r\n", "\n", "\r"], relax_quotes: true, relax_column_count: true,
     max_record_size: rowLengthMax, ltrim: separator !== " ",
+    cast(cell, { quoting, index, records }) {
+      if (index < columnsReadMax) return quoting ? cell : cell.trim();
+      throw new FileProblem(`Row ${records + 1} has more than the limit of ${figure(columnsReadMax)} columns`);
+    },
   };
 }
 
@@ -28,14 +30,18 @@ export async function* csvRows(chunks: AsyncIterable<string>, separator: string)
   let row = 0;
   try {
     for await (const cells of text.pipe(parser) as AsyncIterable<string[]>) {
-      yield { row: ++row, cells: cells.map((cell) => cell.trim()) };
+      yield { row: ++row, cells };
     }
   } catch (error) {
     const { code, records } = error as CsvError & { readonly records?: number };
-    if (code === "CSV_QUOTE_NOT_CLOSED" || code === "CSV_MAX_RECORD_SIZE") {
-      throw new FileProblem(`Row ${(records ?? row) + 1} has a quote (") that does not end`);
+    const place = `Row ${(records ?? row) + 1}`;
+    if (code === "CSV_QUOTE_NOT_CLOSED") throw new FileProblem(`${place} has a quote (") that does not end`);
+    if (code === "CSV_MAX_RECORD_SIZE") {
+      const { quoting } = (parser as unknown as { readonly state: { readonly quoting: boolean } }).state;
+      throw new FileProblem(`${place} is longer than the limit of ${figure(rowLengthMax)} bytes` +
+        (quoting ? ', perhaps because it has a quote (") that does not end' : ""));
     }
-    throw error;
+    throw error instanceof CsvError ? new FileProblem(`${place} is no CSV: ${error.message}`) : error;
   } finally {
     text.destroy();
   }

@@ -19,7 +19,6 @@ export function cellOfText(text: string): string {
   return needsGuard.test(text) ? `'${text}` : text;
 }
 
-/** Of a cell without spaces around it. */
 export function textOfCell(cell: string): string {
   return isGuarded(cell) ? cell.slice(1) : cell;
 }

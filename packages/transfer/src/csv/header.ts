@@ -5,6 +5,8 @@ import { isAttributeType } from "@azimuth/model/attribute-json.ts";
 import type { AttributeType } from "@azimuth/model/attribute-value.ts";
 import { parse } from "csv-parse/sync";
 import { FileProblem, shown } from "../file-problem.ts";
+import { figure, headerEndMax } from "../limits.ts";
+import { consoleColumn } from "./console-cells.ts";
 import { csvOptions } from "./csv-rows.ts";
 
 export interface Column {
@@ -19,6 +21,8 @@ export interface Header {
   /** Its row, from 1. */
   readonly row: number;
   readonly columns: readonly Column[];
+  /** Every name is followed by its type in parentheses, as the AWS console writes it. */
+  readonly isOfConsole?: boolean;
 }
 
 const separators = [",", ";", "\t", "|"];
@@ -35,18 +39,21 @@ interface Wishes {
   readonly headers?: readonly string[] | undefined;
 }
 
-/** `opening` is the beginning of the file. */
+/** `opening` is the beginning of the file: all of it, or `headerEndMax` characters. */
 export function findHeader(opening: string, wishes: Wishes): Header {
   const header = headerWithKeys(opening, wishes);
   const columns = withIndexKeys(header.columns, wishes);
-  refuseTwins(columns);
+  refuseTwins(columns, header);
   return { ...header, columns };
 }
 
 function headerWithKeys(opening: string, { keys, separator, headers }: Wishes): Header {
   const wished = separator === undefined ? separators : [separator];
   if (headers !== undefined) return givenHeader(opening, headers, keys, wished);
-  const found = wished.flatMap((each) => headerIn(firstRows(opening, each), each, keys) ?? []);
+  // All separators that do not occur give the same rows.
+  const absent = wished.find((each) => !opening.includes(each));
+  const possible = wished.filter((each) => each === absent || opening.includes(each));
+  const found = possible.flatMap((each) => headerIn(firstRows(opening, each), each, keys) ?? []);
   // With a wrong separator, all names of a row are one.
   const [best] = found.toSorted((left, right) => right.columns.length - left.columns.length);
   if (best === undefined) throw noHeader(opening, keys);
@@ -75,6 +82,13 @@ function headerIn(
     const columns = cells.flatMap((cell, at) => columnOf(cell, at) ?? []);
     const renamed = withKeys(columns, keys);
     if (renamed !== undefined) return { separator, row: index + 1, columns: renamed };
+    // "Force (N)" beside names without a type has a unit.
+    const typed = columns.flatMap(({ index: at, name }) => {
+      const column = consoleColumn(name);
+      return column === undefined ? [] : [{ ...column, index: at }];
+    });
+    const ofConsole = typed.length === columns.length ? withKeys(typed, keys) : undefined;
+    if (ofConsole !== undefined) return { separator, row: index + 1, columns: ofConsole, isOfConsole: true };
   }
   return undefined;
 }
@@ -132,12 +146,16 @@ function withIndexKeys(columns: readonly Column[], { keys, indexKeys }: Wishes):
   });
 }
 
-function refuseTwins(columns: readonly Column[]): void {
-  for (const [at, { name, index }] of columns.entries()) {
-    const twin = columns.slice(0, at).find((one) => one.name === name);
+/** The console has a column for each type that an attribute has. */
+function refuseTwins(columns: readonly Column[], { isOfConsole }: Header): void {
+  const indexByName = new Map<string, number>();
+  for (const { name, index, type } of columns) {
+    const whole = isOfConsole === true ? `${name} (${type})` : name;
+    const twin = indexByName.get(whole);
+    indexByName.set(whole, index);
     if (twin === undefined) continue;
     throw new FileProblem(
-      `The header has ${shown(name)} twice, in columns ${twin.index + 1} and ${index + 1}: rename one of them`);
+      `The header has ${shown(name)} twice, in columns ${twin + 1} and ${index + 1}: rename one of them`);
   }
 }
 
@@ -145,7 +163,8 @@ function noHeader(opening: string, keys: readonly string[]): FileProblem {
   if (opening.trim() === "") return new FileProblem("The file is empty");
   const names = keys.map((key) => `"${key}"`).join(" and ");
   const first = opening.trimStart().split(/[\r\n]/, 1)[0] as string;
-  return new FileProblem(`No row among the first ${openingRowsMax} is a header with the key ${names}; ` +
+  const within = opening.length < headerEndMax ? "" : ` that ends within ${figure(headerEndMax)} characters`;
+  return new FileProblem(`No row among the first ${openingRowsMax} is a header with the key ${names}${within}; ` +
     `the file begins with ${shown(first)}`);
 }
 
@@ -153,8 +172,12 @@ function firstRows(opening: string, separator: string): readonly (readonly strin
   const rows: string[][] = [];
   try {
     const keep = (cells: string[]): undefined => void rows.push(cells);
-    parse(opening, { ...csvOptions(separator), to: openingRowsMax, on_record: keep });
-  } catch {
+    // The last line of an opening is only a part of its row.
+    const lastBreak = Math.max(opening.lastIndexOf("\n"), opening.lastIndexOf("\r"));
+    const end = opening.length < headerEndMax ? Infinity : lastBreak;
+    parse(opening.slice(0, end + 1), { ...csvOptions(separator), to: openingRowsMax, on_record: keep });
+  } catch (error) {
+    if (error instanceof FileProblem && rows.length === 0) throw error;
     // The opening may end in the middle of a quoted cell, and with a wrong separator anything may be wrong.
   }
   return rows;

@@ -6,12 +6,15 @@
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
-import { refuseDamage } from "../decode-text.ts";
+import { isDamaged, refuseDamage } from "../decode-text.ts";
 import { FileProblem, sentenceForFile, shown } from "../file-problem.ts";
 import type { ReadRow } from "../read-row.ts";
-import { parsePlainJson, typedMember, typedValue, valueOfPlain } from "../json/plain-json.ts";
+import { parsePlainJson, typedValue, valueOfPlain } from "../json/plain-json.ts";
+import { parseJson } from "../json/read-json.ts";
+import { headerEndMax } from "../limits.ts";
 import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { ColumnGuess, type GuessedType } from "./column-guess.ts";
+import { consoleDocument, consoleSet } from "./console-cells.ts";
 import { csvRows, type CsvRow } from "./csv-rows.ts";
 import { isMarkedCell, textOfCell } from "./guarded-text.ts";
 import { findHeader, type Column, type Header } from "./header.ts";
@@ -26,13 +29,17 @@ export interface CsvOptions {
   /** By the names of columns; goes before what the header says. */
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly allText: boolean;
+  /** As on the service, a cell is its text: neither an apostrophe nor {"$dynamodb" in front means anything. */
+  readonly isLiteral?: boolean;
   /** Names of the columns, if the file does not begin with them. */
   readonly headers?: readonly string[] | undefined;
 }
 
 export interface CsvPlan {
   readonly header: Header;
-  readonly columns: readonly PlannedColumn[];
+  /** By their index; undefined where the header has no name. */
+  readonly columns: readonly (PlannedColumn | undefined)[];
+  readonly isLiteral: boolean;
   /** Rows with items, as far as one can tell. */
   readonly rows: number;
   /** Sentences on what was decided and may surprise. */
@@ -42,9 +49,9 @@ export interface CsvPlan {
 interface PlannedColumn extends Column {
   readonly type: AttributeType;
   readonly mark: DecimalMark;
+  /** Its lists, maps and sets are in the form of the AWS console. */
+  readonly isOfConsole?: boolean;
 }
-
-const openingLength = 256 * 1024;
 
 export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvOptions): Promise<CsvPlan> {
   const { key, indexKeys = [], separator, headers } = options;
@@ -53,48 +60,53 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
     keys, indexKeys: indexKeys.map(({ name }) => name), separator, headers,
   });
   const guesses = header.columns.map(() => new ColumnGuess());
+  // The work for a row depends on its own cells, not on the width of the header.
+  const placeByIndex = new Map(header.columns.map(({ index }, at) => [index, at]));
+  const keyColumns = header.columns.filter(({ name }) => keys.includes(name));
   const keyIndex = header.columns.find(({ name }) => name === key.partition.name)?.index ?? 0;
   let rows = 0;
   let lastKey = { row: 0, text: "" };
   for await (const { row, cells } of csvRows(open(), header.separator)) {
     if (row < header.row || isBlank(cells, header)) continue;
-    refuseDamageIn(cells, row, header);
+    if (cells.some(isDamaged)) refuseDamageIn(cells, row, header);
     if (row === header.row) continue;
     rows++;
     // Units below the header and totals below the rows are no items, and must not make a column text.
-    if (header.columns.some(({ index, name }) => keys.includes(name) && (cells[index] ?? "") === "")) continue;
+    if (keyColumns.some(({ index }) => (cells[index] ?? "") === "")) continue;
     lastKey = { row, text: cells[keyIndex] ?? "" };
-    for (const [at, column] of header.columns.entries()) guesses[at]?.see(cells[column.index] ?? "", row);
+    for (const [index, cell] of cells.entries()) guesses[placeByIndex.get(index) ?? -1]?.see(cell.trim(), row);
   }
   const { columns, notes } = planColumns(header, guesses, options);
-  return { header, rows, columns, notes: [...notes, ...notesOnLastRow(lastKey)] };
+  const byIndex: PlannedColumn[] = [];
+  for (const column of columns) byIndex[column.index] = column;
+  const { isLiteral = false } = options;
+  return { header, rows, isLiteral, columns: byIndex, notes: [...notes, ...notesOnLastRow(lastKey)] };
 }
 
 /** A sheet that was copied out of Markdown has a fence above its header and another below its rows. */
 function isBlank(cells: readonly string[], header: Header): boolean {
-  return cells.every((cell) => cell === "") || (header.row > 1 && cells.length === 1 && cells[0] === "```");
+  return cells.every((cell) => cell.trim() === "") || (header.row > 1 && cells.length === 1 && cells[0] === "```");
 }
 
-async function openingOf(chunks: AsyncIterable<string>): Promise<string> {
+export async function openingOf(chunks: AsyncIterable<string>): Promise<string> {
   let opening = "";
   for await (const chunk of chunks) {
     opening += chunk;
-    if (opening.length >= openingLength) break;
+    if (opening.length >= headerEndMax) break;
   }
-  return opening;
+  return opening.slice(0, headerEndMax);
 }
 
 function refuseDamageIn(cells: readonly string[], row: number, { columns }: Header): void {
-  for (const [index, cell] of cells.entries()) {
-    const name = columns.find((column) => column.index === index)?.name;
-    refuseDamage(cell, `Row ${row}, column ${name === undefined ? index + 1 : shown(name)},`);
-  }
+  const index = cells.findIndex(isDamaged);
+  const name = columns.find((column) => column.index === index)?.name;
+  refuseDamage(cells[index] as string, `Row ${row}, column ${name === undefined ? index + 1 : shown(name)},`);
 }
 
 function planColumns(
   header: Header, guesses: readonly ColumnGuess[],
   { key, indexKeys = [], types, allText, decimalMark }: CsvOptions,
-): Pick<CsvPlan, "columns" | "notes"> {
+): { readonly columns: readonly PlannedColumn[]; readonly notes: readonly string[] } {
   const unknown = [...types.keys()].find((name) => header.columns.every((column) => column.name !== name));
   if (unknown !== undefined) {
     throw new FileProblem(`There is no column ${shown(unknown)} to give a type`);
@@ -110,10 +122,15 @@ function planColumns(
     const { name } = column;
     const guess = guesses[at] as ColumnGuess;
     const said = givenTypes[at] ?? (allText ? "S" : undefined);
+    if (header.isOfConsole === true) return { ...column, type: said ?? "S", mark: ".", isOfConsole: true };
     if (said !== undefined && said !== "N") return { ...column, type: said, mark: "." };
     if (said === "N" && decimalMark !== undefined) return { ...column, type: said, mark: decimalMark };
     const found = said === "N" ? guess.numberType(usual) : guess.type(usual);
     if (found.kind === "unclear") throw unclear(name, found);
+    if (found.kind === "document") {
+      notes.push(`${shown(name)} has lists or maps, as the AWS console writes them`);
+      return { ...column, type: "M", mark: ".", isOfConsole: true };
+    }
     if (found.kind === "number") {
       if (found.mark === ",") notes.push(`${shown(name)} has decimal commas`);
       return { ...column, type: "N", mark: found.mark };
@@ -159,24 +176,24 @@ export async function* csvItems(chunks: AsyncIterable<string>, plan: CsvPlan): A
   }
 }
 
-function itemOf({ cells }: CsvRow, { columns, header }: CsvPlan): Item {
+function itemOf({ cells }: CsvRow, { columns, isLiteral }: CsvPlan): Item {
   const item = new Map<string, AttributeValue>();
-  for (const { index, name, type, mark } of columns) {
-    const cell = cells[index] ?? "";
+  for (const [index, written] of cells.entries()) {
+    const column = columns[index];
+    const cell = column?.type === "S" ? written : written.trim();
     if (cell === "") continue;
+    if (column === undefined) throw new FileProblem(`column ${index + 1} has ${shown(cell)} and no name in the header`);
     try {
-      item.set(name, valueOfCell(cell, type, mark));
+      const isText = column.type === "S" && (isLiteral || column.isOfConsole === true);
+      item.set(column.name, isText ? { type: "S", value: cell } : valueOfCell(cell, column));
     } catch (error) {
-      throw new FileProblem(`column ${shown(name)}: ${(error as Error).message}`);
+      throw new FileProblem(`column ${shown(column.name)}: ${(error as Error).message}`);
     }
   }
-  const known = new Set(header.columns.map(({ index }) => index));
-  const nameless = cells.findIndex((cell, index) => cell !== "" && !known.has(index));
-  if (nameless < 0) return item;
-  throw new FileProblem(`column ${nameless + 1} has ${shown(cells[nameless] ?? "")} and no name in the header`);
+  return item;
 }
 
-function valueOfCell(cell: string, type: AttributeType, mark: DecimalMark): AttributeValue {
+function valueOfCell(cell: string, { type, mark, isOfConsole }: PlannedColumn): AttributeValue {
   if (isMarkedCell(cell)) return valueOfPlain(parsePlainJson(cell));
   switch (type) {
     case "S": return { type, value: textOfCell(cell) };
@@ -186,8 +203,10 @@ function valueOfCell(cell: string, type: AttributeType, mark: DecimalMark): Attr
       throw new FileProblem(`${shown(cell)} is neither true nor false`);
     case "B": return typedValue({ B: textOfCell(cell) });
     case "NULL": return { type, value: true };
-    case "L": case "M": return typeChecked(valueOfPlain(parsePlainJson(cell)), type);
-    case "SS": case "NS": case "BS": return valueOfPlain({ [typedMember]: { [type]: JSON.parse(cell) } });
+    case "L": case "M":
+      return isOfConsole ? consoleDocument(cell) : typeChecked(valueOfPlain(parsePlainJson(cell)), type);
+    case "SS": case "NS": case "BS":
+      return isOfConsole ? consoleSet(cell, type) : typedValue({ [type]: parseJson(cell) });
   }
 }
 

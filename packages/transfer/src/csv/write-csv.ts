@@ -9,6 +9,7 @@ import { FileProblem } from "../file-problem.ts";
 import { plainText, typedText } from "../json/plain-json.ts";
 import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { isWord } from "./column-guess.ts";
+import { documentKind } from "./console-cells.ts";
 import { cellOfText } from "./guarded-text.ts";
 import { endsInType, headerCell } from "./header.ts";
 
@@ -24,7 +25,7 @@ interface Seen {
   readonly types: Set<AttributeType>;
   /** Every number and text so far would be read back as what it is, without the type in the header. */
   isPlain: boolean;
-  /** At least one text could not be taken for a number or for true or false. */
+  /** At least one text could not be taken for a number, for true or false, or for a list or map. */
   hasWords: boolean;
 }
 
@@ -50,7 +51,7 @@ export class CsvColumns {
       }
       seen.types.add(value.type);
       if (value.type === "N") seen.isPlain &&= isPlainNumber(value.value);
-      else if (value.type === "S") seen.hasWords ||= isWord(cellOfText(value.value));
+      else if (value.type === "S") seen.hasWords ||= isWord(cellOfText(value.value)) && !documentKind(value.value);
     }
   }
 

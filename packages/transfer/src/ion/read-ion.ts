@@ -6,6 +6,7 @@ import { typedValue } from "../json/plain-json.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import { base64, checkNesting, type Json } from "@azimuth/model/attribute-json.ts";
 import { FileProblem, sentenceForFile } from "../file-problem.ts";
+import { refuseDeepNesting } from "../json/brackets.ts";
 import { jsonTexts } from "../json/json-texts.ts";
 import type { ReadRow } from "../read-row.ts";
 import { setAnnotation } from "./write-ion.ts";
@@ -17,32 +18,36 @@ export async function* ionItems(chunks: AsyncIterable<string>): AsyncGenerator<R
   for await (const { text, line } of jsonTexts(chunks)) {
     const place = `line ${line}`;
     try {
-      yield { place, item: readIonItem(text) };
+      for (const item of readIonItems(text)) yield { place, item };
     } catch (error) {
       yield { place, problem: `${(error as Error).message}`, forFile: sentenceForFile(error), source: text };
     }
   }
 }
 
-export function readIonItem(text: string): Item {
+/** A line may have several. */
+export function* readIonItems(text: string): Generator<Item> {
   if (text.startsWith(binaryMarker) || text.includes("\u0000")) {
     throw new FileProblem("It is binary Ion; items are read from Ion's text format");
   }
-  const value = parsed(text);
-  const wrapped = value.type === "M" ? value.value.get("Item") : undefined;
-  if (wrapped?.type !== "M") throw new FileProblem("It has no Item");
-  return wrapped.value;
+  refuseDeepNesting(text);
+  const reader = makeReader(text);
+  let value = nextValue(reader);
+  if (value === undefined) throw new FileProblem("It is no Ion: there is no value");
+  for (; value !== undefined; value = nextValue(reader)) {
+    const wrapped = value.type === "M" ? value.value.get("Item") : undefined;
+    if (wrapped?.type !== "M") throw new FileProblem("It has no Item");
+    yield wrapped.value;
+  }
 }
 
-function parsed(text: string): AttributeValue {
-  const reader = makeReader(text);
+function nextValue(reader: Reader): AttributeValue | undefined {
   try {
-    if (reader.next() !== null) return valueOf(reader, 0);
+    return reader.next() === null ? undefined : valueOf(reader, 0);
   } catch (error) {
     if (error instanceof FileProblem) throw error;
     throw new FileProblem(`It is no Ion: ${(error as Error).message}`);
   }
-  throw new FileProblem("It is no Ion: there is no value");
 }
 
 /** The value at which the reader stands. `depth`: in how many lists and maps of an item it is, and two more. */

@@ -2,6 +2,8 @@
 // lines for each, in a list, or in the answer of a Scan ({"Items": […]}), which the AWS CLI prints. Only one item is in
 // memory at a time. A line that is no JSON spoils only itself.
 import { FileProblem } from "../file-problem.ts";
+import { figure, itemTextLengthMax } from "../limits.ts";
+import { scanBrackets } from "./brackets.ts";
 
 export interface JsonText {
   readonly text: string;
@@ -9,8 +11,6 @@ export interface JsonText {
   readonly line: number;
 }
 
-/** The JSON of the largest item, with room for white space and escapes. */
-const textLengthMax = 8 * 1024 * 1024;
 const openingLength = 64 * 1024;
 const scanAnswer = /^\s*\{\s*"Items"\s*:\s*(?=\[)/;
 
@@ -42,29 +42,30 @@ interface Splitter {
 function splitterFor(opening: string): Splitter {
   const isList = /^\s*\[/.test(opening) || scanAnswer.test(opening);
   const [first = "", second = ""] = opening.trimStart().split(/[\r\n]+\s*/, 2);
-  return isList || (isOpen(first) && !second.startsWith("{")) ? new ValueSplitter() : new LineSplitter();
-}
-
-/** True when a line has more brackets that open than brackets that close. */
-function isOpen(line: string): boolean {
-  const marks = line.replaceAll(/"(?:[^"\\]|\\.)*"/g, "");
-  return marks.replaceAll(/[^[{]/g, "").length > marks.replaceAll(/[^\]}]/g, "").length;
+  const isOpen = scanBrackets(first).depthAtEnd > 0;
+  return isList || (isOpen && !second.startsWith("{")) ? new ValueSplitter() : new LineSplitter();
 }
 
 class LineSplitter implements Splitter {
   #rest = "";
   #line = 1;
+  /** The last chunk ended in a carriage return, whose line feed may begin the next. */
+  #isAfterReturn = false;
 
   *take(chunk: string): Iterable<JsonText> {
-    const text = this.#rest + chunk;
+    if (chunk === "") return;
+    const text = this.#isAfterReturn && chunk.startsWith("\n") ? chunk.slice(1) : chunk;
+    this.#isAfterReturn = chunk.endsWith("\r");
     let from = 0;
-    for (const { 0: ending, index } of text.matchAll(/\r\n|\n|\r(?=[^])/g)) {
-      const line = text.slice(from, index);
+    for (const { 0: ending, index } of text.matchAll(/\r\n|\n|\r/g)) {
+      const line = this.#rest + text.slice(from, index);
+      refuseEndless(line, this.#line);
       if (line.trim() !== "") yield { text: line, line: this.#line };
+      this.#rest = "";
       this.#line++;
       from = index + ending.length;
     }
-    this.#rest = text.slice(from);
+    this.#rest += text.slice(from);
     refuseEndless(this.#rest, this.#line);
   }
 
@@ -139,6 +140,7 @@ class ValueSplitter implements Splitter {
 }
 
 function refuseEndless(text: string, line: number): void {
-  if (text.length <= textLengthMax) return;
-  throw new FileProblem(`What begins on line ${line} is longer than any item: is this a file of items in JSON?`);
+  if (text.length <= itemTextLengthMax) return;
+  throw new FileProblem(`What begins on line ${line} is longer than any item (the limit is ` +
+    `${figure(itemTextLengthMax)} characters): is this a file of items in JSON?`);
 }

@@ -7,6 +7,7 @@ import {
 } from "@azimuth/model/attribute-json.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import { parse } from "lossless-json";
+import { refuseDeepNesting } from "./brackets.ts";
 
 export const typedMember = "$dynamodb";
 
@@ -21,6 +22,7 @@ class WrittenNumber {
 
 /** Throws a SyntaxError when the text is no JSON, and when an object has a member twice with different values. */
 export function parsePlainJson(text: string): Json {
+  refuseDeepNesting(text);
   return parse(text, undefined, (number) => new WrittenNumber(number));
 }
 

@@ -2,36 +2,58 @@
 // ({"Item": {"Id": {"S": "1"}}}), typed without the wrapping, as a Scan prints them ({"Id": {"S": "1"}}), and plain
 // ({"Id": "1"}). The key tells them apart: it is always a text, a number or bytes, so a key that is an object is typed.
 import type { Item } from "@azimuth/model/attribute-value.ts";
-import { isAttributeType, isJsonObject, parseItem, type Json } from "@azimuth/model/attribute-json.ts";
+import { isAttributeType, isJsonObject, parseItem, type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { refuseDamage } from "../decode-text.ts";
 import { FileProblem, sentenceForFile } from "../file-problem.ts";
 import type { ReadRow } from "../read-row.ts";
+import { objectsInRow, refuseDeepNesting } from "./brackets.ts";
 import { jsonTexts } from "./json-texts.ts";
 import { checkTyped, parsePlainJson, valueOfPlain } from "./plain-json.ts";
 
-export async function* jsonItems(chunks: AsyncIterable<string>, partitionKey: string): AsyncGenerator<ReadRow> {
-  for await (const { text, line } of jsonTexts(chunks)) {
-    const place = `line ${line}`;
+export function jsonItems(chunks: AsyncIterable<string>, partitionKey: string): AsyncGenerator<ReadRow> {
+  return rowsOf(chunks, (text) => readJsonItem(text, partitionKey));
+}
+
+/** Takes only the service's own form, as ImportTable does. */
+export function exportedJsonItems(chunks: AsyncIterable<string>): AsyncGenerator<ReadRow> {
+  return rowsOf(chunks, (text) => {
+    const json = parseJson(text);
+    if (isJsonObject(json) && isJsonObject(json["Item"])) return typedItem(json["Item"]);
+    throw new FileProblem('It has no Item: write each item as {"Item": {"Name": {"S": "value"}}}');
+  });
+}
+
+async function* rowsOf(chunks: AsyncIterable<string>, read: (text: string) => Item): AsyncGenerator<ReadRow> {
+  const rowOf = (text: string, place: string): ReadRow => {
     try {
       refuseDamage(text, "It");
-      yield { place, item: readJsonItem(text, partitionKey) };
+      return { place, item: read(text) };
     } catch (error) {
-      yield { place, problem: (error as Error).message, forFile: sentenceForFile(error), source: text };
+      return { place, problem: (error as Error).message, forFile: sentenceForFile(error), source: text };
     }
+  };
+  for await (const { text, line } of jsonTexts(chunks)) {
+    const row = rowOf(text, `line ${line}`);
+    const several = "problem" in row ? objectsInRow(text) : undefined;
+    if (several === undefined) yield row;
+    else for (const each of several) yield rowOf(each, row.place);
   }
+}
+
+/** An item in DynamoDB JSON, checked as that of a request is. */
+export function typedItem(json: JsonObject): Item {
+  checkTyped({ M: json });
+  return parseItem(json);
 }
 
 /** `partitionKey` is the name of an attribute that every item has. Throws what is wrong with it. */
 export function readJsonItem(text: string, partitionKey: string): Item {
-  const json = parsed(text);
+  const json = parseJson(text);
   if (!isJsonObject(json)) throw new FileProblem("It is no object");
   const wrapped = json["Item"];
   const isWrapped = isJsonObject(wrapped) && !(partitionKey in json);
   const typed = isWrapped ? wrapped : isTyped(json[partitionKey]) ? json : undefined;
-  if (typed !== undefined) {
-    checkTyped({ M: typed });
-    return parseItem(typed);
-  }
+  if (typed !== undefined) return typedItem(typed);
   const plain = valueOfPlain(parsedExactly(text));
   return plain.type === "M" ? plain.value : new Map();
 }
@@ -41,7 +63,9 @@ function isTyped(value: Json): boolean {
   return type !== undefined && more.length === 0 && isAttributeType(type);
 }
 
-function parsed(text: string): Json {
+/** Throws a FileProblem. */
+export function parseJson(text: string): Json {
+  refuseDeepNesting(text);
   try {
     return JSON.parse(text) as Json;
   } catch (error) {

@@ -1,8 +1,7 @@
-// The objects that an import reads: all whose keys begin with a prefix, but for what an export has besides its data.
+// The objects that an import reads: all whose keys begin with a prefix. As on the service, that includes manifests.
 // What can be told of them before an item is written is looked at first, so that a file that can be read in two ways
 // leaves no half-filled table.
 import { readWhole, StoreProblem, type ObjectStore, type StoredObject } from "@azimuth/archive/object-store.ts";
-import { fromUtf8 } from "@azimuth/foundation/bytes.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ImportWish } from "@azimuth/operations/transfers/import-job.ts";
 import { csvItems, surveyCsv, type CsvPlan } from "@azimuth/transfer/csv/read-csv.ts";
@@ -10,11 +9,19 @@ import { decodeText } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import { decompressed } from "@azimuth/transfer/decompress.ts";
 import { ionItems } from "@azimuth/transfer/ion/read-ion.ts";
-import { jsonItems } from "@azimuth/transfer/json/read-json.ts";
-import { isExportBookkeeping, type DataFile } from "@azimuth/transfer/service-export.ts";
+import { exportedJsonItems } from "@azimuth/transfer/json/read-json.ts";
+import { dataFileKeysIn, isExportBookkeeping } from "@azimuth/transfer/service-export.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 
-type Reading = Pick<ImportWish, "format" | "delimiter" | "headers"> & { readonly table: TableDefinition };
+interface Reading extends Pick<ImportWish, "format" | "compression" | "delimiter" | "headers"> {
+  readonly table: TableDefinition;
+  /** Resolves when the router has served what has arrived meanwhile. */
+  yieldTurn(): Promise<void>;
+}
+
+/** Characters that are parsed in one turn of the event loop. */
+const turnLength = 16 * 1024;
+const compressions = { GZIP: "gzip", ZSTD: "zstd", NONE: undefined } as const;
 
 export class ImportSource {
   readonly #store: ObjectStore;
@@ -33,27 +40,40 @@ export class ImportSource {
     const found: StoredObject[] = [];
     for await (const object of store.list(prefix)) found.push(object);
     await checkExports(store, found.map(({ key }) => key));
-    return new ImportSource(store, reading, found.filter(({ key }) => !isExportBookkeeping(key)));
+    return new ImportSource(store, reading, found);
   }
 
   /** Undefined: there is nothing to be found out. Throws a FileProblem for what is not clear. */
   async survey(key: string): Promise<CsvPlan | undefined> {
     const { format, delimiter, headers, table } = this.#reading;
-    if (format !== "CSV") return undefined;
+    if (format !== "CSV" || isExportBookkeeping(key)) return undefined;
     return surveyCsv(() => this.#text(key), {
       key: table.key, indexKeys: table.attributes, separator: delimiter, headers, decimalMark: undefined,
-      types: new Map(), allText: true,
+      types: new Map(), allText: true, isLiteral: true,
     });
   }
 
+  /** Throws a FileProblem, at once or later, for an object whose rest cannot be read. */
   rows(key: string, plan: CsvPlan | undefined): AsyncIterable<ReadRow> {
+    this.bytesRead = 0;
+    if (isExportBookkeeping(key) && !key.endsWith("/_started")) {
+      throw new FileProblem("This is a manifest of an export; S3KeyPrefix has to name the export's folder data/");
+    }
     const text = this.#text(key);
     if (plan !== undefined) return csvItems(text, plan);
-    return this.#reading.format === "ION" ? ionItems(text) : jsonItems(text, this.#reading.table.key.partition.name);
+    return this.#reading.format === "ION" ? ionItems(text) : exportedJsonItems(text);
   }
 
-  #text(key: string): AsyncIterable<string> {
-    return decodeText(decompressed(this.#content(key)), undefined);
+  async *#text(key: string): AsyncGenerator<string> {
+    const { compression, yieldTurn } = this.#reading;
+    for await (const text of decodeText(decompressed(this.#content(key), compressions[compression]), undefined)) {
+      for (let from = 0, to = 0; from < text.length; from = to) {
+        // The two halves of a character beyond 16 bits stay together.
+        to = from + turnLength + (text.codePointAt(from + turnLength - 1)! > 0xffff ? 1 : 0);
+        yield text.slice(from, to);
+        await yieldTurn();
+      }
+    }
   }
 
   async *#content(key: string): AsyncGenerator<Uint8Array> {
@@ -70,14 +90,14 @@ export class ImportSource {
 /** An export that is still being written, or was copied in part, must not pass for the whole table. */
 async function checkExports(store: ObjectStore, keys: readonly string[]): Promise<void> {
   const names = new Set(keys.map((key) => key.split("/").at(-1)));
-  for (const key of keys.filter(isExportBookkeeping)) {
+  const bookkeeping = new Set(keys.filter(isExportBookkeeping));
+  for (const key of bookkeeping) {
     const folder = key.slice(0, key.lastIndexOf("/"));
-    if (key.endsWith("/_started") && !keys.includes(`${folder}/manifest-summary.json`)) {
+    if (key.endsWith("/_started") && !bookkeeping.has(`${folder}/manifest-summary.json`)) {
       throw new FileProblem(`The export in ${folder} is not complete: it has no manifest-summary.json`);
     }
     if (!key.endsWith("/manifest-files.json")) continue;
-    const lines = fromUtf8(await readWhole(store, key) ?? new Uint8Array(0)).split("\n").filter((line) => line !== "");
-    const files = lines.map((line) => (JSON.parse(line) as DataFile).dataFileS3Key);
+    const files = dataFileKeysIn(Buffer.from(await readWhole(store, key) ?? []).toString());
     const missing = files.find((file) => !names.has(file.split("/").at(-1)));
     if (missing !== undefined) throw new FileProblem(`The export in ${folder} is not complete: it lacks ${missing}`);
   }

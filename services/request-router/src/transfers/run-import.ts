@@ -34,6 +34,7 @@ export interface ImportDoors extends Omit<ItemWriterDoors, "check"> {
 const loggedErrorsMax = 10_000;
 /** As many items are written before it is noted how far the import is. */
 const itemsPerNote = 5000;
+const itemsPerTurn = 250;
 const someFailed = {
   code: "ItemValidationError",
   message: "Some of the items failed validation checks and were not imported. " +
@@ -92,17 +93,18 @@ class ImportRun {
     const table = await tables.make(wish.definition, this.#held.job);
     if (this.state.table === undefined) this.state = { ...this.state, table: table.uuid };
     await change(this.#held, { table: table.uuid });
-    const source = await unlessUnclear("", () => ImportSource.open(bucket, wish.prefix, { ...wish, table }));
-    if (source.objects.length === 0) {
-      const message = `The bucket ${wish.bucket} has no object whose key begins with "${wish.prefix}"`;
-      throw new TransferEnd({ code: "S3NoSuchKey", message });
-    }
+    const reading = { ...wish, table, yieldTurn: () => this.#yieldTurn() };
+    const source = await unlessUnclear("", () => ImportSource.open(bucket, wish.prefix, reading));
     const from = this.state.at?.key;
     const left = source.objects.slice(Math.max(0, source.objects.findIndex(({ key }) => key === from)));
     const plans = new Map<string, CsvPlan | undefined>();
     for (const { key } of left) plans.set(key, await this.#survey(source, key));
     for (const { key } of left) await this.#importObject(source, table, key, plans.get(key));
     await this.#note(undefined);
+  }
+
+  #yieldTurn(): Promise<void> {
+    return new Promise((resolve) => this.#doors.clock.defer(resolve));
   }
 
   async #survey(source: ImportSource, key: string): Promise<CsvPlan | undefined> {
@@ -127,6 +129,8 @@ class ImportRun {
         if (items++ < (resumed?.items ?? 0)) continue;
         this.#held.check();
         await this.#importRow(writer, row, { key, itemIndex: items - 1 });
+        // A row that is refused waits for nothing, and one line may have any number of them.
+        if (items % itemsPerTurn === 0) await this.#yieldTurn();
         if (items % itemsPerNote === 0) await note(items);
       }
     } catch (error) {

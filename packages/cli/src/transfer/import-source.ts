@@ -1,0 +1,151 @@
+// Finds out what kind of file `azimuth import` was given, and reads its rows with the reader for that kind.
+import type { AttributeType, Item, KeyType } from "@azimuth/model/attribute-value.ts";
+import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
+import { findHeader } from "@azimuth/transfer/csv/header.ts";
+import { csvItems, openingOf, surveyCsv, type CsvOptions } from "@azimuth/transfer/csv/read-csv.ts";
+import { decodeText } from "@azimuth/transfer/decode-text.ts";
+import { FileProblem } from "@azimuth/transfer/file-problem.ts";
+import { formatOfName, isSheet, type Format } from "@azimuth/transfer/formats.ts";
+import { ionItems } from "@azimuth/transfer/ion/read-ion.ts";
+import { jsonItems } from "@azimuth/transfer/json/read-json.ts";
+import { readTableDocument, type DocumentTable } from "@azimuth/transfer/json/table-documents.ts";
+import type { ReadRow } from "@azimuth/transfer/read-row.ts";
+import { CommandError } from "../run-command.ts";
+import type { InputFile } from "./input-file.ts";
+import type { Progress } from "./progress.ts";
+import type { ImportCommand } from "./transfer-command-line.ts";
+
+export class Source {
+  readonly #input: InputFile;
+  readonly #command: ImportCommand;
+  /** Of a request file or a model. */
+  #table: DocumentTable | undefined;
+
+  private constructor(input: InputFile, command: ImportCommand) {
+    this.#input = input;
+    this.#command = command;
+  }
+
+  /** Throws a FileProblem for an empty file. An export of an empty table has empty parts. */
+  static async open(input: InputFile, command: ImportCommand): Promise<Source> {
+    const source = new Source(input, command);
+    if (input.parts === undefined) await source.#firstSign();
+    const format = await source.#format();
+    const isJson = input.parts === undefined && !isSheet(format) && format !== "ion";
+    const tables = isJson ? await readTableDocument(source.#text()) : undefined;
+    if (tables !== undefined) source.#table = chooseTable(tables, command);
+    else if (command.fromTable !== undefined) {
+      throw new FileProblem("--from-table goes with a batch-write request file or a Workbench model");
+    }
+    return source;
+  }
+
+  #text(): AsyncIterable<string> {
+    return decodeText(this.#input.open(), this.#command.encoding);
+  }
+
+  /** For the first time through, when nothing is written yet. */
+  async *#watchedText(progress: Progress): AsyncGenerator<string> {
+    for await (const chunk of this.#text()) {
+      if (progress.isStopped) throw new CommandError("Stopped before anything was imported.");
+      progress.show(() => `${Math.floor(this.#input.share * 100)}% of the file looked at`);
+      yield chunk;
+    }
+  }
+
+  /** By the name; else by the first sign in the file. */
+  async #format(): Promise<Format> {
+    const name = this.#input.parts?.[0]?.name ?? this.#command.file;
+    const known = this.#command.format ?? formatOfName(name).format;
+    if (known !== undefined) return known;
+    return "{[".includes(await this.#firstSign()) ? "jsonl" : "csv";
+  }
+
+  async #firstSign(): Promise<string> {
+    for await (const chunk of this.#text()) {
+      const [first] = chunk.trimStart();
+      if (first !== undefined) return first;
+    }
+    throw new FileProblem("The file is empty");
+  }
+
+  /**
+   * Types that --key leaves out are those of the first item; in a sheet, where the key may be anything, text. Without
+   * --key it is the key of the model, if the file is one.
+   */
+  async wishedKey(): Promise<KeySchema | undefined> {
+    const [partition, sort] = this.#command.key;
+    if (partition === undefined) return this.#table?.key;
+    const isKnown = this.#command.key.every(({ type }) => type !== undefined) || isSheet(await this.#format());
+    const first = isKnown ? undefined : await this.#firstItem(partition.name);
+    const typeByName = await this.#consoleTypes();
+    const typeOf = (name: string): AttributeType | undefined => first?.get(name)?.type ?? typeByName.get(name);
+    const attribute = (wish: typeof sort): KeyAttribute | undefined =>
+      wish && { name: wish.name, type: wish.type ?? keyTypeOf(typeOf(wish.name)) };
+    return { partition: attribute(partition) as KeyAttribute, sort: attribute(sort) };
+  }
+
+  /** The types in the header of a sheet from the AWS console; none for any other file. */
+  async #consoleTypes(): Promise<ReadonlyMap<string, AttributeType | undefined>> {
+    const format = await this.#format();
+    if (!isSheet(format)) return new Map();
+    const keys = this.#command.key.map(({ name }) => name);
+    const wishes = { keys, indexKeys: [], separator: this.#separator(format) };
+    const { columns, isOfConsole } = findHeader(await openingOf(this.#text()), wishes);
+    return new Map(isOfConsole === true ? columns.map(({ name, type }) => [name, type]) : []);
+  }
+
+  #separator(format: Format): string | undefined {
+    return this.#command.separator ?? (format === "tsv" ? "\t" : undefined);
+  }
+
+  async #firstItem(partitionKey: string): Promise<Item | undefined> {
+    for await (const row of this.#items(await this.#format(), partitionKey)) if ("item" in row) return row.item;
+    return undefined;
+  }
+
+  /** Of everything but a sheet. */
+  async *#items(format: Format, partitionKey: string): AsyncGenerator<ReadRow> {
+    if (this.#table !== undefined) return yield* this.#table.rows;
+    const { parts } = this.#input;
+    const read = (text: AsyncIterable<string>): AsyncIterable<ReadRow> =>
+      (format === "ion" ? ionItems(text) : jsonItems(text, partitionKey));
+    if (parts === undefined) return yield* read(this.#text());
+    for (const { name, open } of parts) {
+      for await (const row of read(decodeText(open(), this.#command.encoding))) {
+        yield { ...row, place: `${row.place} of ${name}` };
+      }
+    }
+  }
+
+  /** The indexes that a model has for its table. */
+  get indexNames(): readonly string[] {
+    return this.#table?.indexNames ?? [];
+  }
+
+  async rows(
+    { key, indexKeys }: Required<Pick<CsvOptions, "key" | "indexKeys">>, progress: Progress,
+  ): Promise<AsyncIterable<ReadRow>> {
+    const format = await this.#format();
+    if (!isSheet(format)) return this.#items(format, key.partition.name);
+    const { decimalMark, types, allText } = this.#command;
+    const options = { key, indexKeys, separator: this.#separator(format), decimalMark, types, allText };
+    const plan = await surveyCsv(() => this.#watchedText(progress), options);
+    for (const note of plan.notes) progress.tell(`${note}.`);
+    return csvItems(this.#text(), plan);
+  }
+}
+
+function keyTypeOf(type: AttributeType | undefined): KeyType {
+  return type === "N" || type === "B" ? type : "S";
+}
+
+/** The one that --from-table names; else the only one, or the one with the name of the target. */
+function chooseTable(tables: readonly DocumentTable[], { fromTable, table }: ImportCommand): DocumentTable {
+  const [only, ...more] = tables;
+  const chosen = fromTable === undefined && more.length === 0
+    ? only : tables.find(({ name }) => name === (fromTable ?? table));
+  if (chosen !== undefined) return chosen;
+  const names = tables.map(({ name }) => name).join(", ");
+  throw new FileProblem(`It has no table ${fromTable ?? table}; name one of its tables with --from-table: ${names}`);
+}

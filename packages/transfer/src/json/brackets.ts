@@ -1,0 +1,38 @@
+// Follows the brackets and quotes of JSON or Ion text without recursion, before a parser that recurses sees it.
+import { FileProblem } from "../file-problem.ts";
+import { bracketDepthMax } from "../limits.ts";
+
+export interface Brackets {
+  /** The most that are open at one time. */
+  readonly depthMax: number;
+  /** Those that are open at the end. */
+  readonly depthAtEnd: number;
+  /** The position after each bracket that closes an outermost value. */
+  readonly ends: readonly number[];
+}
+
+export function scanBrackets(text: string): Brackets {
+  const ends: number[] = [];
+  let [depth, depthMax, isText] = [0, 0, false];
+  for (let at = 0; at < text.length; at++) {
+    const sign = text[at];
+    if (sign === '"') isText = !isText;
+    else if (isText) at += sign === "\\" ? 1 : 0;
+    else if (sign === "{" || sign === "[") depthMax = Math.max(depthMax, ++depth);
+    else if ((sign === "}" || sign === "]") && --depth === 0) ends.push(at + 1);
+  }
+  return { depthMax, depthAtEnd: depth, ends };
+}
+
+export function refuseDeepNesting(text: string): void {
+  if (text.length <= bracketDepthMax || scanBrackets(text).depthMax <= bracketDepthMax) return;
+  throw new FileProblem(`It is nested deeper than the limit of ${bracketDepthMax} brackets`);
+}
+
+/** The objects of a text that has several in a row; undefined for any other text. */
+export function objectsInRow(text: string): readonly string[] | undefined {
+  const { ends } = scanBrackets(text);
+  if (ends.length < 2 || text.slice(ends.at(-1)).trim() !== "") return undefined;
+  const objects = ends.map((end, at) => text.slice(ends[at - 1] ?? 0, end).trim());
+  return objects.every((object) => object.startsWith("{")) ? objects : undefined;
+}

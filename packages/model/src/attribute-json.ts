@@ -364,6 +364,12 @@ export function checkBinaryType(json: Json): void {
   if (Buffer.from(padded, "base64").toString("base64") !== padded) throw serializationException(base64Fault(json));
 }
 
+/** For the other services: unlike DynamoDB, they require the padding. */
+export function checkPaddedBinaryType(json: Json): void {
+  if (typeof json === "string" && json.length % 4 !== 0) throw serializationException(base64Fault(json));
+  checkBinaryType(json);
+}
+
 /** The spelling is the service's. It has no message for a character outside the alphabet. */
 function base64Fault(text: string): string {
   const length = Buffer.byteLength(text);

@@ -167,7 +167,7 @@ test("the query protocol blames the service for its own errors, and takes names 
   assert.deepEqual(await Promise.all([400, 499, 500, 503].map(blame)), ["Sender", "Sender", "Receiver", "Receiver"]);
   const deepest = Array.from({ length: 12 }, (_, at) => `p${at}`).join(".");
   assert.equal(typeof callWith(deepest)?.input, "object");
-  assert.equal(callWith(`${deepest}.more`)?.input, undefined);
+  assert.match(String(callWith(`${deepest}.more`)?.input), /limit of 12 levels/);
 });
 
 test("what belongs to other services is left to them", () => {

@@ -97,3 +97,33 @@ test("a client that begins and says no more is let go, at once when it leaves", 
     assert.equal(server.requestsUnderWay, 0);
   });
 });
+
+test("a request is served while 24 MB of responses wait for the client", patience, async () => {
+  const long = Buffer.alloc(4 << 20, "a");
+  await withServer({ handle: (_request, respond) => respond({ status: 200, body: long }) }, async ({ port }) => {
+    const session = connect(`http://127.0.0.1:${port}`);
+    const unread = [];
+    for (let count = 0; count < 6; count++) {
+      const stream = session.request({ ":method": "POST", "x-amz-target": "DynamoDB_20120810.Scan" }).end();
+      unread.push(stream);
+      await once(stream, "response");
+    }
+    assert.equal((await post(session, "{}")).body.length, long.length);
+    for (const stream of unread) assert.equal(Buffer.concat(await stream.toArray()).length, long.length);
+    session.close();
+  });
+});
+
+test("an idle connection ends with GOAWAY, after its time and when the server drains", patience, async () => {
+  for (const keepAliveMs of [100, 60_000]) {
+    await withServer({ limits: { keepAliveMs } }, async ({ port, server }) => {
+      const session = connect(`http://127.0.0.1:${port}`);
+      const codes: number[] = [];
+      session.on("goaway", (code) => codes.push(code)).on("error", () => {});
+      await post(session, "{}");
+      if (keepAliveMs > 100) server.drain(() => {});
+      await once(session, "close");
+      assert.equal(codes[0], 0, "NO_ERROR");
+    });
+  }
+});

@@ -1,6 +1,6 @@
 // Reads the members of a call of IAM, STS or CloudTrail and checks their constraints, which follow from their names.
 // In the query protocol every value arrives as text, and an empty list as an empty text.
-import { isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
+import { checkPaddedBinaryType, isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { Tags } from "../account/records.ts";
@@ -41,6 +41,12 @@ export class Input {
 
   text(name: string): string {
     return checkedText(name, this.members[name]);
+  }
+
+  bytes(name: string): Buffer {
+    const text = this.text(name);
+    checkPaddedBinaryType(text);
+    return Buffer.from(text, "base64");
   }
 
   maybeText(name: string): string | undefined {

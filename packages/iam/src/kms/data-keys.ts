@@ -27,7 +27,7 @@ export function dataKeyOperations({ seal, unseal }: Envelopes): KmsOperations {
   };
   return {
     Encrypt(call) {
-      const content = Buffer.from(call.input.text("Plaintext"), "base64");
+      const content = call.input.bytes("Plaintext");
       if (content.length <= plaintextBytesMax) return { ...encrypt(call, content), EncryptionAlgorithm };
       throw validationException(`Plaintext must have at most ${plaintextBytesMax} bytes`);
     },
@@ -37,7 +37,7 @@ export function dataKeyOperations({ seal, unseal }: Envelopes): KmsOperations {
     },
     GenerateDataKeyWithoutPlaintext: (call) => encrypt(call, newDataKey(call)),
     Decrypt(call) {
-      const blob = Buffer.from(call.input.text("CiphertextBlob"), "base64");
+      const blob = call.input.bytes("CiphertextBlob");
       const key = call.account.find("key", blob.toString("latin1", 0, idBytes));
       if (key !== undefined && call.input.has("KeyId") && existingKey(call) !== key) {
         throw refusal("IncorrectKeyException",

@@ -2,7 +2,7 @@
 // does not fit is refused with a SerializationException and DynamoDB's text. Members that the API does not know,
 // and nulls, are ignored. Values of attributes are only looked at, not copied (model/attribute-json.ts).
 import {
-  booleanToken, checkAttributeMapType, checkAttributeValueType, checkBinaryType, checkBooleanType, checkListType,
+  booleanToken, checkAttributeMapType, checkAttributeValueType, checkPaddedBinaryType, checkBooleanType, checkListType,
   checkStringType, isJsonObject, misplaced, parseBinary, parseBoolean, serializationException, type Json,
   type JsonObject,
 } from "@azimuth/model/attribute-json.ts";
@@ -65,7 +65,7 @@ function read(json: Json, shape: Shape): Json {
       return readNumber(json, shape);
     case "Blob":
       if (json instanceof Uint8Array) return json;
-      checkBinaryType(json);
+      checkPaddedBinaryType(json);
       return parseBinary(json as string);
     case "AttributeValue":
       checkAttributeValueType(json, "field");

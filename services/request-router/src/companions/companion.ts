@@ -15,7 +15,7 @@ export type CompanionRequest = Omit<RouterRequest, "target">;
 /** A request as its protocol has it. */
 export interface CompanionCall {
   readonly operation: string;
-  /** Undefined, or a promise of it: the document cannot be read. */
+  /** May be a promise. Undefined, or the DynamoDbException that says why: the document cannot be read. */
   readonly input: unknown;
   /** The answer in the protocol of the request. */
   reply(output: object): HttpAnswer | Promise<HttpAnswer>;
@@ -74,6 +74,7 @@ async function answerCall(
   try {
     const input = await call.input;
     if (input === undefined) throw new DynamoDbException("SerializationException", "");
+    if (input instanceof DynamoDbException) throw input;
     const caller = await authenticate(request, companion.signedFor) as Caller;
     const sender = gate?.senderOf(request, caller);
     if (gate !== undefined && sender !== undefined) {

@@ -1,8 +1,7 @@
 // The JSON protocol of AWS (awsJson1_1, awsJson1_0), for companions that speak it: the operation is in X-Amz-Target,
 // and errors name their type without a namespace.
-import { parseDocument } from "../http-answer.ts";
 import type { CompanionCall, CompanionRequest } from "./companion.ts";
-import { converted, jsonForm } from "./wire-values.ts";
+import { converted, decodeJson, jsonForm } from "./wire-values.ts";
 
 const usualType = "application/x-amz-json-1.1";
 
@@ -13,11 +12,9 @@ export function jsonCall({ headers, body }: CompanionRequest, prefix: string): C
   const operation = target.slice(prefix.length + 1);
   if (operation.includes(".")) return undefined;
   const contentType = headers["content-type"] ?? usualType;
-  const input = body.length === 0 ? {} : parseDocument(body)?.document;
   return {
     operation,
-    // What is no object is refused before it is looked at.
-    input: typeof input === "object" && input !== null && !Array.isArray(input) ? input : undefined,
+    input: decodeJson(body),
     reply: (output) => ({ status: 200, contentType, body: JSON.stringify(converted(output, jsonForm)) }),
     refuse: ({ type, message, status }) => ({ status, contentType, body: JSON.stringify({ __type: type, message }) }),
   };

@@ -4,6 +4,7 @@
 import type { HttpAnswer } from "../http-answer.ts";
 import type { CompanionCall, CompanionRequest } from "./companion.ts";
 import { strangersDocumentBytesMax } from "../http-limits.ts";
+import { limitExceeded } from "../http/document-limits.ts";
 
 const formType = "application/x-www-form-urlencoded";
 const xmlType = "text/xml";
@@ -48,7 +49,7 @@ function membersOf(form: URLSearchParams): unknown {
   const root: Tree = new Map();
   for (const [name, value] of form) {
     const path = name.split(".");
-    if (path.length > depthMax) return undefined;
+    if (path.length > depthMax) return limitExceeded("depthMax", { depthMax, valuesMax: Infinity });
     let at = root;
     for (const step of path.slice(0, -1)) {
       let next = at.get(step);

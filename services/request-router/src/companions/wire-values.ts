@@ -1,6 +1,9 @@
 // Turns the members of requests and answers into what a protocol has for them and back. Operations answer with dates,
 // bytes and maps; JSON has numbers and base64 for them, CBOR tags and byte strings. The library for CBOR is loaded with
 // the first request in it.
+import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { parseDocument } from "../http-answer.ts";
+import { excessOfCbor, excessOfJson, limitExceeded, serviceDocumentLimits } from "../http/document-limits.ts";
 
 export interface WireForm {
   date(date: Date): unknown;
@@ -32,22 +35,38 @@ export async function encodeCbor(output: object, unit: TimeUnit = 1): Promise<Bu
   return Buffer.from(cbor.serialize(converted(output, { date, bytes: (bytes) => bytes })));
 }
 
-/** A promise of undefined: it is no CBOR, or no map. Times become seconds. */
-export async function decodeCbor(body: Buffer, unit: TimeUnit = 1): Promise<unknown> {
+/** The members of a request; undefined when it is malformed or no object; or the error for a limit that it exceeds. */
+export type DecodedInput = object | DynamoDbException | undefined;
+
+export function decodeJson(body: Buffer): DecodedInput {
   if (body.length === 0) return {};
-  const { cbor } = await import("@smithy/core/cbor");
+  const excess = excessOfJson(body, serviceDocumentLimits);
+  return excess === undefined ? objectIn(parseDocument(body)?.document) : limitExceeded(excess, serviceDocumentLimits);
+}
+
+/** Times become seconds. */
+export async function decodeCbor(body: Buffer, unit: TimeUnit = 1): Promise<DecodedInput> {
+  if (body.length === 0) return {};
+  const excess = excessOfCbor(body, serviceDocumentLimits);
+  if (excess !== undefined) return excess === "malformed" ? undefined : limitExceeded(excess, serviceDocumentLimits);
+  const { cbor, tagSymbol } = await import("@smithy/core/cbor");
   try {
-    const input = untagged(cbor.deserialize(body), unit);
-    return typeof input === "object" && input !== null && !Array.isArray(input) ? input : undefined;
+    return objectIn(untagged(cbor.deserialize(body), unit, tagSymbol));
   } catch {
     return undefined;
   }
 }
 
-/** Times come as numbers under a tag. */
-function untagged(value: unknown, unit: TimeUnit): unknown {
-  if (Array.isArray(value)) return value.map((each) => untagged(each, unit));
+function objectIn(value: unknown): object | undefined {
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  return isObject && !(value instanceof Uint8Array) ? value : undefined;
+}
+
+/** Times come as numbers under a tag, which the library marks with `mark`. Integers are rounded as JSON's are. */
+function untagged(value: unknown, unit: TimeUnit, mark: symbol): unknown {
+  if (typeof value === "bigint") return Number(value);
+  if (Array.isArray(value)) return value.map((each) => untagged(each, unit, mark));
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  if ("tag" in value && "value" in value) return Number(value.value) / unit;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, untagged(each, unit)]));
+  if (mark in value && "value" in value) return Number(value.value) / unit;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, untagged(each, unit, mark)]));
 }

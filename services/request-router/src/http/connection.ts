@@ -94,6 +94,12 @@ export class Connection implements Line, RequestEvents {
     this.#socket.destroy();
   }
 
+  /** Ends the connection as soon as what is under way has its response. */
+  drain(): void {
+    if (this.#other !== undefined) this.#other.close();
+    else if (this.isIdle) this.destroy();
+  }
+
   /** Ends the connection if it has taken too long. `now` is up to one look later than what it is compared with. */
   check(now: number): void {
     if (this.#other !== undefined) return this.#other.check(now);

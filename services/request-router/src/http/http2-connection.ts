@@ -15,6 +15,8 @@ export interface Http2Owner {
 }
 
 const preface = Buffer.from("PRI * HTTP/2.0\r\n");
+/** A BatchGetItem of 16 MB, with room for its JSON. */
+const responseMegabytesMax = 32;
 const headTooLong = { status: 431, fields: "", body: "" };
 
 /** `piece`: the first that has come over a connection. */
@@ -31,6 +33,8 @@ export class Http2Connection {
   #underWay = 0;
   #hasServed = false;
   #movedAt: number;
+  /** When GOAWAY was sent. */
+  #closingAt: number | undefined;
 
   /** Nothing else may read from the socket any more. */
   constructor(socket: Socket, owner: Http2Owner) {
@@ -38,7 +42,11 @@ export class Http2Connection {
     this.#socket = socket;
     this.#movedAt = owner.now;
     const { pipelinedMax: maxConcurrentStreams, headerBytesMax: maxHeaderListSize } = owner.limits;
-    const server = createServer({ settings: { maxConcurrentStreams, maxHeaderListSize, enablePush: false } });
+    const server = createServer({
+      settings: { maxConcurrentStreams, maxHeaderListSize, enablePush: false },
+      // Node resets new streams while responses beyond this wait. The limit of streams bounds them, as over HTTP/1.1.
+      maxSessionMemory: maxConcurrentStreams * responseMegabytesMax,
+    });
     let begun: ServerHttp2Session | undefined;
     server.once("session", (session) => (begun = session));
     server.emit("connection", socket);
@@ -55,11 +63,19 @@ export class Http2Connection {
 
   /** Ends the connection if it has taken too long. */
   check(now: number): void {
-    const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs } = this.#owner.limits;
+    const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs } = this.#owner.limits;
     const isLate = [...this.#arriving.values()].some((since) => now - since >= requestTimeoutMs);
     const quietMs = now - this.#movedAt;
     const idleMs = this.#hasServed ? keepAliveMs : headersTimeoutMs;
-    if (isLate || quietMs >= (this.isIdle ? idleMs : stalledMs)) this.#socket.destroy();
+    if (isLate || (!this.isIdle && quietMs >= stalledMs)) this.#socket.destroy();
+    else if (this.isIdle && now - (this.#closingAt ?? Infinity) >= lingerMs) this.#socket.destroy();
+    else if (this.isIdle && quietMs >= idleMs) this.close();
+  }
+
+  /** Sends GOAWAY, by which a client knows that a request it has just sent was not processed and may be repeated. */
+  close(): void {
+    this.#closingAt ??= this.#owner.now;
+    this.#session.close();
   }
 
   #take(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {

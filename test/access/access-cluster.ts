@@ -115,7 +115,7 @@ export async function newTable(TableName: string, more: Partial<CreateTableInput
 }
 
 /** For the services whose SDK is not installed. */
-async function callJson(service: string, target: string, input: object, key: Key) {
+export async function callJson(service: string, target: string, input: object, key: Key) {
   const time = formatBasicTime(wallNow());
   const body = Buffer.from(JSON.stringify(input));
   const headers = { host: "127.0.0.1", "x-amz-date": time, "x-amz-target": target };

@@ -7,4 +7,5 @@ import "./cases/refusals.ts";
 import "./cases/identities.ts";
 import "./cases/kms.ts";
 import "./cases/explanations.ts";
+import "./cases/aws-parity.ts";
 import "./cases/root-key.ts";

@@ -35,7 +35,8 @@ test("a user without a policy is denied every operation of every service", async
   for (const [service, target] of targets) {
     assert.match(await call(key, service, { "x-amz-target": target }, input), /nobody is not authorized to perform/, target);
   }
-  const members = `UserName=nobody&GroupName=g&RoleName=r&PolicyName=p&PolicyArn=${arn}&PermissionsBoundary=${arn}&PolicySourceArn=${arn}`;
+  const members = `AccessKeyId=${key.accessKeyId}&UserName=nobody&GroupName=g&RoleName=r&PolicyName=p`
+    + `&PolicyArn=${arn}&PermissionsBoundary=${arn}&PolicySourceArn=${arn}`;
   for (const name of Object.keys(iamOperations)) {
     const start = `Action=${name}&Version=2010-05-08`;
     assert.match(await call(key, "iam", form, `${start}&${members}`), new RegExp(`AccessDenied<.*perform: iam:${name} `));

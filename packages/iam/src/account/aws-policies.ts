@@ -1,4 +1,5 @@
 // The policies that AWS manages and that users of DynamoDB attach most, reduced to the services that a cluster has.
+// The AmazonDynamoDB policies follow these published versions: FullAccess 15, FullAccess_v2 3, ReadOnlyAccess 15.
 import type { ManagedPolicy } from "./records.ts";
 
 const of = (service: string, names: string): readonly string[] => names.split(" ").map((name) => `${service}:${name}`);
@@ -6,27 +7,62 @@ const of = (service: string, names: string): readonly string[] => names.split(" 
 const readOnly = (service: string): readonly string[] => of(service, "Describe* Get* List*");
 
 const neighbours = ["application-autoscaling", "cloudtrail", "cloudwatch", "kinesis", "kms", "lambda", "logs"];
-const readTables = of("dynamodb", "BatchGetItem Describe* List* GetItem GetResourcePolicy Query Scan PartiQLSelect");
+const readTables = of("dynamodb",
+  "BatchGetItem Describe* List* GetAbacStatus GetItem GetResourcePolicy Query Scan PartiQLSelect");
 const readStreams = of("dynamodb", "DescribeStream GetRecords GetShardIterator ListStreams");
 const readIdentities = of("iam", "Get* List* Simulate*");
 const writeLogs = of("logs", "CreateLogGroup CreateLogStream PutLogEvents");
+const readScaling = of("application-autoscaling",
+  "DescribeScalableTargets DescribeScalingActivities DescribeScalingPolicies");
+const changeScaling = of("application-autoscaling",
+  "DeleteScalingPolicy DeregisterScalableTarget PutScalingPolicy RegisterScalableTarget");
+/** All three AmazonDynamoDB policies have these actions. */
 const readNeighbours = [
-  "application-autoscaling:Describe*", ...of("iam", "GetRole ListRoles"),
-  ...of("cloudwatch", "DescribeAlarm* GetMetricData GetMetricStatistics ListMetrics GetInsightRuleReport"),
-  ...of("kinesis", "ListStreams DescribeStream DescribeStreamSummary"),
+  ...readScaling, ...of("cloudwatch", "DescribeAlarms GetMetricData GetMetricStatistics"), "iam:ListRoles",
+  ...of("kinesis", "DescribeStream DescribeStreamSummary ListStreams"), ...of("kms", "DescribeKey ListAliases"),
+  ...of("lambda", "ListEventSourceMappings ListFunctions"),
 ];
-const useTables = [
-  "dynamodb:*", "application-autoscaling:*", ...of("cloudwatch", "PutMetricAlarm DeleteAlarms"), ...readNeighbours,
+/** AmazonDynamoDBFullAccess_v2 lacks these. */
+const readMoreNeighbours = [
+  ...of("cloudwatch", "DescribeAlarmHistory DescribeAlarmsForMetric ListMetrics"), "iam:GetRole",
+  "lambda:GetFunctionConfiguration",
 ];
+const readInsights = {
+  Action: "cloudwatch:GetInsightRuleReport",
+  Resource: "arn:aws:cloudwatch:*:*:insight-rule/DynamoDBContributorInsights*",
+};
+const createServiceRoles = {
+  Action: "iam:CreateServiceLinkedRole",
+  Condition: { StringEquals: { "iam:AWSServiceName": [
+    "replication.dynamodb", "dax", "dynamodb.application-autoscaling", "contributorinsights.dynamodb",
+    "kinesisreplication.dynamodb",
+  ].map((service) => `${service}.amazonaws.com`) } },
+};
+
+/** The statements of a policy that have a resource or a condition. */
+const narrowStatementsByName: Readonly<Record<string, readonly object[]>> = {
+  AmazonDynamoDBFullAccess: [readInsights, createServiceRoles, {
+    Action: "iam:PassRole",
+    Condition: { StringLike: { "iam:PassedToService": [
+      "application-autoscaling.amazonaws.com", "application-autoscaling.amazonaws.com.cn", "dax.amazonaws.com",
+    ] } },
+  }],
+  AmazonDynamoDBFullAccess_v2: [readInsights, createServiceRoles, {
+    Action: changeScaling, Condition: { StringEquals: { "application-autoscaling:service-namespace": "dynamodb" } },
+  }],
+  AmazonDynamoDBReadOnlyAccess: [readInsights],
+};
 
 /** A policy's id comes from its place, so new ones go last. */
 const actionsByName: Readonly<Record<string, readonly string[]>> = {
   AdministratorAccess: ["*"],
   AmazonDynamoDBFullAccess: [
-    ...useTables, ...of("lambda", "CreateEventSourceMapping DeleteEventSourceMapping ListEventSourceMappings"),
+    "dynamodb:*", ...readNeighbours, ...readMoreNeighbours, ...changeScaling,
+    ...of("cloudwatch", "DeleteAlarms PutMetricAlarm"),
+    ...of("lambda", "CreateEventSourceMapping CreateFunction DeleteEventSourceMapping DeleteFunction"),
   ],
-  AmazonDynamoDBFullAccess_v2: useTables,
-  AmazonDynamoDBReadOnlyAccess: [...readTables, ...readNeighbours, "lambda:ListEventSourceMappings"],
+  AmazonDynamoDBFullAccess_v2: ["dynamodb:*", ...readNeighbours],
+  AmazonDynamoDBReadOnlyAccess: [...readTables, ...readNeighbours, ...readMoreNeighbours],
   AmazonKinesisFullAccess: ["kinesis:*"],
   AWSCloudTrail_ReadOnlyAccess: of("cloudtrail", "Get* Describe* List* LookupEvents"),
   IAMFullAccess: ["iam:*"],
@@ -48,7 +84,9 @@ const actionsByName: Readonly<Record<string, readonly string[]>> = {
 
 export const awsPolicies = Object.entries(actionsByName).map(([fullName, Action], at): ManagedPolicy => {
   const cut = fullName.indexOf("/") + 1;
-  const document = JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", Action, Resource: "*" }] });
+  const Statement = [{ Action }, ...narrowStatementsByName[fullName] ?? []]
+    .map((statement) => ({ Effect: "Allow", Resource: "*", ...statement }));
+  const document = JSON.stringify({ Version: "2012-10-17", Statement });
   return {
     kind: "policy", isOfAws: true, name: fullName.slice(cut), path: `/${fullName.slice(0, cut)}`,
     id: `ANPA${String(at).padStart(17, "A")}`, createdAt: 0, tags: {},

@@ -26,6 +26,8 @@ export interface AccessKey {
   readonly secret: string;
   readonly status: "Active" | "Inactive";
   readonly createdAt: number;
+  /** Absent: no use is recorded. */
+  readonly lastUse?: { readonly at: number; readonly service: string; readonly region: string };
 }
 
 export interface User extends WithPolicies {
@@ -86,6 +88,8 @@ export interface Trail {
   readonly isMultiRegion?: boolean;
   /** True: it does not get the calls of IAM and STS. */
   readonly omitsGlobalServices?: boolean;
+  /** Settings that are stored and reported, but have no effect. Absent in older records. */
+  readonly inactiveSettings?: Readonly<Record<string, string | boolean | undefined>>;
   readonly selectors: {
     readonly EventSelectors?: readonly BasicSelector[];
     readonly AdvancedEventSelectors?: readonly {

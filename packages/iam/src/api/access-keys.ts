@@ -1,7 +1,7 @@
 // IAM's operations on the access keys of users. A secret is told once, when its key is made.
 import type { AccessKey, User } from "../account/records.ts";
 import { checkQuota, newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
-import { namedOrCallingUser } from "./entities.ts";
+import { namedHolder, namedOrCallingUser } from "./entities.ts";
 
 export const accessKeyOperations: Operations = {
   CreateAccessKey(call) {
@@ -16,6 +16,18 @@ export const accessKeyOperations: Operations = {
     const user = namedOrCallingUser(call);
     return { AccessKeyMetadata: user.keys.map((key) => describeKey(user, key)), IsTruncated: false };
   },
+  GetAccessKeyLastUsed(call) {
+    const id = call.input.text("AccessKeyId");
+    const found = call.account.key(id);
+    if (found === undefined) {
+      call.authorize("*");
+      throw noSuchKey(id);
+    }
+    const { name } = namedHolder(call, "user", { name: found.user.name });
+    const { at, service = "N/A", region = "N/A" } = found.key.lastUse ?? {};
+    const LastUsedDate = at === undefined ? undefined : new Date(at);
+    return { UserName: name, AccessKeyLastUsed: { LastUsedDate, ServiceName: service, Region: region } };
+  },
   UpdateAccessKey: (call) =>
     replaceKey(call, (key) => [{ ...key, status: call.input.choice("Status", ["Active", "Inactive"]) }]),
   DeleteAccessKey: (call) => replaceKey(call, () => []),
@@ -28,8 +40,10 @@ function describeKey({ name }: User, { id, status, createdAt }: AccessKey): obje
 function replaceKey(call: Call, replace: (key: AccessKey) => readonly AccessKey[]): void {
   const user = namedOrCallingUser(call);
   const id = call.input.text("AccessKeyId");
-  if (user.keys.every((key) => key.id !== id)) {
-    throw refusal("NoSuchEntity", `The Access Key with id ${id} cannot be found.`);
-  }
+  if (user.keys.every((key) => key.id !== id)) throw noSuchKey(id);
   call.put({ ...user, keys: user.keys.flatMap((key) => (key.id === id ? replace(key) : key)) });
+}
+
+function noSuchKey(id: string): Error {
+  return refusal("NoSuchEntity", `The Access Key with id ${id} cannot be found.`);
 }

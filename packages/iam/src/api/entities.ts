@@ -2,7 +2,7 @@
 // making a new one, and describing one. Permission comes first, so that a stranger does not learn what exists.
 import type { Holder, ManagedPolicy, RecordOf, Tags } from "../account/records.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
-import { readPolicy, type Policy, type PolicyKind } from "../policy/policy.ts";
+import { readNewPolicy, type Policy, type PolicyKind } from "../policy/policy.ts";
 import { keysOf, requestTagKeys, tagKey, type ContextKeys } from "../policy/question.ts";
 import { checkQuota, newId, refusal, type Call } from "./call.ts";
 
@@ -101,7 +101,7 @@ export function underPath<Found extends Entity>({ input }: Call, entities: reado
 /** Throws IAM's error for a document that is no policy. */
 export function checkedPolicy(text: string, kind: PolicyKind, name = "", code = "MalformedPolicyDocument"): Policy {
   try {
-    return readPolicy(text, { name, kind });
+    return readNewPolicy(text, { name, kind });
   } catch (error) {
     throw error instanceof MalformedPolicy ? refusal(code, error.message) : error;
   }

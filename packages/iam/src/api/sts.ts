@@ -5,7 +5,7 @@ import { identityOf } from "../account/identity.ts";
 import type { Holder, Role, Seal, Tags } from "../account/records.ts";
 import { sealSession, type Session } from "../account/sessions.ts";
 import type { Guard } from "../policy/evaluate.ts";
-import type { Policy } from "../policy/policy.ts";
+import { readPolicy, type Policy } from "../policy/policy.ts";
 import { keysOf, requestTagKeys, type ContextKeys } from "../policy/question.ts";
 import { newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, resourceTag } from "./entities.ts";
@@ -60,7 +60,7 @@ function claimsOf({ input, caller: { session } }: Call) {
 function trustingRole(call: Call, { name, sourceIdentity, tags, transitiveTags }: ReturnType<typeof claimsOf>): Role {
   const arn = call.input.text("RoleArn");
   const role = call.account.holderAt(arn);
-  const policy = role?.kind === "role" ? checkedPolicy(role.trust, "trust", role.name) : trustsNobody;
+  const policy = role?.kind === "role" ? readPolicy(role.trust, { kind: "trust", name: role.name }) : trustsNobody;
   const guard: Guard = { layer: "role trust policy", policy };
   const own = keysOf([
     ["sts:ExternalId", call.input.maybeText("ExternalId")], ["sts:RoleSessionName", name],

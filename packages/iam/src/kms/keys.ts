@@ -3,6 +3,7 @@ import { refusal } from "../api/call.ts";
 import { Input } from "../api/input.ts";
 import { evaluate } from "../policy/evaluate.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
+import { readNewPolicy } from "../policy/policy.ts";
 import { rootArn } from "../policy/principals.ts";
 import { requestTagKeys } from "../policy/question.ts";
 import { allKeys, keyArn, keyIdFrom } from "./find-key.ts";
@@ -124,6 +125,7 @@ function withPolicy(call: KmsCall, before: KmsKey): KmsKey {
   const keys = (name: string) => caller.keys(name) ?? contextKeysOf(call, key)(name);
   const question = { action: "kms:PutKeyPolicy", resource: keyArn(call, key), keys };
   try {
+    readNewPolicy(key.policy, { name: key.name, kind: "resource" });
     const { decision } = evaluate(caller, question, guardOf(key));
     if (decision === "allowed" || input.flag("BypassPolicyLockoutSafetyCheck")) return key;
     throw new MalformedPolicy("The new key policy will not allow you to update the key policy in the future.");

@@ -1,6 +1,7 @@
 // Reads a policy document, checks it against IAM's grammar, and compiles its statements into tests. An element that the
 // grammar does not have is refused: a misspelt Condition must not widen what a statement allows.
 import { isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
+import { duplicateKeyIn, readJsonTree } from "@azimuth/model/json-tree.ts";
 import { readConditions, type Condition } from "./conditions.ts";
 import { MalformedPolicy, syntaxError, textsOf } from "./malformed-policy.ts";
 import { readTemplate, wildcardMatcher, type Matcher } from "./patterns.ts";
@@ -38,7 +39,26 @@ const statementElements = [
   "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition",
 ];
 
-/** Throws a MalformedPolicy. */
+/** The limit of IAM's API, in characters. Each kind of policy has a lower quota too. */
+const lengthMax = 131_072;
+/** Levels of JSON; the grammar needs six. */
+const depthMax = 16;
+
+/**
+ * Reads a document that a request brings. It also rejects what `readPolicy` must accept in stored documents: a key that
+ * occurs twice in one object, of which only the last would take effect.
+ */
+export function readNewPolicy(text: string, options: Parameters<typeof readPolicy>[1]): Policy {
+  if (text.length > lengthMax) throw syntaxError(`A policy has at most ${lengthMax} characters`);
+  const tree = readJsonTree(text, depthMax);
+  if (tree.kind === "not-json") throw new MalformedPolicy(invalidJson);
+  if (tree.kind === "too-deep") throw syntaxError(`A policy is nested at most ${depthMax} levels deep`);
+  const duplicate = duplicateKeyIn(tree.root);
+  if (duplicate !== undefined) throw syntaxError(`The key ${duplicate} occurs twice in one object`);
+  return readPolicy(text, options);
+}
+
+/** Reads a stored document. Throws a MalformedPolicy. */
 export function readPolicy(text: string, { name, kind }: { readonly name: string; readonly kind: PolicyKind }): Policy {
   const { Version = "2008-10-17", Statement, Id = "" } = elementsOf(parse(text), ["Version", "Id", "Statement"]);
   if (Version !== "2012-10-17" && Version !== "2008-10-17") throw syntaxError("Version is 2012-10-17 or 2008-10-17");

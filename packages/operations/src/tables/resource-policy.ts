@@ -1,7 +1,7 @@
 // PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy, of tables and streams. The router checks the document;
 // the control plane keeps it in the table's definition, without white space, and compares revisions.
 import { MalformedPolicy } from "@azimuth/iam/policy/malformed-policy.ts";
-import { readPolicy } from "@azimuth/iam/policy/policy.ts";
+import { readNewPolicy } from "@azimuth/iam/policy/policy.ts";
 import { DynamoDbException, invalidParameter } from "@azimuth/model/exceptions.ts";
 import { policyNotFoundText, policyOwner } from "@azimuth/model/resource-policy.ts";
 import type { ParseContext } from "../operation.ts";
@@ -25,7 +25,7 @@ export function checkedResourcePolicy(text: string): string {
     throw invalidParameter(`Maximum policy size of ${policyBytesMax} bytes exceeded`);
   }
   try {
-    readPolicy(text, { name: "", kind: "resource" });
+    readNewPolicy(text, { name: "", kind: "resource" });
   } catch (error) {
     throw error instanceof MalformedPolicy ? invalidParameter(`Invalid policy document: ${error.message}`) : error;
   }

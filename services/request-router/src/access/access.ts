@@ -16,6 +16,7 @@ import { Authorizer } from "./authorizer.ts";
 import { companionNeeds } from "./companion-needs.ts";
 import { createExplainer } from "./explainer.ts";
 import type { Gate } from "./gate.ts";
+import { createKeyUsage } from "./key-usage.ts";
 import { createStrictCheck, type OwnHosts, type StrictDoors } from "./strict-signatures.ts";
 import { createTableGate, type TableGateDoors } from "./table-gate.ts";
 
@@ -54,6 +55,7 @@ export function createAccess(doors: AccessDoors): Access {
     ({ request, accessKeyId, identity: identity ?? keeper.copy.root, now });
   const parts = { ...doors, random, keeper, authorizer, tables, senderOf };
   const trail = new TrailWriter(parts);
+  const noteKeyUse = createKeyUsage(parts);
   return {
     authentication: {
       findKey(accessKeyId, token) {
@@ -66,6 +68,7 @@ export function createAccess(doors: AccessDoors): Access {
     gate: {
       ...withTableKeys(createTableGate(parts), parts),
       answered(request, { caller, operation: { name: operation }, input }, answer) {
+        noteKeyUse(caller, "dynamodb");
         if (!trail.takes(operation)) return;
         trail.noteOfTables(senderOf(request, caller), { service: "dynamodb", operation, input }, answer);
       },
@@ -75,7 +78,10 @@ export function createAccess(doors: AccessDoors): Access {
       authorize(sender, call) {
         if (isEnforced) for (const need of companionNeeds(call, tables)) authorizer.require(sender, need);
       },
-      answered: (sender, call, result) => trail.noteOfCompanion(sender, call, result),
+      answered(sender, call, result) {
+        noteKeyUse(sender, call.service);
+        trail.noteOfCompanion(sender, call, result);
+      },
     },
     services: [
       ...createIamAndSts(parts), createExplainer(parts), createCloudTrail({ ...parts, trail }), createKms(parts),

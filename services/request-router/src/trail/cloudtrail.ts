@@ -21,6 +21,8 @@ export interface CloudTrailDoors extends AccountServiceDoors {
   readonly accountId: string;
 }
 
+type InactiveSettings = NonNullable<Trail["inactiveSettings"]>;
+
 const target = "CloudTrail_20131101";
 const trailsMax = 5;
 const tagsMax = 50;
@@ -49,12 +51,19 @@ function trailOperations({ region, accountId, buckets, trail: writer }: CloudTra
     if (trail?.name === name) return trail;
     throw refusal("TrailNotFoundException", `Unknown trail: ${arnStart}${name} for the user: ${accountId}`);
   };
-  const describe = ({ name, bucket, prefix, selectors, isMultiRegion = false, omitsGlobalServices }: Trail) => ({
-    Name: name, TrailARN: arnStart + name, S3BucketName: bucket, S3KeyPrefix: prefix, HomeRegion: region,
-    IncludeGlobalServiceEvents: !omitsGlobalServices, IsMultiRegionTrail: isMultiRegion,
-    LogFileValidationEnabled: false,
-    HasCustomEventSelectors: JSON.stringify(selectors) !== JSON.stringify(managementOnly),
-  });
+  const describe = (trail: Trail) => {
+    const { name, bucket, prefix, selectors, isMultiRegion = false, omitsGlobalServices } = trail;
+    const { EnableLogFileValidation = false, ...others } = trail.inactiveSettings ?? {};
+    const topic = others["SnsTopicName"]?.toString();
+    return {
+      Name: name, TrailARN: arnStart + name, S3BucketName: bucket, S3KeyPrefix: prefix, HomeRegion: region,
+      IncludeGlobalServiceEvents: !omitsGlobalServices, IsMultiRegionTrail: isMultiRegion,
+      LogFileValidationEnabled: EnableLogFileValidation, IsOrganizationTrail: false, HasInsightSelectors: false,
+      HasCustomEventSelectors: JSON.stringify(selectors) !== JSON.stringify(managementOnly),
+      ...others,
+      SnsTopicARN: topic && (topic.startsWith("arn:") ? topic : `arn:aws:sns:${region}:${accountId}:${topic}`),
+    };
+  };
   const all = (call: Call) => {
     call.authorize("*");
     const names = call.input.texts("trailNameList", 100).map((name) => name.replace(arnStart, ""));
@@ -134,5 +143,18 @@ function placed(trail: Trail, input: Input, buckets: Buckets | undefined): Trail
   return {
     ...trail, bucket, prefix, isMultiRegion: input.flag("IsMultiRegionTrail", trail.isMultiRegion),
     omitsGlobalServices: !input.flag("IncludeGlobalServiceEvents", !trail.omitsGlobalServices),
+    inactiveSettings: inactiveSettingsIn(input, trail.inactiveSettings ?? {}),
+  };
+}
+
+/** A member that the call leaves out keeps its value, and an empty string removes it. */
+function inactiveSettingsIn(input: Input, before: InactiveSettings): InactiveSettings {
+  if (input.flag("IsOrganizationTrail")) {
+    throw refusal("OrganizationsNotInUseException", "The account is not a member of an organization.");
+  }
+  const texts = ["KmsKeyId", "SnsTopicName", "CloudWatchLogsLogGroupArn", "CloudWatchLogsRoleArn"];
+  return {
+    ...Object.fromEntries(texts.map((name) => [name, (input.maybeText(name) ?? before[name]) || undefined])),
+    EnableLogFileValidation: input.flag("EnableLogFileValidation", before["EnableLogFileValidation"] === true),
   };
 }

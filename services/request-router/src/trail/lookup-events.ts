@@ -7,7 +7,7 @@ import { refusal } from "@azimuth/iam/api/call.ts";
 import type { Input } from "@azimuth/iam/api/input.ts";
 import { failureOf } from "../outcomes.ts";
 import { fileSpanMs, type LogFiles } from "./log-files.ts";
-import type { TrailRecord } from "./trail-record.ts";
+import { timeOf, type TrailRecord } from "./trail-record.ts";
 import type { TrailWriter } from "./trail-writer.ts";
 
 const pageMax = 50;
@@ -63,8 +63,8 @@ async function find(files: LogFiles, search: ReturnType<typeof readSearch>, log:
     const records = began > latest ? [] : await files.read(key);
     if (records === undefined) log.warn("a file of the trail is damaged", { key });
     for (const [at, record] of (records ?? []).entries()) {
-      const time = Date.parse(record.eventTime);
-      const order = `${record.eventTime}_${String(at).padStart(5, "0")}_${record.eventID}`;
+      const time = timeOf(record);
+      const order = `${new Date(time).toISOString()}_${String(at).padStart(5, "0")}_${record.eventID}`;
       const isInRange = time >= start && time <= latest && (before === undefined || order < before);
       if (isInRange && matches(record)) found.push({ record, time, order });
     }

@@ -43,7 +43,7 @@ export function trailRecord(
   return {
     eventVersion: "1.10",
     userIdentity: userIdentity(sender),
-    eventTime: new Date(now).toISOString(),
+    eventTime: wholeSeconds(now),
     eventSource: `${service}.amazonaws.com`,
     eventName: operation.slice(0, textLengthMax),
     awsRegion: region,
@@ -55,7 +55,7 @@ export function trailRecord(
       : part(isData ? Object.fromEntries(keptOfDataCalls.map((name) => [name, input[name]])) : input),
     responseElements: isData || (readOnly && service !== "sts") ? null : part(call.output),
     requestID: request.id,
-    eventID,
+    eventID: eventID.slice(0, -3) + Math.floor(now % 1000).toString(16).padStart(3, "0"),
     readOnly,
     resources: call.resources.map((ARN) => ({ accountId, type: resourceType(ARN), ARN })),
     eventType: "AwsApiCall",
@@ -66,6 +66,19 @@ export function trailRecord(
   };
 }
 
+/**
+ * Returns the time of a record in milliseconds since 1970. CloudTrail's `eventTime` has whole seconds, so the last
+ * three hex digits of `eventID` hold the milliseconds, which order the records of several routers. Older records have
+ * them in `eventTime`.
+ */
+export function timeOf({ eventTime, eventID }: TrailRecord): number {
+  return Date.parse(eventTime) + (eventTime.includes(".") ? 0 : Number.parseInt(eventID.slice(-3), 16) % 1000);
+}
+
+function wholeSeconds(time: number): string {
+  return `${new Date(time).toISOString().slice(0, 19)}Z`;
+}
+
 function userIdentity({ accessKeyId, identity: { holder, session, userId, arn, roleArn, accountId } }: Sender) {
   return {
     type: holder === undefined ? "Root" : roleArn === undefined ? "IAMUser" : "AssumedRole",
@@ -74,7 +87,7 @@ function userIdentity({ accessKeyId, identity: { holder, session, userId, arn, r
     sessionContext: session && {
       sessionIssuer:
         roleArn && { type: "Role", principalId: holder?.id, arn: roleArn, accountId, userName: holder?.name },
-      attributes: { creationDate: new Date(session.issuedAt).toISOString(), mfaAuthenticated: "false" },
+      attributes: { creationDate: wholeSeconds(session.issuedAt), mfaAuthenticated: "false" },
       sourceIdentity: session.sourceIdentity,
     },
   };

@@ -92,8 +92,8 @@ const some: readonly Mutation[] = [
   {
     name: "take all records for handled of which a function reported one",
     file: `${consumers}/functions/batch-failures.ts`,
-    from: "  return places.includes(-1) ? 0 : Math.min(records.length, ...places);",
-    to: "  return places.includes(-1) ? 0 : Math.max(0, ...places);",
+    from: "    Math.min(first, placeByNumber.get(",
+    to: "    Math.max(first, placeByNumber.get(",
   },
 ];
 

@@ -12,6 +12,7 @@ import type { Requester } from "@azimuth/rpc/requests.ts";
 import type { Transport, TransportHandlers } from "@azimuth/rpc/transport.ts";
 import { createControlClient, type ControlClient } from "./control/control-client.ts";
 import type { MapFollower } from "./map/map-follower.ts";
+import { createMapSync, type SyncMap } from "./map/map-sync.ts";
 import { createMapWatchClient, type MapWatchClient } from "./map/map-watch-client.ts";
 import type { NodeNames } from "./map/node-names.ts";
 import { Routes } from "./map/routes.ts";
@@ -34,6 +35,7 @@ export interface ConnectionDoors {
 
 export class ClusterConnection {
   readonly controlClient: ControlClient;
+  readonly syncMap: SyncMap;
   readonly #doors: ConnectionDoors;
   readonly #watch: MapWatchClient;
 
@@ -44,6 +46,8 @@ export class ClusterConnection {
       clock, requester, candidates: names.controlNames, nameOfNode: names.nameOf, ...(outOfReach && { outOfReach }),
     });
     this.#watch = createMapWatchClient({ clock, log, requester, follower, candidates: names.watchCandidates });
+    const refreshMap = (done: () => void): void => this.refreshMap(done);
+    this.syncMap = createMapSync({ clock, follower, controlClient: this.controlClient, refreshMap });
   }
 
   /** `others` gets every message but answers and changes of the map. */

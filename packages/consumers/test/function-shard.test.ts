@@ -183,3 +183,20 @@ test("several batches at a time keep the records of an item in order", async () 
   }
   assert.equal(new Set(succeeded).size, 12);
 });
+
+test("a function that reports failures and returns an empty list has succeeded", async () => {
+  const bench = new Bench({ reportsFailures: true });
+  bench.answer = () => ({ kind: "returned", output: [] });
+  bench.add(1, 2);
+  assert.equal(await bench.look(), "");
+  assert.deepEqual(bench.errors, [undefined]);
+});
+
+test("a bucket as the failure destination gets the event as its payload", async () => {
+  const bench = new Bench({ retries: 0, batchSize: 2, onFailure: "arn:aws:s3:::lost" });
+  bench.answer = failsWith(3);
+  bench.add(1, 2, 3, 4, 5);
+  assert.equal(await bench.look(5, 1000), "");
+  const { Records } = JSON.parse((bench.messages[0] as unknown as { payload: string }).payload) as { Records: Record[] };
+  assert.deepEqual(Records.map(({ dynamodb }) => dynamodb.SequenceNumber), ["3", "4"]);
+});

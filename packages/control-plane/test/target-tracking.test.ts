@@ -45,3 +45,14 @@ test("of two policies the one that asks for more counts", () => {
   assert.equal(scaledUnits({ ...target, policies }, 10, steady(9), now), 26);
   assert.equal(scaledUnits({ ...target, policies }, 40, steady(5), now), 15);
 });
+
+test("a cooldown does not hold back a larger scale-out, and a scale-out ends the cooldown of a scale-in", () => {
+  const policies = [{ ...policy, outCooldownSeconds: 600 }];
+  assert.equal(scaledUnits({ ...target, policies, scaledOutAt: now - 1000 }, 10, steady(14), now), 20);
+  assert.equal(scaledUnits({ ...target, scaledInAt: now - 2000, scaledOutAt: now - 1000 }, 20, steady(7), now), 10);
+});
+
+test("a low target scales in too, and a policy without scale-in does not hold back the others", () => {
+  assert.equal(scaledUnits({ ...target, policies: [{ ...policy, percent: 10 }] }, 100, steady(2), now), 20);
+  assert.equal(scaledUnits({ ...target, policies: [policy, { ...policy, isInDisabled: true }] }, 20, steady(7), now), 10);
+});

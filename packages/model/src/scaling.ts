@@ -15,6 +15,10 @@ export interface ScalableTarget {
   readonly isInSuspended: boolean;
   readonly isScheduledSuspended: boolean;
   readonly policies: readonly ScalingPolicy[];
+  /** Absent in older records. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /** Counts the changes through the API; the control plane sets it. Absent in older records. */
+  readonly revision?: number;
   /** When it last changed the capacity. */
   readonly scaledOutAt?: number;
   readonly scaledInAt?: number;
@@ -37,4 +41,9 @@ export function isSameTarget(
   left: Pick<ScalableTarget, "index" | "direction">, right: Pick<ScalableTarget, "index" | "direction">,
 ): boolean {
   return (left.index ?? undefined) === (right.index ?? undefined) && left.direction === right.direction;
+}
+
+/** Differs after every change through the API, and is empty for a target that is not registered. */
+export function versionOfTarget(target: ScalableTarget | undefined): string {
+  return target === undefined ? "" : `${target.arn}#${target.revision ?? 0}`;
 }

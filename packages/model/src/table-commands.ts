@@ -133,6 +133,8 @@ export interface SetScalingCommand {
   readonly whose: Pick<ScalableTarget, "index" | "direction">;
   /** Absent: no longer. */
   readonly target?: ScalableTarget | undefined;
+  /** The command is ignored unless the stored target has this `versionOfTarget`. Absent: it is unconditional. */
+  readonly expected?: string;
 }
 
 export interface SetInsightsCommand {

@@ -11,6 +11,7 @@ import { sessionTokenOf } from "@azimuth/auth/credentials.ts";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest, type VerifyResult } from "@azimuth/auth/verify-request.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import type { Identity } from "@azimuth/iam/account/identity.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { StrictCheck } from "./access/strict-signatures.ts";
@@ -44,6 +45,8 @@ export interface AuthenticatorDoors {
   readonly region: string;
   /** Asks for what is new in the map; `done` runs when the answer has come or no process answered. */
   refreshMap(done: () => void): void;
+  /** Takes the place of `refreshMap` while the control plane has a leader, whose followers may lack a new key. */
+  readonly syncMap?: SyncMap;
   /** The key of a user or a session, which the map's root keys are not. Throws for a session that has expired. */
   findKey?(accessKeyId: string, sessionToken: string): KeyHolder | undefined;
   readonly strictCheck?: StrictCheck | undefined;
@@ -94,7 +97,8 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
 }
 
 /** The promise settles when all keys are known that there were at the call; it is rejected when that cannot be told. */
-function createKeyLearner({ clock, follower, refreshMap, patienceMs }: AuthenticatorDoors): () => Promise<void> {
+function createKeyLearner(doors: AuthenticatorDoors): () => Promise<void> {
+  const { clock, follower, refreshMap, syncMap, patienceMs } = doors;
   let next: Promise<void> | undefined;
   let quietUntil = 0;
 
@@ -111,10 +115,11 @@ function createKeyLearner({ clock, follower, refreshMap, patienceMs }: Authentic
 
   /** Shared by all requests that come before it begins. */
   const nextRefresh = (): Promise<void> => {
-    next ??= promised<void>((begin) => clock.after(Math.max(0, quietUntil - clock.now()), () => begin())).then(() => {
+    const waitMs = Math.max(0, quietUntil - clock.now());
+    next ??= promised<void>((begin) => clock.after(waitMs, () => begin())).then(async () => {
       next = undefined;
       quietUntil = clock.now() + refreshPauseMs;
-      return promised<void>((done) => refreshMap(() => done()));
+      if (syncMap === undefined || !await syncMap(optionalSyncMs)) await promised<void>(refreshMap);
     });
     return next;
   };

@@ -2,6 +2,7 @@
 // request-router.ts supplies the real ones, tests supply their own.
 import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import type { SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -32,6 +33,8 @@ export interface PipelineDoors {
   /** Absent: every caller may do everything, and there is no trail. */
   readonly gate?: Gate;
   readonly catalog: TableCatalog;
+  /** Absent: this router's copy of the map is taken as it is. */
+  readonly syncMap?: SyncMap;
   readonly dispatcher: Dispatcher;
   /** Of a table or global index, as this router's map knows them, in the order of their tokens. */
   partitionsOf(tableId: number): readonly PartitionRecord[];

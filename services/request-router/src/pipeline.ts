@@ -5,6 +5,7 @@
 // Every way out is a response: the operation's JSON, or a DynamoDbException as DynamoDB words it.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { AnsweringReplica, DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { optionalSyncMs } from "@azimuth/cluster/map/map-sync.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
@@ -19,7 +20,7 @@ import type { PipelineDoors } from "./pipeline-doors.ts";
 import { beginPassage, type Passage } from "./record/passage.ts";
 import { attemptsPerClientAttempt, hasClientToken, newIdentity, requestIdentity } from "./request-token.ts";
 import type { RouterRequest } from "./router-request.ts";
-import { executeControl } from "./table-requests.ts";
+import { executeControl, needsCurrentMap } from "./table-requests.ts";
 import { executeTransactGet, executeTransactWrite } from "./transactions.ts";
 import { executeSearch } from "./vector-search.ts";
 
@@ -92,6 +93,7 @@ async function inTurn(
     };
     const trace = request.id;
     const deadlineMs = doors.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
+    if (!isForItems && needsCurrentMap(operation.name, input)) await doors.syncMap?.(optionalSyncMs);
     // Parts of a batch may be done when a first plan fails: they are found done by the attempts of the second. A
     // transaction that found a table gone is over, and the second plan begins another.
     for (let firstAttempt = attempt; ; firstAttempt += attemptsPerPlan) {

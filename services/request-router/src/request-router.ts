@@ -131,7 +131,7 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
   const connection = new ClusterConnection({
     clock, log, transport, requester, follower, members: config.members, names, outOfReach,
   });
-  const { controlClient } = connection;
+  const { controlClient, syncMap } = connection;
   const refreshMap = (done: () => void): void => connection.refreshMap(done);
   const patience = { tablePatienceMs: config.noTableWait === true ? 0 : tablePatienceMs };
   const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, ...patience });
@@ -149,7 +149,7 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
   const recorder = createRecorder(doors.clock, config);
   const own = {
     clock, steadyClock: doors.clock, log, random, follower, controlClient, refreshMap, region, accountId, catalog,
-    dispatcher, router: config.name,
+    dispatcher, router: config.name, syncMap,
   };
   const { authentication: enabled, ownHosts } = config;
   const access = createAccess({ ...doors, ...own, isEnforced: enabled, ownHosts, buckets: doors.buckets });
@@ -164,7 +164,7 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
     ...own, kinesis, authenticate, series, recorder, importErrors: transfers, readers, mappings, access,
   });
   const handle = createPipeline({
-    transfers, recorder, clock, log, authenticate, catalog, controlClient, deadlineMs, ...patience,
+    transfers, recorder, clock, log, syncMap, authenticate, catalog, controlClient, deadlineMs, ...patience,
     ...(faults === undefined ? {} : { disturber: createDisturber({ faults, clock, random: random.split("answers") }) }),
     stopwatch: doors.clock, random: random.split("request-tokens"), gate: access.gate,
     metrics: createRouterMetrics(doors.metrics, routerOperations.keys(), meter),

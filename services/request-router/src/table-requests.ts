@@ -5,6 +5,7 @@ import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { CreateTableCommand, TableCommand } from "@azimuth/model/table-commands.ts";
+import { objectIn } from "@azimuth/operations/permissions/need.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
 import { failureOf, pause, promised } from "./outcomes.ts";
 import type { PipelineDoors } from "./pipeline-doors.ts";
@@ -14,7 +15,18 @@ const reads: ReadonlySet<string> = new Set([
   "DescribeBackup", "DescribeRecovery", "DescribeTable", "ListBackups", "ListTables",
 ]);
 
+/** Management operations whose response comes from this router's copy of the map, or from a table found in it. */
+const readsOfMap = /^(ListStreams|DescribeStream|ListContributorInsights|(Describe|List)(Export|Import)s?)$/;
+
 const followUpsMax = 2;
+
+/** Whether the request could miss a change made through another router, such as a new stream or a new KMS key. */
+export function needsCurrentMap(operation: string, input: unknown): boolean {
+  const { SSESpecification, SSESpecificationOverride, TableCreationParameters } = objectIn(input);
+  const encryption = SSESpecification ?? SSESpecificationOverride
+    ?? objectIn(TableCreationParameters)["SSESpecification"];
+  return readsOfMap.test(operation) || objectIn(encryption)["KMSMasterKeyId"] !== undefined;
+}
 
 export async function executeControl(
   doors: PipelineDoors, { command, followUp, reply }: ControlPlan, context: DispatchContext,

@@ -67,6 +67,13 @@ test("an alarm may watch the one of its queries that returns data", async () => 
   assert.throws(() => parseAlarm({ ...alarm, Metrics: [...Metrics, { Id: "other", Expression: "reads" }] }), /Exactly one element/);
 });
 
+test("an alarm on a percentile that ignores low sample counts keeps its state", async () => {
+  const percentile = { Statistic: undefined, ExtendedStatistic: "p99" };
+  assert.equal(await stateOf({ ...percentile, EvaluateLowSampleCountPercentile: "ignore" }, 9, 9, 9), undefined);
+  assert.notEqual(await stateOf({ ...percentile, EvaluateLowSampleCountPercentile: "evaluate" }, 9, 9, 9), undefined);
+  assert.equal(parseAlarm({ ...alarm, EvaluateLowSampleCountPercentile: "ignore" }).told["EvaluateLowSampleCountPercentile"], "ignore");
+});
+
 test("what cannot be watched is refused", () => {
   const longest = { EvaluationPeriods: 7, DatapointsToAlarm: 7, Period: 86_400, AlarmName: "a".repeat(255) };
   assert.equal(parseAlarm({ ...alarm, ...longest }).periodMs, 86_400_000);

@@ -26,6 +26,7 @@ interface Answer {
 function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlResult) {
   const follower = new MapFollower();
   let revision = 0;
+  let isGone = false;
   const publish = (table: TableDefinition): void => void follower.applyDelta({
     clusterId: "c", since: 0, revision: ++revision, full: true, nextTable: 9, nextPartition: 8, control: undefined as never,
     nodes: [], tables: [table], partitions: [], credentials: [],
@@ -35,10 +36,14 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
   publish(orders);
   const companion = createAutoScaling({
     clock: new ManualClock(), random: createSeededRandom("scaling"), follower, region: "eu-west-1", accountId: "123456789012",
-    refreshMap: (done) => done(),
+    syncMap: async () => true,
     controlClient: {
       send(command, _options, done) {
+        if (command.operation === "DescribeTable") {
+          return done({ status: "ok", outcome: command.name === "Orders" && !isGone ? { table: orders } : {} });
+        }
         assert.ok(command.operation === "SetScaling");
+        isGone = answer?.status === "ok";
         if (answer !== undefined) return done(answer);
         const others = (orders.scaling ?? []).filter((each) => !isSameTarget(each, command.whose));
         orders = { ...orders, scaling: command.target === undefined ? others : [...others, command.target] };
@@ -118,7 +123,7 @@ test("what cannot be scaled is refused with the service's exceptions", async () 
   }
 });
 
-test("a policy tracks from 20 to 90 percent of the units that it is for, and nothing else", async () => {
+test("a policy tracks from 10 to 90 percent of the units that it is for, and nothing else", async () => {
   const send = scalingBench();
   assert.equal((await send("RegisterScalableTarget", { ...table, MinCapacity: 5, MaxCapacity: 5 })).status, 200);
   const put = async (change: object, more: object = {}): Promise<string | undefined> => {
@@ -126,8 +131,10 @@ test("a policy tracks from 20 to 90 percent of the units that it is for, and not
     const policy = { ...table, ...tracking, TargetTrackingScalingPolicyConfiguration, ...more };
     return (await send("PutScalingPolicy", policy)).message;
   };
-  for (const TargetValue of [20, 90]) assert.equal(await put({ TargetValue }), undefined);
-  for (const TargetValue of [19.9, 90.1]) assert.match(await put({ TargetValue }) ?? "", /between 20 and 90 percent/);
+  for (const TargetValue of [10, 90]) assert.equal(await put({ TargetValue }), undefined);
+  for (const TargetValue of [9.9, 90.1]) assert.match(await put({ TargetValue }) ?? "", /between '10.0' and '90.0', but was/);
+  assert.match(await put({}, { PolicyName: "second" }) ?? "", /^Only one TargetTrackingScaling policy/);
+  assert.match(await put({ ScaleInCooldown: -1 }) ?? "", /^ScaleInCooldown must be at least 0/);
   assert.match(await put({ TargetValue: null }) ?? "", /with a TargetValue must be specified/);
   assert.match(await put({ PredefinedMetricSpecification: undefined }) ?? "", /^CustomizedMetricSpecification: not supported/);
   const PredefinedMetricSpecification = { PredefinedMetricType: "DynamoDBReadCapacityUtilization" };

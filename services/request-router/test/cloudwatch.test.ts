@@ -126,7 +126,17 @@ test("expressions calculate with the series of other queries", async () => {
   };
   assert.match(await resultOf(`${"(".repeat(50)}reads${")".repeat(50)}`), /nested too deeply/);
   assert.deepEqual(await resultOf("reads / PERIOD(reads)"), [1, 2, 4]);
-  assert.deepEqual(await resultOf("throttles / reads * 100"), [2.5]);
+  assert.deepEqual(await resultOf("throttles / reads * 100"), [0, 2.5, 0], "a missing point counts as 0");
+  for (const [expression, values] of [
+    ["reads + throttles", [60, 123, 240]], ["reads / throttles", [40]], ["AVG([reads, throttles])", [30, 61.5, 120]],
+    ["reads > 100 AND FILL(throttles, 0) < 1", [0, 0, 1]], ["reads == 60 || throttles != 0", [1, 1, 0]],
+    ["IF(reads > 100, throttles)", [3, 0]], ["IF(reads < 100, 1, throttles)", [1, 3]], ["IF(0, reads)", []],
+    ["SUM(METRICS())", [60, 123, 240]], ['SUM(METRICS("thrott") * 2)', [6]], ["reads / METRIC_COUNT(METRICS())", [30, 60, 120]],
+    ["FILL(throttles, REPEAT)", [3, 3, 3]], ["FILL(throttles, reads)", [60, 3, 240]],
+    ["FILL(IF(reads != 120, reads), LINEAR)", [60, 150, 240]], ["RATE(reads)", [1, 2]], ["DIFF(reads)", [60, 120]],
+    ["RUNNING_SUM(reads)", [60, 180, 420]], ["ABS(CEIL(-reads / 50))", [1, 2, 4]], ["TIME_SERIES(1.5e1)", [15, 15, 15]],
+    ["DATAPOINT_COUNT(METRICS())", [1, 2, 1]], ["STDDEV([reads, reads * 3])", [60, 120, 240]], ["LAST(METRICS())", [3]],
+  ] as const) assert.deepEqual(await resultOf(expression), values, expression);
   assert.deepEqual(await resultOf("-(FILL(throttles, 0) - 2 ^ 3)"), [8, 5, 8]);
   assert.deepEqual(await resultOf("SUM([reads, throttles])"), [60, 123, 240]);
   assert.deepEqual(await resultOf("reads / AVG(reads) * 7"), [3, 6, 12]);
@@ -139,11 +149,25 @@ test("expressions calculate with the series of other queries", async () => {
   for (const [expression, message] of [
     ["ANOMALY_DETECTION_BAND(reads)", /^The function ANOMALY_DETECTION_BAND: not supported/],
     ["SUM(reads, reads)", /SUM has other arguments/], ["FILL(reads)", /FILL has other arguments/], ["AVG()", /AVG has other arguments/],
-    ["(reads", /"\)" is missing/], ["[reads] + 1", /Arithmetic on lists/], ["SUM([reads, 1])", /time series only/],
-    ["SUM(reads)", /must give one time series/], ["reads +", /ends too early/], ["e + 1", /depends on itself/],
+    ["(reads", /"\)" is missing/], ["[reads] + [reads]", /at most one list/], ["SUM([reads, 1])", /time series only/],
+    ["SUM(reads)", /must give a time series/], ["reads +", /ends too early/], ["e + 1", /depends on itself/],
     ["reads reads", /not expected/], ["other", /no query with the id other/], ["reads $", /"\$" is not understood/],
-    [`${"(".repeat(900)}reads`, /nested too deeply/], ["-".repeat(2000), /nested too deeply/],
+    [`${"(".repeat(900)}reads`, /nested too deeply/], ["-".repeat(2000), /the limit is 50 levels/],
+    [`reads${" + 1".repeat(511)}`, /at most 2048 characters/],
   ] as const) assert.match(await resultOf(expression), message);
+});
+
+test("an expression that gives a list has a result for each series, and the work of a request is bounded", async () => {
+  const reads = { Id: "q0", ReturnData: false, ...statOf("ConsumedReadCapacityUnits") };
+  const ask = (queries: readonly object[], times = span) => sendJson("GetMetricData", { ...times, MetricDataQueries: [reads, ...queries] });
+  const { MetricDataResults } = await ask([{ Id: "all", Label: "Twice", Expression: "[q0, q0] * 2" }]);
+  assert.deepEqual(MetricDataResults.map(({ Label }: { readonly Label: string }) => Label),
+    Array(2).fill("Twice ConsumedReadCapacityUnits"));
+  const filled = await ask([{ Id: "e", Expression: "FILL(q0, 0)" }], { ...span, EndTime: 4e9 });
+  assert.match(filled.message, /at most 1000000 data points/);
+  const chain = Array.from({ length: 499 }, (_, at) =>
+    ({ Id: `q${499 - at}`, ReturnData: at === 0, Expression: `${"(".repeat(45)}q${498 - at}${")".repeat(45)}` }));
+  assert.deepEqual((await ask(chain)).MetricDataResults[0].Values, [240, 120, 60]);
 });
 
 test("FILL gives a value for each period of the time that was asked for", async () => {

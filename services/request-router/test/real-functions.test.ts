@@ -5,7 +5,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { after, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Answer, FunctionDoor } from "@azimuth/consumers/functions/function-door.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealFunctions } from "../src/functions/real-functions.ts";
@@ -98,4 +100,25 @@ test("an HTTP function is posted the event; statuses and Lambda's errors are und
   await new Promise((resolve) => server.close(resolve));
   assert.equal((await call(door, "well")).kind, "unreachable");
   assert.equal(await door.send("web", {}), false);
+});
+
+test("Lambda's runtime interface emulator gets one call at a time, and its timeout is a failure", async () => {
+  let isBusy = false;
+  // As the emulator does, it responds with an empty 400 while it has a call, and with plain text to a timeout.
+  const server = createServer(async (request, response) => {
+    if (isBusy) return void response.writeHead(400).end();
+    isBusy = true;
+    const { what } = await json(request) as { readonly what?: string };
+    await delay(10);
+    isBusy = false;
+    if (what === "reserved") response.writeHead(400).end();
+    else response.end(what === "slow" ? "Task timed out after 3.00 seconds" : "null");
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  after(() => server.close());
+  const door = open({ image: `http://127.0.0.1:${(server.address() as AddressInfo).port}/2015-03-31/functions/function/invocations` });
+  assert.deepEqual(await call(door, "image", { what: "slow" }), { kind: "failed", error: "Task timed out after 3.00 seconds" });
+  const answers = await Promise.all([1, 2, 3, 4].map(() => call(door, "image")));
+  assert.deepEqual(answers.map(({ kind }) => kind), Array(4).fill("returned"));
+  assert.equal((await call(door, "image", { what: "reserved" })).kind, "unreachable", "another router's call costs no attempt");
 });

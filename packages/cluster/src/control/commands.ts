@@ -187,6 +187,8 @@ export interface ControlOutcome extends TableCommandOutcome {
   readonly credential?: CredentialRecord;
   /** ChangeAccount: the version after it. */
   readonly accountVersion?: number;
+  /** ListTables: a revision of the map that has every change acknowledged before the command. */
+  readonly mapRevision?: number;
   /** DrawCapacity. */
   readonly grants?: Grants;
   /** A command that came too late and changed nothing. */

@@ -5,12 +5,13 @@ import type { StreamRecord } from "../stream-source.ts";
 /** How many records are done with, from the first on. */
 export function handledOf(output: unknown, records: readonly StreamRecord[]): number {
   if (output === undefined || output === null || output === "") return records.length;
-  if (typeof output !== "object" || Array.isArray(output)) return 0;
+  if (Array.isArray(output)) return output.length === 0 ? records.length : 0;
+  if (typeof output !== "object") return 0;
   const { batchItemFailures: failures } = output as { readonly batchItemFailures?: unknown };
   if (failures === undefined || failures === null) return records.length;
   if (!Array.isArray(failures)) return 0;
-  const places = failures.map((failure: { readonly itemIdentifier?: unknown } | null) =>
-    records.findIndex(({ dynamodb }) => dynamodb.SequenceNumber === failure?.itemIdentifier));
-  // One that names no record says that nothing can be relied on.
-  return places.includes(-1) ? 0 : Math.min(records.length, ...places);
+  const placeByNumber = new Map<unknown, number>(records.map(({ dynamodb }, at) => [dynamodb.SequenceNumber, at]));
+  // A failure that names no record fails the whole batch.
+  return failures.reduce((first: number, failure: { readonly itemIdentifier?: unknown } | null) =>
+    Math.min(first, placeByNumber.get(failure?.itemIdentifier) ?? 0), records.length);
 }

@@ -1,9 +1,12 @@
 // The patterns by which an event source mapping says which records its function gets, in the language of EventBridge:
 //
-//   {"eventName": ["INSERT"], "dynamodb": {"NewImage": {"price": {"N": [{"numeric": [">", 100]}]}}}}
+//   {"eventName": ["INSERT"], "dynamodb": {"NewImage": {"name": {"S": [{"prefix": "Nina"}]}}}}
 //
-// An object has to match in every member, a list in one of its elements. DynamoDB's numbers are texts in a record, so
-// `numeric` also takes a text that is a number. Source: Lambda's developer guide, "Filter rule syntax".
+// An object has to match in every member, a list in one of its rules. Rules see only leaves: to a rule, an object is
+// an absent value. DynamoDB's numbers are strings in a record, so `numeric` never matches an attribute. Objects under
+// the same key are combined, as in the guide's example of a Boolean AND.
+// Source: Lambda's developer guide, "Filter rule syntax" and "Using event filtering with a DynamoDB event source".
+import { entriesOf, readJsonTree, valueOf, type JsonNode, type JsonObjectNode } from "@azimuth/model/json-tree.ts";
 
 export type Matches = (value: unknown) => boolean;
 
@@ -15,46 +18,67 @@ type Json = Readonly<Record<string, unknown>>;
 /** Of a member that is not there. */
 const absent = Symbol("absent");
 
-export function compilePattern(text: string): Matches {
-  let pattern: unknown;
-  try {
-    pattern = JSON.parse(text);
-  } catch {
-    throw new PatternError("it is not JSON");
-  }
-  if (!isObject(pattern)) throw new PatternError("it is not an object");
-  return compileObject(pattern);
+/** Stored patterns are compiled without `depthMax`, because they may be older than the limit. */
+export function compilePattern(text: string, depthMax = Infinity): Matches {
+  const tree = readJsonTree(text, depthMax);
+  if (tree.kind === "not-json") throw new PatternError("it is not JSON");
+  if (tree.kind === "too-deep") throw new PatternError(`it is nested more than ${depthMax} levels deep`);
+  if (tree.root.type !== "Object") throw new PatternError("it is not an object");
+  return compileObject([tree.root]);
 }
 
-function compileObject(pattern: Json): Matches {
-  const members = Object.entries(pattern).map(([name, wanted]): Matches => {
-    if (name === "$or") return compileOr(wanted);
+function compileObject(patterns: readonly JsonObjectNode[]): Matches {
+  const members = Array.from(Map.groupBy(patterns.flatMap(entriesOf), ([name]) => name), ([name, entries]): Matches => {
+    const wanted = entries.map(([, node]) => node);
+    if (name === "$or") return compileOr(wanted.at(-1)!);
     const matches = compileMember(name, wanted);
-    return (value) => matches(isObject(value) && Object.hasOwn(value, name) ? value[name] : absent);
+    return (value) => matches(memberOf(value, name));
   });
   if (members.length === 0) throw new PatternError("an object in it is empty");
   const isMatch: Matches = (value) => members.every((matches) => matches(value));
-  return (value) => (Array.isArray(value) ? value.some(isMatch) : isMatch(value));
+  // A pattern that asks only for absence must hold for every element of a list; any other needs one element.
+  const isForAll = patterns.every(asksOnlyForAbsence);
+  return (value) => {
+    if (!Array.isArray(value)) return isMatch(value);
+    return value.length === 0 ? isMatch(absent) : isForAll ? value.every(isMatch) : value.some(isMatch);
+  };
 }
 
-function compileOr(wanted: unknown): Matches {
-  if (!Array.isArray(wanted) || wanted.length < 2) throw new PatternError("$or is a list of two or more patterns");
-  const patterns = wanted.map((pattern: unknown) => {
-    if (!isObject(pattern)) throw new PatternError("$or is a list of patterns");
-    return compileObject(pattern);
+function asksOnlyForAbsence(node: JsonNode): boolean {
+  if (node.type === "Object") return entriesOf(node).every(([, inner]) => asksOnlyForAbsence(inner));
+  return JSON.stringify(valueOf(node)) === `[{"exists":false}]`;
+}
+
+/** A name with dots also stands for a path. */
+function memberOf(value: unknown, name: string): unknown {
+  const step = (from: unknown, key: string): unknown =>
+    isObject(from) && Object.hasOwn(from, key) ? from[key] : absent;
+  const direct = step(value, name);
+  return direct === absent && name.includes(".") ? name.split(".").reduce(step, value) : direct;
+}
+
+function compileOr(wanted: JsonNode): Matches {
+  if (wanted.type !== "Array" || wanted.elements.length < 2) {
+    throw new PatternError("$or is a list of two or more patterns");
+  }
+  const patterns = wanted.elements.map(({ value: pattern }) => {
+    if (pattern.type !== "Object") throw new PatternError("$or is a list of patterns");
+    return compileObject([pattern]);
   });
   return (value) => patterns.some((matches) => matches(value));
 }
 
-function compileMember(name: string, wanted: unknown): Matches {
-  if (isObject(wanted)) return compileObject(wanted);
-  if (!Array.isArray(wanted)) throw new PatternError(`"${name}" is neither an object nor a list`);
-  if (wanted.length === 0) throw new PatternError(`the list of "${name}" is empty`);
-  const rules = wanted.map(compileRule);
+/** `given`: every value that the name has in its object. Of several lists, the last one counts. */
+function compileMember(name: string, given: readonly JsonNode[]): Matches {
+  const last = given.at(-1)!;
+  if (last.type === "Object") return compileObject(given.filter((node) => node.type === "Object"));
+  if (last.type !== "Array") throw new PatternError(`"${name}" is neither an object nor a list`);
+  if (last.elements.length === 0) throw new PatternError(`the list of "${name}" is empty`);
+  const rules = last.elements.map(({ value }) => compileRule(valueOf(value)));
   return (value) => {
     // Of a list, such as a set of texts, one element is enough.
-    const values: readonly unknown[] = Array.isArray(value) ? value : [value];
-    return rules.some((matches) => values.some(matches));
+    const leaves = [value].flat().filter((each) => !isObject(each));
+    return rules.some((matches) => (leaves.length === 0 ? matches(absent) : leaves.some(matches)));
   };
 }
 
@@ -97,14 +121,32 @@ function compileText(operator: string, operand: unknown): Matches {
       return ofText((text) => text.endsWith(operand));
     case "equals-ignore-case":
       return ofText((text) => text.toLowerCase() === operand.toLowerCase());
-    case "wildcard": {
-      const parts = operand.split("*").map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
-      const form = new RegExp(`^${parts.join(".*")}$`, "s");
-      return ofText((text) => form.test(text));
-    }
+    case "wildcard":
+      return ofText(wildcardMatcher(operand));
     default:
       throw new PatternError(`there is no operator "${operator}"`);
   }
+}
+
+/** A backslash escapes a star or a backslash. Matching never backtracks, unlike a regular expression. */
+function wildcardMatcher(pattern: string): (text: string) => boolean {
+  const parts = [""];
+  for (const [token] of pattern.matchAll(/\\[*\\]|[^]/g)) {
+    if (token === "*") parts.push("");
+    else parts[parts.length - 1] += token.slice(-1);
+  }
+  const [first, middle, last] = [parts[0]!, parts.slice(1, -1), parts.at(-1)!];
+  return (text) => {
+    if (parts.length === 1) return text === first;
+    if (!text.startsWith(first)) return false;
+    let at = first.length;
+    for (const part of middle) {
+      at = text.indexOf(part, at);
+      if (at < 0) return false;
+      at += part.length;
+    }
+    return at <= text.length - last.length && text.endsWith(last);
+  };
 }
 
 /** Matches only what is there. */
@@ -125,18 +167,14 @@ function compileNumeric(operand: unknown): Matches {
   const words: readonly unknown[] = Array.isArray(operand) ? operand : [];
   const tests: ((number: number) => boolean)[] = [];
   for (let at = 0; at < words.length; at += 2) {
-    const [compare, limit] = [comparisons[String(words[at])], words[at + 1]];
+    const [compare, limit] = [Object.entries(comparisons).find(([sign]) => sign === words[at])?.[1], words[at + 1]];
     if (compare === undefined || typeof limit !== "number") tests.length = 3;
     else tests.push((number) => compare(number, limit));
   }
   if (tests.length < 1 || tests.length > 2) {
     throw new PatternError('numeric is a list such as [">", 0] or [">", 0, "<=", 5]');
   }
-  return (value) => {
-    const isText = typeof value === "string" && value.trim() !== "";
-    const number = typeof value === "number" || isText ? Number(value) : Number.NaN;
-    return !Number.isNaN(number) && tests.every((isWithin) => isWithin(number));
-  };
+  return (value) => typeof value === "number" && tests.every((isWithin) => isWithin(value));
 }
 
 function isObject(value: unknown): value is Json {

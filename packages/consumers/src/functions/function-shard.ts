@@ -78,7 +78,7 @@ export class FunctionShard implements ShardHandler {
   #gather(entries: readonly Entry[], { patterns, streamArn, batchSize, parallel }: Mapping): Batch {
     if (this.#patterns !== patterns) {
       this.#patterns = patterns;
-      this.#matches = patterns.map(compilePattern);
+      this.#matches = patterns.map((pattern) => compilePattern(pattern));
     }
     const found: LaneEntry[] = [];
     let characters = 0;

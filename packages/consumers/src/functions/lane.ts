@@ -66,7 +66,7 @@ export class Lane {
     this.#sizes[0] ??= Math.min(this.#batchMax, this.#entries.length);
     const batch = this.#entries.slice(0, this.#sizes[0]);
     const records = batch.map(({ entry }) => entry.record);
-    const given = { requestId: newRequestId(), functionArn: functionArn(mapping.functionName, place) };
+    const given = { requestId: newRequestId(), functionArn: functionArn(mapping, place) };
     const young = records.findIndex((record) => !this.#isTooOld(record, mapping));
     if (young !== 0) {
       const old = young < 0 ? records : records.slice(0, young);
@@ -118,7 +118,10 @@ export class Lane {
       ...what, functionError: this.#lastError, invocations: this.#attempts, streamArn: mapping.streamArn, shardId,
       records, now: clock.wallNow(),
     });
-    this.#owed = { count: records.length, message };
+    // Only a bucket gets the records themselves. They are the first ones of the lane.
+    const isBucket = /^arn:aws[a-z-]*:s3:/.test(mapping.onFailure ?? "");
+    const texts = this.#entries.slice(0, records.length).map(({ text }) => text);
+    this.#owed = { count: records.length, message: isBucket ? { ...message, payload: functionEvent(texts) } : message };
     return this.#tell(mapping, this.#owed);
   }
 

@@ -9,6 +9,8 @@ export type Members = Readonly<Record<string, unknown>>;
 export interface Mapping {
   readonly uuid: string;
   readonly functionName: string;
+  /** An alias or a version. All of them call the same code. */
+  readonly qualifier?: string | undefined;
   readonly streamArn: string;
   readonly startsAt: "TRIM_HORIZON" | "LATEST";
   readonly isEnabled: boolean;
@@ -24,6 +26,7 @@ export interface Mapping {
   readonly patterns: readonly string[];
   /** An ARN. */
   readonly onFailure?: string | undefined;
+  readonly tags?: Readonly<Record<string, string>>;
   /** Milliseconds since 1970. */
   readonly changedAt: number;
 }
@@ -36,8 +39,14 @@ export interface Place {
 export const starts = ["LATEST", "AT_TIMESTAMP", "TRIM_HORIZON"] as const;
 const responseType = "ReportBatchItemFailures";
 const patternsMax = 10;
+/** Lambda's limit, in characters. */
+const patternLengthMax = 4096;
+/** Levels of JSON. The deepest attribute of an item needs about 70. */
+const patternDepthMax = 100;
 const recordAgeSecondsMin = 60;
-const functionForm = /^(?:arn:aws[a-z-]*:lambda:)?(?:[a-z0-9-]+:)?(?:\d{12}:)?(?:function:)?([a-zA-Z0-9_.-]+)(?::[$a-zA-Z0-9_.-]+)?$/;
+/** What may precede the function's name: all or the last parts of an ARN. */
+const functionPrefix = /^(?:(?:arn:aws[a-z-]*:lambda:)?(?:[a-z0-9-]+:)?(?=\d{12}:))?(?:\d{12}:)?(?:function:)?/;
+const functionForm = /^([a-zA-Z0-9_.-]+)(?::([$a-zA-Z0-9_.-]+))?$/;
 
 /** Settings of Kafka, queues and the like. */
 const ofOtherSources = [
@@ -51,9 +60,12 @@ export function invalidValue(message: string): DynamoDbException {
   return new DynamoDbException("InvalidParameterValueException", message);
 }
 
-/** The function's name in what a request calls it: a name or an ARN, perhaps with a version. */
-export function functionNameIn(text: string): string | undefined {
-  return functionForm.exec(text)?.[1];
+export type NamedFunction = Pick<Mapping, "functionName" | "qualifier">;
+
+/** Reads a function's name, ARN or partial ARN, each with an optional alias or version. */
+export function functionIn(text: string): NamedFunction | undefined {
+  const [, functionName, qualifier] = functionForm.exec(text.replace(functionPrefix, "")) ?? [];
+  return functionName === undefined ? undefined : { functionName, qualifier };
 }
 
 export const defaults: Omit<Mapping, "uuid" | "functionName" | "streamArn" | "startsAt" | "changedAt"> = {
@@ -123,13 +135,17 @@ function refuseOthers(input: Members): void {
 
 function patternsIn(criteria: unknown): readonly string[] | undefined {
   if (criteria === undefined || criteria === null) return undefined;
-  const { Filters: filters = [] } = criteria as { readonly Filters?: readonly { readonly Pattern?: unknown }[] | null };
-  if ((filters?.length ?? 0) > patternsMax) throw invalidValue(`There may be ${patternsMax} filters.`);
-  return (filters ?? []).map((filter) => {
-    const pattern = filter?.Pattern;
+  const filters = (criteria as Members)["Filters"] ?? [];
+  if (!Array.isArray(filters)) throw new DynamoDbException("SerializationException", "Filters must be a list.");
+  if (filters.length > patternsMax) throw invalidValue(`There may be ${patternsMax} filters.`);
+  return filters.map((filter: Members | null, at) => {
+    const pattern = filter?.["Pattern"];
     if (typeof pattern !== "string") throw invalidValue("Invalid filter pattern definition.");
+    const constraints = new ConstraintList();
+    constraints.memberLength(pattern, `filterCriteria.filters.${at + 1}.member.pattern`, 0, patternLengthMax);
+    constraints.throwIfAny();
     try {
-      compilePattern(pattern);
+      compilePattern(pattern, patternDepthMax);
     } catch (error) {
       if (!(error instanceof PatternError)) throw error;
       throw invalidValue(`Invalid filter pattern definition. (In ${pattern} ${error.message}.)`);
@@ -154,9 +170,9 @@ export function describeMapping(mapping: Mapping, state: string, result: string,
   const { uuid, patterns, onFailure = "" } = mapping;
   return {
     UUID: uuid,
-    EventSourceMappingArn: `arn:aws:lambda:${region}:${accountId}:event-source-mapping:${uuid}`,
+    EventSourceMappingArn: mappingArn(mapping, { region, accountId }),
     EventSourceArn: mapping.streamArn,
-    FunctionArn: functionArn(mapping.functionName, { region, accountId }),
+    FunctionArn: functionArn(mapping, { region, accountId }),
     State: state,
     StateTransitionReason: "User action",
     LastModified: mapping.changedAt / 1000,
@@ -175,6 +191,10 @@ export function describeMapping(mapping: Mapping, state: string, result: string,
   };
 }
 
-export function functionArn(name: string, { region, accountId }: Place): string {
-  return `arn:aws:lambda:${region}:${accountId}:function:${name}`;
+export function mappingArn({ uuid }: Mapping, { region, accountId }: Place): string {
+  return `arn:aws:lambda:${region}:${accountId}:event-source-mapping:${uuid}`;
+}
+
+export function functionArn({ functionName, qualifier }: NamedFunction, { region, accountId }: Place): string {
+  return `arn:aws:lambda:${region}:${accountId}:function:${functionName}${qualifier ? `:${qualifier}` : ""}`;
 }

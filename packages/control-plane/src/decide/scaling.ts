@@ -1,6 +1,6 @@
 // Decides on auto scaling: what a table's capacity should follow (SetScaling), and each change that it makes (Scale). A
 // decrease counts among those that are limited by the day, as if somebody had asked for it.
-import { isSameTarget } from "@azimuth/model/scaling.ts";
+import { isSameTarget, versionOfTarget, type ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import type { SetScalingCommand } from "@azimuth/model/table-commands.ts";
 import type { ScaleCommand } from "@azimuth/cluster/control/commands.ts";
@@ -10,14 +10,23 @@ import { withCapacity } from "./capacity.ts";
 import { ignored, refused, type ControlDecision } from "./decision.ts";
 import { decreaseProblem } from "./unit-changes.ts";
 
-export function decideSetScaling(state: ControlState, { name, whose, target }: SetScalingCommand): ControlDecision {
+export function decideSetScaling(state: ControlState, command: SetScalingCommand): ControlDecision {
+  const { name, whose, target, expected } = command;
   const table = state.tableByName(name);
   if (table === undefined || table.status === "DELETING") return refused("ResourceNotFoundException", "");
-  const others = (table.scaling ?? []).filter((other) => !isSameTarget(other, whose));
+  const stored = table.scaling?.find((each) => isSameTarget(each, whose));
+  if (typeof expected === "string" && expected !== versionOfTarget(stored)) return ignored;
+  const others = (table.scaling ?? []).filter((other) => other !== stored);
   const { scaling: _before, ...rest } = table;
-  const scaling = target === undefined || target === null ? others : [...others, target];
+  const scaling = target === undefined || target === null ? others : [...others, nextRevision(stored, target)];
   const changed = scaling.length === 0 ? rest : { ...rest, scaling };
   return { effects: [putTable(changed)], outcome: { table: changed } };
+}
+
+/** The times of scaling activities are kept, because one may have happened since the router read the target. */
+function nextRevision(stored: ScalableTarget | undefined, target: ScalableTarget): ScalableTarget {
+  const { scaledOutAt, scaledInAt, revision = 0 } = stored ?? {};
+  return { ...target, revision: revision + 1, ...(scaledOutAt && { scaledOutAt }), ...(scaledInAt && { scaledInAt }) };
 }
 
 export function decideScale(state: ControlState, command: ScaleCommand, now: number): ControlDecision {

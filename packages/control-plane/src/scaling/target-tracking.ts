@@ -3,6 +3,10 @@
 // was 20 points below it in each of the last fifteen. Minutes without any traffic have no data point, so a table that
 // nobody uses keeps its capacity, as on the service (developer guide, "Managing throughput capacity with auto
 // scaling").
+//
+// Cooldowns follow Application Auto Scaling's user guide. A scale-in waits for the cooldown of the previous one, unless
+// a scale-out has ended that cooldown. A scale-out cooldown never holds back a larger scale-out, and every scale-out
+// computed here is larger than the previous one.
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 
 const outMinutes = 2;
@@ -19,7 +23,8 @@ export function scaledUnits(
   // Of several policies the one that asks for most counts.
   const highest = Math.max(...wishes.filter((wish) => wish !== undefined), 0);
   if (highest > provisioned) return bounded(highest);
-  const allLower = wishes.length > 0 && wishes.every((wish) => wish !== undefined && wish < provisioned);
+  const mayLower = wishes.filter((_wish, at) => !target.policies[at]!.isInDisabled);
+  const allLower = mayLower.length > 0 && mayLower.every((wish) => wish !== undefined && wish < provisioned);
   return allLower ? bounded(highest) : provisioned;
 }
 
@@ -28,18 +33,24 @@ function wishOf(
   policy: ScalingPolicy, target: ScalableTarget, provisioned: number, perSecond: readonly (number | undefined)[],
   now: number,
 ): number | undefined {
-  const { percent, outCooldownSeconds, inCooldownSeconds, isInDisabled } = policy;
+  const { percent, inCooldownSeconds, isInDisabled } = policy;
   const latest = (minutes: number, holds: (used: number) => boolean): boolean => {
     const last = perSecond.slice(-minutes);
     return last.length === minutes && last.every((used) => used !== undefined && holds(used));
   };
   const enough = (minutes: number): number =>
     Math.ceil((Math.max(...perSecond.slice(-minutes).map((used) => used ?? 0)) * 100) / percent);
-  const rests = (since: number | undefined, seconds: number): boolean => now < (since ?? -Infinity) + seconds * 1000;
   if (latest(outMinutes, (used) => used * 100 > percent * provisioned)) {
-    return target.isOutSuspended || rests(target.scaledOutAt, outCooldownSeconds) ? undefined : enough(outMinutes);
+    return target.isOutSuspended ? undefined : enough(outMinutes);
   }
-  if (isInDisabled || target.isInSuspended || rests(target.scaledInAt, inCooldownSeconds)) return undefined;
-  const isLow = latest(inMinutes, (used) => used * 100 < (percent - slackPercent) * provisioned);
+  const { scaledInAt = -Infinity, scaledOutAt = -Infinity } = target;
+  const isCoolingDown = scaledInAt > scaledOutAt && now < scaledInAt + inCooldownSeconds * 1000;
+  if (isInDisabled || target.isInSuspended || isCoolingDown) return undefined;
+  const isLow = latest(inMinutes, (used) => used * 100 < lowPercent(percent) * provisioned);
   return isLow ? enough(inMinutes) : undefined;
+}
+
+/** A target of 20 percent or less leaves no room for the usual slack, and would never be lowered. */
+function lowPercent(percent: number): number {
+  return percent > slackPercent ? percent - slackPercent : percent / 2;
 }

@@ -33,6 +33,8 @@ export interface KinesisStream {
   readonly recordKibMax: number;
   readonly shards: readonly KinesisShard[];
   readonly tags: Readonly<Record<string, string>>;
+  /** The names that EnableEnhancedMonitoring was given. Absent: none. */
+  readonly shardMetrics?: readonly string[];
 }
 
 const shardForm = /^(?:[^-]*-)?([0-9]+)$/;

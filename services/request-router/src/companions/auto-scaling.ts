@@ -3,39 +3,30 @@
 // (packages/control-plane/src/scaling). Only policies of target tracking with DynamoDB's own two metrics are carried
 // out; others are refused by name.
 //
-// Not kept: tags of targets, and the history of scaling, which DescribeScalingActivities tells as it can be read from
-// the tables: the last change in each direction.
-import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
-import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
-import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Random } from "@azimuth/foundation/random.ts";
+// The history of scaling is not stored. DescribeScalingActivities reports the last change in each direction.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
-import { isSameTarget, type ScalableTarget, type ScalingPolicy } from "@azimuth/model/scaling.ts";
+import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { promised } from "../outcomes.ts";
+import { objectIn } from "@azimuth/operations/permissions/need.ts";
 import type { Companion } from "./companion.ts";
 import { jsonCall } from "./json-call.ts";
+import { changeTags, readTagKeys, readTags, type TagChange, type TagError } from "./resource-tags.ts";
 import {
-  describePolicy, describeTarget, dimensionOf, parseConfiguration, readWhose, resourceOf, type Members, type Whose,
+  describePolicy, describeTarget, dimensionOf, filterIn, integerIn, parseConfiguration, readWhose, resourceOf, textIn,
+  type Members, type Whose,
 } from "./scaling-members.ts";
+import { ScalingStore, type Scaled, type ScalingStoreDeps } from "./scaling-store.ts";
 
-export interface AutoScalingDoors {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly follower: MapFollower;
-  readonly controlClient: ControlClient;
-  refreshMap(done: () => void): void;
+export interface AutoScalingDoors extends ScalingStoreDeps {
   readonly region: string;
   readonly accountId: string;
 }
 
-const deadlineMs = 5000;
 const resultsMax = 50;
+const policyNameMax = 256;
 
-interface Scaled {
-  readonly table: TableDefinition;
-  readonly target: ScalableTarget;
-}
+const tagError: TagError = (message, isTooMany) =>
+  new DynamoDbException(isTooMany === true ? "TooManyTagsException" : "ValidationException", message);
 
 export function createAutoScaling(doors: AutoScalingDoors): Companion {
   const service = new AutoScaling(doors);
@@ -47,7 +38,9 @@ export function createAutoScaling(doors: AutoScalingDoors): Companion {
     DeleteScalingPolicy: (input) => service.deletePolicy(input),
     DescribeScalingPolicies: (input) => service.describePolicies(input),
     DescribeScalingActivities: (input) => service.describeActivities(input),
-    ListTagsForResource: async () => ({ Tags: {} }),
+    ListTagsForResource: (input) => service.listTags(input),
+    TagResource: (input) => service.changeTags(input, { added: readTags(input["Tags"], tagError) }),
+    UntagResource: (input) => service.changeTags(input, { removed: readTagKeys(input["TagKeys"], tagError) }),
     DescribeScheduledActions: async () => ({ ScheduledActions: [] }),
   };
   return {
@@ -64,98 +57,111 @@ export function createAutoScaling(doors: AutoScalingDoors): Companion {
 
 class AutoScaling {
   readonly #doors: AutoScalingDoors;
+  readonly #store: ScalingStore;
 
   constructor(doors: AutoScalingDoors) {
     this.#doors = doors;
+    this.#store = new ScalingStore(doors);
   }
 
   async register(input: Members): Promise<object> {
     const whose = readWhose(input);
-    const table = await this.#tableOf(whose);
-    const before = targetIn(table, whose);
-    const { clock, accountId } = this.#doors;
-    const minUnits = numberIn(input, "MinCapacity") ?? before?.minUnits;
-    const maxUnits = numberIn(input, "MaxCapacity") ?? before?.maxUnits;
-    if (minUnits === undefined || maxUnits === undefined) {
-      throw validationException(`${minUnits === undefined ? "MinCapacity" : "MaxCapacity"} must be specified.`);
-    }
-    if (minUnits > maxUnits) {
-      throw validationException("Maximum capacity cannot be less than minimum capacity");
-    }
-    if (minUnits < 1) throw validationException("Minimum capacity must be at least 1 for DynamoDB");
-    const suspended = (input["SuspendedState"] ?? {}) as Members;
+    const tags = readTags(input["Tags"], tagError);
+    const suspended = objectIn(input["SuspendedState"]);
     const flag = (name: string, was: boolean | undefined): boolean =>
       typeof suspended[name] === "boolean" ? suspended[name] : was ?? false;
-    const target: ScalableTarget = {
-      ...(whose.index === undefined ? {} : { index: whose.index }), direction: whose.direction, minUnits, maxUnits,
-      arn: before?.arn ?? this.#arn("scalable-target", this.#id()),
-      roleArn: `arn:aws:iam::${accountId}:role/aws-service-role/dynamodb.application-autoscaling.amazonaws.com/`
-        + "AWSServiceRoleForApplicationAutoScaling_DynamoDBTable",
-      createdAt: before?.createdAt ?? clock.wallNow(),
-      isOutSuspended: flag("DynamicScalingOutSuspended", before?.isOutSuspended),
-      isInSuspended: flag("DynamicScalingInSuspended", before?.isInSuspended),
-      isScheduledSuspended: flag("ScheduledScalingSuspended", before?.isScheduledSuspended),
-      policies: before?.policies ?? [],
-    };
-    await this.#keep(whose, target);
-    return { ScalableTargetARN: target.arn };
+    const { clock, accountId } = this.#doors;
+    const { arn } = await this.#store.change(whose, (before, table): ScalableTarget => {
+      checkScalable(table, whose);
+      if (before !== undefined && Object.keys(tags).length > 0) {
+        throw validationException("The scalable target that you tried to tag already exists. To update tags on an "
+          + "existing scalable target, use the TagResource API.");
+      }
+      return {
+        ...(whose.index === undefined ? {} : { index: whose.index }), direction: whose.direction,
+        ...boundsIn(input, before), arn: before?.arn ?? this.#arn("scalable-target", this.#id()),
+        roleArn: `arn:aws:iam::${accountId}:role/aws-service-role/dynamodb.application-autoscaling.amazonaws.com/`
+          + "AWSServiceRoleForApplicationAutoScaling_DynamoDBTable",
+        createdAt: before?.createdAt ?? clock.wallNow(),
+        isOutSuspended: flag("DynamicScalingOutSuspended", before?.isOutSuspended),
+        isInSuspended: flag("DynamicScalingInSuspended", before?.isInSuspended),
+        isScheduledSuspended: flag("ScheduledScalingSuspended", before?.isScheduledSuspended),
+        policies: before?.policies ?? [], tags: before?.tags ?? tags,
+      };
+    });
+    return { ScalableTargetARN: arn };
   }
 
   async deregister(input: Members): Promise<object> {
     const whose = readWhose(input);
-    await this.#registered(whose);
-    await this.#keep(whose, undefined);
+    await this.#store.change(whose, (before) => void registered(before, whose));
     return {};
   }
 
   async describeTargets(input: Members): Promise<object> {
-    const wanted = input["ResourceIds"] as readonly string[] | undefined;
-    const targets = (await this.#all(input)).filter(({ table, target }) =>
-      wanted === undefined || wanted.length === 0 || wanted.includes(resourceOf(table, target)));
+    const isWanted = filterIn(input, "ResourceIds");
+    const targets = (await this.#all(input)).filter(({ table, target }) => isWanted(resourceOf(table, target)));
     return pageOf("ScalableTargets", targets.map(({ table, target }) => describeTarget(table, target)), input);
   }
 
   async putPolicy(input: Members): Promise<object> {
     const whose = readWhose(input);
-    const name = String(input["PolicyName"] ?? "");
+    const name = textIn(input, "PolicyName") ?? "";
     if (name === "") throw validationException("PolicyName must be specified.");
-    const { target } = await this.#registered(whose);
-    const configuration = parseConfiguration(input, whose);
-    const before = target.policies.find((policy) => policy.name === name);
-    const policy: ScalingPolicy = {
-      name, ...configuration,
-      arn: before?.arn ?? this.#policyArn(whose, name),
-      createdAt: before?.createdAt ?? this.#doors.clock.wallNow(),
-    };
-    const policies = [...target.policies.filter((each) => each.name !== name), policy];
-    await this.#keep(whose, { ...target, policies });
-    return { PolicyARN: policy.arn, Alarms: [] };
+    if (name.length > policyNameMax) throw validationException(`PolicyName has at most ${policyNameMax} characters.`);
+    const { policies } = await this.#store.change(whose, (stored) => {
+      const target = registered(stored, whose);
+      const configuration = parseConfiguration(input, whose);
+      const before = target.policies.find((policy) => policy.name === name);
+      // A target has one possible metric. Older versions accepted several policies, which can still be updated.
+      if (before === undefined && target.policies.length > 0) {
+        throw validationException("Only one TargetTrackingScaling policy for a given metric specification is allowed.");
+      }
+      const policy: ScalingPolicy = {
+        name, ...configuration, arn: before?.arn ?? this.#policyArn(whose, name),
+        createdAt: before?.createdAt ?? this.#doors.clock.wallNow(),
+      };
+      return { ...target, policies: [...target.policies.filter((each) => each !== before), policy] };
+    });
+    return { PolicyARN: policies.at(-1)!.arn, Alarms: [] };
   }
 
   async deletePolicy(input: Members): Promise<object> {
     const whose = readWhose(input);
-    const name = String(input["PolicyName"] ?? "");
-    const { target } = await this.#registered(whose);
-    const policies = target.policies.filter((policy) => policy.name !== name);
-    if (policies.length === target.policies.length) {
+    const name = textIn(input, "PolicyName") ?? "";
+    await this.#store.change(whose, (stored) => {
+      const target = registered(stored, whose);
+      const policies = target.policies.filter((policy) => policy.name !== name);
+      if (policies.length < target.policies.length) return { ...target, policies };
       throw notFound("scaling policy found", whose, `, policy name: ${name}`);
-    }
-    await this.#keep(whose, { ...target, policies });
+    });
     return {};
   }
 
   async describePolicies(input: Members): Promise<object> {
-    const names = input["PolicyNames"] as readonly string[] | undefined;
-    const resource = input["ResourceId"];
+    const isWanted = filterIn(input, "PolicyNames");
+    const resource = textIn(input, "ResourceId");
     const policies = (await this.#all(input)).flatMap(({ table, target }) =>
       resource !== undefined && resource !== resourceOf(table, target) ? []
-        : target.policies.filter(({ name }) => names === undefined || names.length === 0 || names.includes(name))
-          .map((policy) => describePolicy(table, target, policy)));
+        : target.policies.filter(({ name }) => isWanted(name)).map((policy) => describePolicy(table, target, policy)));
     return pageOf("ScalingPolicies", policies, input);
   }
 
+  async listTags(input: Members): Promise<object> {
+    return { Tags: (await this.#withArn(input)).target.tags ?? {} };
+  }
+
+  async changeTags(input: Members, change: TagChange): Promise<object> {
+    const { table, target: { index, direction, arn } } = await this.#withArn(input);
+    await this.#store.change({ table: table.name, index, direction }, (target) => {
+      if (target?.arn !== arn) throw unknownArn();
+      return { ...target, tags: changeTags(target.tags, change, tagError) };
+    });
+    return {};
+  }
+
   async describeActivities(input: Members): Promise<object> {
-    const resource = input["ResourceId"];
+    const resource = textIn(input, "ResourceId");
     const activities = (await this.#all(input)).flatMap(({ table, target }) => {
       if (resource !== undefined && resource !== resourceOf(table, target)) return [];
       return [["raised", target.scaledOutAt], ["lowered", target.scaledInAt]].flatMap(([what, at]) =>
@@ -170,42 +176,16 @@ class AutoScaling {
     return pageOf("ScalingActivities", activities.toSorted((left, right) => right.StartTime - left.StartTime), input);
   }
 
-  /** In the order of their tables' names. */
   async #all(input: Members): Promise<readonly Scaled[]> {
     if (input["ServiceNamespace"] !== "dynamodb") return [];
-    await promised<void>((done) => this.#doors.refreshMap(() => done()));
-    const dimension = input["ScalableDimension"];
-    return this.#doors.follower.map().tables.toSorted((left, right) => (left.name < right.name ? -1 : 1))
-      .flatMap((table) => (table.scaling ?? []).map((target): Scaled => ({ table, target })))
-      .filter(({ target }) => dimension === undefined || dimension === dimensionOf(target));
+    const dimension = textIn(input, "ScalableDimension");
+    return (await this.#store.all()).filter(({ target }) => (dimension ?? dimensionOf(target)) === dimensionOf(target));
   }
 
-  async #registered(whose: Whose): Promise<Scaled> {
-    const table = await this.#tableOf(whose).catch(() => undefined);
-    const target = table && targetIn(table, whose);
-    if (table === undefined || target === undefined) throw notFound("scalable target registered", whose);
-    return { table, target };
-  }
-
-  async #tableOf({ table: name, index, resource }: Whose): Promise<TableDefinition> {
-    await promised<void>((done) => this.#doors.refreshMap(() => done()));
-    const table = this.#doors.follower.map().tables.find((each) => each.name === name);
-    const isThere = index === undefined
-      || table?.indexes?.some((each) => each.kind === "global" && each.name === index) === true;
-    if (table !== undefined && isThere) return table;
-    throw validationException(`DynamoDB ${index === undefined ? "table" : "index"} does not exist: ${resource}`);
-  }
-
-  async #keep({ table: name, ...whose }: Whose, target: ScalableTarget | undefined): Promise<void> {
-    const command = {
-      operation: "SetScaling" as const, name, target,
-      whose: { direction: whose.direction, ...(whose.index === undefined ? {} : { index: whose.index }) },
-    };
-    const options = { trace: "", deadlineMs, repeatable: true };
-    const result = await promised<ControlResult>((done) => this.#doors.controlClient.send(command, options, done));
-    if (result.status === "ok" && result.outcome.refused === undefined) return;
-    if (result.status === "ok") throw notFound("scalable target registered", { ...whose, table: name });
-    throw new DynamoDbException("InternalServiceException", `Nothing may have changed: ${result.reason}.`, 500);
+  async #withArn({ ResourceARN }: Members): Promise<Scaled> {
+    const found = (await this.#store.all()).find(({ target }) => target.arn === ResourceARN);
+    if (found === undefined) throw unknownArn();
+    return found;
   }
 
   #arn(kind: string, rest: string): string {
@@ -224,8 +204,35 @@ class AutoScaling {
   }
 }
 
-function targetIn({ scaling = [] }: TableDefinition, whose: Whose): ScalableTarget | undefined {
-  return scaling.find((target) => isSameTarget(target, whose));
+function checkScalable(table: TableDefinition | undefined, { index, resource }: Whose): void {
+  const isThere = index === undefined || table?.indexes?.some((each) => each.kind === "global" && each.name === index);
+  if (table === undefined || isThere !== true) {
+    throw validationException(`DynamoDB ${index === undefined ? "table" : "index"} does not exist: ${resource}`);
+  }
+  if (table.billingMode === "PAY_PER_REQUEST") {
+    throw validationException(
+      "Validation failed for scalable target. Reason: PAY_PER_REQUEST table mode is not scalable.");
+  }
+}
+
+function boundsIn(input: Members, before: ScalableTarget | undefined): Pick<ScalableTarget, "minUnits" | "maxUnits"> {
+  const minUnits = integerIn(input, "MinCapacity", 0) ?? before?.minUnits;
+  const maxUnits = integerIn(input, "MaxCapacity", 0) ?? before?.maxUnits;
+  if (minUnits === undefined || maxUnits === undefined) {
+    throw validationException(`${minUnits === undefined ? "MinCapacity" : "MaxCapacity"} must be specified.`);
+  }
+  if (minUnits > maxUnits) throw validationException("Maximum capacity cannot be less than minimum capacity");
+  if (minUnits < 1) throw validationException("Minimum capacity must be at least 1 for DynamoDB");
+  return { minUnits, maxUnits };
+}
+
+function registered(target: ScalableTarget | undefined, whose: Whose): ScalableTarget {
+  if (target === undefined) throw notFound("scalable target registered", whose);
+  return target;
+}
+
+function unknownArn(): DynamoDbException {
+  return new DynamoDbException("ResourceNotFoundException", "Scalable Target not found", 404);
 }
 
 function notFound(what: string, { resource, direction, index }: Whose, more = ""): DynamoDbException {
@@ -234,13 +241,9 @@ function notFound(what: string, { resource, direction, index }: Whose, more = ""
     + `resource ID: ${resource}, scalable dimension: ${dimension}${more}`);
 }
 
-function numberIn(input: Members, name: string): number | undefined {
-  return typeof input[name] === "number" ? input[name] : undefined;
-}
-
 function pageOf(name: string, all: readonly object[], input: Members): object {
-  const size = Math.min(numberIn(input, "MaxResults") ?? resultsMax, resultsMax);
-  const from = Number(input["NextToken"] ?? 0);
+  const size = Math.min(integerIn(input, "MaxResults", 1) ?? resultsMax, resultsMax);
+  const from = Number(textIn(input, "NextToken") ?? 0);
   if (!Number.isSafeInteger(from) || from < 0) {
     throw new DynamoDbException("InvalidNextTokenException", "The next token supplied was invalid");
   }

@@ -1,7 +1,8 @@
 // Reads and writes the members of Application Auto Scaling's requests and answers, as far as DynamoDB is concerned.
-import { validationException } from "@azimuth/model/exceptions.ts";
+import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import { objectIn } from "@azimuth/operations/permissions/need.ts";
 
 export type Members = Readonly<Record<string, unknown>>;
 
@@ -14,6 +15,7 @@ export interface Whose {
   readonly resource: string;
 }
 
+const integerMax = 2 ** 31 - 1;
 const resourceForm = /^table\/([a-zA-Z0-9_.-]+)(?:\/index\/([a-zA-Z0-9_.-]+))?$/;
 const dimensionForm = /^dynamodb:(table|index):(Read|Write)CapacityUnits$/;
 
@@ -46,30 +48,60 @@ export function dimensionOf({ index, direction }: Pick<ScalableTarget, "index" |
 export function parseConfiguration(
   input: Members, { direction }: Whose,
 ): Omit<ScalingPolicy, "name" | "arn" | "createdAt"> {
-  const type = input["PolicyType"] ?? "StepScaling";
+  const type = textIn(input, "PolicyType") ?? "StepScaling";
   if (type !== "TargetTrackingScaling") {
-    throw validationException(`Unsupported service namespace, resource type or scalable dimension for ${String(type)}`);
+    throw validationException(`Unsupported service namespace, resource type or scalable dimension for ${type}`);
   }
-  const given = input["TargetTrackingScalingPolicyConfiguration"] as Members | undefined;
-  const percent = given?.["TargetValue"];
-  if (given === undefined || typeof percent !== "number") {
+  const given = objectIn(input["TargetTrackingScalingPolicyConfiguration"]);
+  const { TargetValue: percent, PredefinedMetricSpecification, CustomizedMetricSpecification, DisableScaleIn } = given;
+  if (typeof percent !== "number") {
     throw validationException("TargetTrackingScalingPolicyConfiguration with a TargetValue must be specified.");
   }
-  if (percent < 20 || percent > 90) {
-    throw validationException("Target utilization must be between 20 and 90 percent for DynamoDB");
-  }
-  const metric = (given["PredefinedMetricSpecification"] as Members | undefined)?.["PredefinedMetricType"];
+  const metric = objectIn(PredefinedMetricSpecification)["PredefinedMetricType"];
   const own = `DynamoDB${direction === "read" ? "Read" : "Write"}CapacityUtilization`;
-  if (metric !== own) {
-    throw validationException(metric === undefined
-      ? "CustomizedMetricSpecification: not supported by this version of Azimuth"
-      : `Invalid metric ${String(metric)} for this scalable dimension; it is ${own}`);
+  if (typeof metric !== "string" || (CustomizedMetricSpecification ?? undefined) !== undefined) {
+    throw validationException("CustomizedMetricSpecification: not supported by this version of Azimuth");
   }
-  const seconds = (member: string): number => (typeof given[member] === "number" ? given[member] : 0);
-  return {
-    percent, given, outCooldownSeconds: seconds("ScaleOutCooldown"), inCooldownSeconds: seconds("ScaleInCooldown"),
-    isInDisabled: given["DisableScaleIn"] === true,
+  if (metric !== own) throw validationException(`Invalid metric ${metric} for this scalable dimension; it is ${own}`);
+  // The developer guide says 20 to 90; the API accepts this range.
+  if (percent < 10 || percent > 90) {
+    throw validationException(`For predefined metric type ${own}, target value must be between '10.0' and '90.0', `
+      + `but was '${Number.isInteger(percent) ? percent.toFixed(1) : percent}'.`);
+  }
+  const [ScaleOutCooldown, ScaleInCooldown] = ["ScaleOutCooldown", "ScaleInCooldown"].map((name) =>
+    integerIn(given, name, 0));
+  const known = {
+    TargetValue: percent, PredefinedMetricSpecification: { PredefinedMetricType: own }, ScaleOutCooldown,
+    ScaleInCooldown, DisableScaleIn: typeof DisableScaleIn === "boolean" ? DisableScaleIn : undefined,
   };
+  return {
+    percent, outCooldownSeconds: ScaleOutCooldown ?? 0, inCooldownSeconds: ScaleInCooldown ?? 0,
+    isInDisabled: DisableScaleIn === true,
+    given: Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined)),
+  };
+}
+
+export function integerIn(input: Members, name: string, least: number): number | undefined {
+  const value = input[name] ?? undefined;
+  if (value === undefined) return undefined;
+  if (typeof value !== "number" || !Number.isInteger(value) || value > integerMax) {
+    throw new DynamoDbException("SerializationException", `${name} must be a 32-bit integer.`);
+  }
+  if (value < least) throw validationException(`${name} must be at least ${least}.`);
+  return value;
+}
+
+export function textIn(input: Members, name: string): string | undefined {
+  const value = input[name] ?? undefined;
+  if (value === undefined || typeof value === "string") return value;
+  throw new DynamoDbException("SerializationException", `${name} must be a string.`);
+}
+
+/** Returns a test for a member that lists the wanted names. An absent or empty list wants all. */
+export function filterIn(input: Members, name: string): (text: string) => boolean {
+  const wanted = input[name] ?? [];
+  if (!Array.isArray(wanted)) throw new DynamoDbException("SerializationException", `${name} must be a list.`);
+  return (text) => wanted.length === 0 || wanted.includes(text);
 }
 
 export function describeTarget(table: TableDefinition, target: ScalableTarget): object {

@@ -13,6 +13,10 @@ const unreachedCodes: ReadonlySet<string> = new Set([
 /** Too many calls, or not ready: Lambda calls that throttling. */
 const busyStatuses: ReadonlySet<number> = new Set([429, 503]);
 const sendMs = 10_000;
+/** The path at which Lambda's runtime interface emulator takes invocations. */
+const emulatorPath = /\/2015-03-31\/functions\/[^/]+\/invocations$/;
+/** The emulator reports a timeout with status 200 and this plain text. */
+const emulatorTimeout = /^(?:\S+ ){0,2}Task timed out after [\d.]+ seconds/;
 
 export function createRealFunctions(
   { functions, destinations, timeoutMs }: FunctionSettings,
@@ -23,12 +27,20 @@ export function createRealFunctions(
   for (const [name, target] of functions) {
     if (!isAddress(target)) modules.set(name, new ModuleFunction({ name, file: target, timeoutMs, log, environment }));
   }
+  const lastCallByUrl = new Map<string, Promise<Answer>>();
+  /** The emulator rejects a second call, or crashes, while it handles one. */
+  const postInTurn = (url: string, invocation: Invocation): Promise<Answer> => {
+    if (!emulatorPath.test(url)) return post(url, invocation, timeoutMs);
+    const call = Promise.resolve(lastCallByUrl.get(url)).then(() => post(url, invocation, timeoutMs));
+    lastCallByUrl.set(url, call);
+    return call;
+  };
   return {
     functions: [...functions.keys()],
     destinations: [...destinations.keys()],
     async call(name, invocation) {
       const module = modules.get(name);
-      return module === undefined ? post(functions.get(name) ?? "", invocation, timeoutMs) : module.call(invocation);
+      return module === undefined ? postInTurn(functions.get(name) ?? "", invocation) : module.call(invocation);
     },
     async send(destination, message) {
       const target = destinations.get(destination) ?? "";
@@ -56,12 +68,16 @@ async function post(url: string, { event }: Invocation, timeoutMs: number): Prom
     const response = await request(url, event, timeoutMs);
     const text = await response.text();
     const told = response.headers.get("x-amz-function-error");
-    if (busyStatuses.has(response.status)) return { kind: "unreachable", error: `HTTP ${response.status}` };
+    // The emulator responds with an empty 400 while it handles another router's call.
+    const isBusy = busyStatuses.has(response.status) || (response.status === 400 && !text && emulatorPath.test(url));
+    if (isBusy) return { kind: "unreachable", error: `HTTP ${response.status}` };
     if (!response.ok) return { kind: "failed", error: `HTTP ${response.status} ${text.slice(0, 200)}`.trim() };
+    if (emulatorTimeout.test(text)) return { kind: "failed", error: text.slice(0, 200) };
     const output = readOutput(text);
     const { errorType, errorMessage } = (output ?? {}) as Partial<Record<"errorType" | "errorMessage", string>>;
     const hasFailed = told !== null || (errorType !== undefined && errorMessage !== undefined);
-    return hasFailed ? { kind: "failed", error: errorMessage ?? told ?? "" } : { kind: "returned", output };
+    if (!hasFailed) return { kind: "returned", output };
+    return { kind: "failed", error: typeof errorMessage === "string" ? errorMessage : told ?? "" };
   } catch (error) {
     const { name, message, cause } = error as Error & { readonly cause?: { readonly code?: string } };
     if (unreachedCodes.has(cause?.code ?? "")) return { kind: "unreachable", error: cause?.code ?? message };

@@ -1,7 +1,10 @@
 // What PutMetricAlarm sets, checked, and how DescribeAlarms tells it. Alarms watch one metric with a statistic, or the
 // one query among several that returns data. Their actions are kept and told, but not carried out: there is nobody here
 // to notify.
+import { minuteMs } from "../../metrics/minute-series.ts";
+import { readTags, type TagError, type Tags } from "../resource-tags.ts";
 import { flagIn, needed, numberIn, structureIn, structuresIn, textIn, textsIn, type Members } from "./input.ts";
+import { checkQueries } from "./metric-data.ts";
 import { checkedStatistic, periodOf } from "./points.ts";
 import { refusal, unsupported } from "./refusals.ts";
 
@@ -62,10 +65,11 @@ export function parseAlarm(input: Members): AlarmSettings {
     throw refusal("ValidationError", `TreatMissingData must be one of ${missingTreatments.join(", ")}.`);
   }
   const given = structuresIn(input, "Metrics").map(typedQuery);
+  checkQueries(given);
   const own = given.length > 0 ? undefined : ownMetric(input);
   const queries = own === undefined ? given : [own.query];
   const watched = own === undefined ? watchedOf(given) : ownId;
-  const periodMs = Math.max(...queries.map(periodOfQuery));
+  const periodMs = queries.reduce((longest, query) => Math.max(longest, periodOfQuery(query)), minuteMs);
   if (periods * periodMs > evaluatedSecondsMax * 1000) {
     throw refusal("ValidationError", "EvaluationPeriods times Period must be seven days or less.");
   }
@@ -74,13 +78,26 @@ export function parseAlarm(input: Members): AlarmSettings {
     ...described(input), ...(own === undefined ? { Metrics: given } : own.told),
     EvaluationPeriods: periods, DatapointsToAlarm: numberIn(input, "DatapointsToAlarm"), Threshold: threshold,
     ComparisonOperator: comparison, TreatMissingData: textIn(input, "TreatMissingData"),
+    EvaluateLowSampleCountPercentile: lowSampleCountIn(input),
   };
-  const tags = Object.fromEntries(structuresIn(input, "Tags").map((tag) =>
-    [needed(textIn(tag, "Key"), "Key"), textIn(tag, "Value") ?? ""]));
+  const tags = tagsIn(input);
   return {
     name, told, queries, watched, periodMs, periods, periodsToAlarm, threshold, tags,
     comparison: comparison as AlarmSettings["comparison"], missing: missing as AlarmSettings["missing"],
   };
+}
+
+export const tagError: TagError = (message) => refusal("InvalidParameterValue", message);
+
+export function tagsIn(input: Members): Tags {
+  return readTags(Object.fromEntries(structuresIn(input, "Tags").map((tag) =>
+    [needed(textIn(tag, "Key"), "Key"), textIn(tag, "Value") ?? ""])), tagError);
+}
+
+function lowSampleCountIn(input: Members): string | undefined {
+  const given = textIn(input, "EvaluateLowSampleCountPercentile");
+  if (given === undefined || given === "evaluate" || given === "ignore") return given;
+  throw refusal("ValidationError", "EvaluateLowSampleCountPercentile must be one of evaluate, ignore.");
 }
 
 function described(input: Members): Members {

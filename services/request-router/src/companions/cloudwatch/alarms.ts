@@ -7,7 +7,8 @@ import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
 import type { MetricsTable } from "../../metrics/metrics-table.ts";
 import { minuteAt } from "../../metrics/minute-series.ts";
 import { isFirst } from "../hidden-items.ts";
-import { alarmStates, parseAlarm, type AlarmSettings, type AlarmState } from "./alarm-settings.ts";
+import { changeTags, type TagChange } from "../resource-tags.ts";
+import { alarmStates, parseAlarm, tagError, type AlarmSettings, type AlarmState } from "./alarm-settings.ts";
 import { needed, numberIn, textIn, textsIn, timeIn, type Members } from "./input.ts";
 import { judgeAlarm, spanOf, type Judgement } from "./judge-alarm.ts";
 import { pageOf } from "./metric-data.ts";
@@ -45,6 +46,8 @@ const judgingKey = "judging";
 const alarmsMax = 5000;
 const historyMax = 50;
 const recordsMax = 100;
+/** How long a request retries when other requests change the same alarm. */
+const changeMsMax = 5000;
 /** After a minute is over, routers need a moment to keep it. */
 const judgedAfterMs = 5000;
 
@@ -76,14 +79,12 @@ export class Alarms {
       minutes: async (from, to) => new Map([...minutes].filter(([minute]) => minute >= from && minute <= to)),
     };
     for (const alarm of alarms) {
-      const judgement = await judgeAlarm(read, alarm.settings, now);
+      const fields = { alarm: alarm.settings.name };
+      const judgement = await judgeAlarm(read, alarm.settings, now).catch((error: unknown) =>
+        logJobFailure(this.#doors.log, error, { source: "alarms", warning: "an alarm is not evaluated", fields }));
       if (judgement === undefined || judgement.value === alarm.state) continue;
-      const changed = inState(alarm, judgement, now);
       // It may have been set anew or deleted since it was read.
-      await hasHeld(table.put(alarmsKey, alarm.settings.name, written(changed), {
-        ConditionExpression: "alarm = :before",
-        ExpressionAttributeValues: { ":before": written(alarm).alarm },
-      }));
+      await this.#replace(alarm, inState(alarm, judgement, now));
     }
   }
 
@@ -92,18 +93,18 @@ export class Alarms {
     const now = this.#doors.clock.wallNow();
     // Expressions are checked as they will be used.
     await judgeAlarm({ minutes: async () => new Map() }, settings, now);
-    const alarms = await this.#all();
-    const before = alarms.find((alarm) => alarm.settings.name === settings.name);
-    if (before === undefined && alarms.length >= alarmsMax) {
-      throw refusal("LimitExceeded", `There may be ${alarmsMax} alarms.`);
-    }
-    const summary = `Alarm "${settings.name}" ${before === undefined ? "created" : "updated"}`;
-    const { state, reason, stateSince, history } = before
-      ?? { state: "INSUFFICIENT_DATA", reason: "Unchecked: Initial alarm creation", stateSince: now, history: [] };
-    await this.#write({
-      // An update leaves the tags as they are.
-      settings: { ...settings, tags: before?.settings.tags ?? settings.tags }, setAt: now, state, reason, stateSince,
-      history: [{ at: now, type: "ConfigurationUpdate", summary }, ...history],
+    await this.#change(settings.name, (before, count) => {
+      if (before === undefined && count >= alarmsMax) {
+        throw refusal("LimitExceeded", `There may be ${alarmsMax} alarms.`);
+      }
+      const summary = `Alarm "${settings.name}" ${before === undefined ? "created" : "updated"}`;
+      const { state, reason, stateSince, history } = before
+        ?? { state: "INSUFFICIENT_DATA", reason: "Unchecked: Initial alarm creation", stateSince: now, history: [] };
+      return {
+        // An update leaves the tags as they are.
+        settings: { ...settings, tags: before?.settings.tags ?? settings.tags }, setAt: now, state, reason, stateSince,
+        history: [{ at: now, type: "ConfigurationUpdate", summary }, ...history],
+      };
     });
     return {};
   }
@@ -121,18 +122,29 @@ export class Alarms {
     const name = needed(textIn(input, "AlarmName"), "AlarmName");
     const value = alarmStates.find((state) => state === textIn(input, "StateValue"));
     const reason = needed(textIn(input, "StateReason"), "StateReason");
-    const alarm = (await this.#all()).find(({ settings }) => settings.name === name);
-    if (alarm === undefined) throw refusal("ResourceNotFound", `Unknown alarm ${name}`, 404);
-    const judgement = { value: needed(value, "StateValue"), reason };
-    await this.#write(inState(alarm, judgement, this.#doors.clock.wallNow()));
+    await this.#change(name, (alarm) =>
+      inState(existing(alarm, name), { value: needed(value, "StateValue"), reason }, this.#doors.clock.wallNow()));
+    return {};
+  }
+
+  async enableActions(input: Members, ActionsEnabled: boolean): Promise<object> {
+    const wanted = new Set(textsIn(input, "AlarmNames"));
+    for (const { settings: { name } } of (await this.#all()).filter(({ settings }) => wanted.has(settings.name))) {
+      await this.#change(name, (stored) => {
+        const { settings, ...alarm } = existing(stored, name);
+        return { ...alarm, settings: { ...settings, told: { ...settings.told, ActionsEnabled } } };
+      });
+    }
     return {};
   }
 
   async describe(input: Members): Promise<object> {
     const names = textsIn(input, "AlarmNames");
     const [prefix = "", state] = [textIn(input, "AlarmNamePrefix"), textIn(input, "StateValue")];
+    const types = textsIn(input, "AlarmTypes");
     const alarms = (await this.#all()).filter((alarm) =>
-      (names.length === 0 || names.includes(alarm.settings.name)) && alarm.settings.name.startsWith(prefix)
+      (types.length === 0 || types.includes("MetricAlarm"))
+      && (names.length === 0 || names.includes(alarm.settings.name)) && alarm.settings.name.startsWith(prefix)
       && (state ?? alarm.state) === alarm.state);
     const max = Math.min(recordsMax, numberIn(input, "MaxRecords") ?? recordsMax);
     const described = alarms.map((alarm) => this.#described(alarm));
@@ -161,10 +173,24 @@ export class Alarms {
   }
 
   async tagsOf(input: Members): Promise<object> {
+    const { settings } = await this.#withArn(input);
+    return { Tags: Object.entries(settings.tags).map(([Key, Value]) => ({ Key, Value })) };
+  }
+
+  async changeTags(input: Members, change: TagChange): Promise<object> {
+    const { settings: { name } } = await this.#withArn(input);
+    await this.#change(name, (stored) => {
+      const { settings, ...alarm } = existing(stored, name);
+      return { ...alarm, settings: { ...settings, tags: changeTags(settings.tags, change, tagError) } };
+    });
+    return {};
+  }
+
+  async #withArn(input: Members): Promise<Alarm> {
     const arn = needed(textIn(input, "ResourceARN"), "ResourceARN");
     const alarm = (await this.#all()).find(({ settings }) => this.#arnOf(settings.name) === arn);
     if (alarm === undefined) throw refusal("ResourceNotFoundException", `There is no ${arn}`, 404);
-    return { Tags: Object.entries(alarm.settings.tags).map(([Key, Value]) => ({ Key, Value })) };
+    return alarm;
   }
 
   /** In the order of their names. The first call makes the table. */
@@ -174,8 +200,22 @@ export class Alarms {
     return (await table.read(alarmsKey)).map((item) => JSON.parse(textOf(item, "alarm")) as Alarm);
   }
 
-  async #write(alarm: Alarm): Promise<void> {
-    await this.#doors.table.put(alarmsKey, alarm.settings.name, written(alarm));
+  /** Runs `change` again if another request changed the alarm meanwhile. `count` is the number of all alarms. */
+  async #change(name: string, change: (before: Alarm | undefined, count: number) => Alarm): Promise<void> {
+    const { clock } = this.#doors;
+    for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {
+      const alarms = await this.#all();
+      const before = alarms.find(({ settings }) => settings.name === name);
+      if (await this.#replace(before, change(before, alarms.length))) return;
+    }
+    throw refusal("ConcurrentModificationException", `Other requests keep changing the alarm ${name}.`, 429);
+  }
+
+  /** Returns false if the stored alarm is no longer `before`. */
+  #replace(before: Alarm | undefined, after: Alarm): Promise<boolean> {
+    const condition = before === undefined ? { ConditionExpression: "attribute_not_exists(alarm)" }
+      : { ConditionExpression: "alarm = :before", ExpressionAttributeValues: { ":before": written(before).alarm } };
+    return hasHeld(this.#doors.table.put(alarmsKey, after.settings.name, written(after), condition));
   }
 
   #arnOf(name: string): string {
@@ -194,6 +234,11 @@ export class Alarms {
 
 function written(alarm: Alarm): { readonly alarm: { readonly S: string } } {
   return { alarm: { S: JSON.stringify({ ...alarm, history: alarm.history.slice(0, historyMax) }) } };
+}
+
+function existing(alarm: Alarm | undefined, name: string): Alarm {
+  if (alarm === undefined) throw refusal("ResourceNotFound", `Unknown alarm ${name}`, 404);
+  return alarm;
 }
 
 function inState(alarm: Alarm, { value, reason }: Judgement, now: number): Alarm {

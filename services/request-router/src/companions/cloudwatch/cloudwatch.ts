@@ -5,7 +5,8 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Companion } from "../companion.ts";
 import type { Alarms } from "./alarms.ts";
 import { queryCall } from "../query-call.ts";
-import type { Members } from "./input.ts";
+import { tagsIn } from "./alarm-settings.ts";
+import { textsIn, type Members } from "./input.ts";
 import { describeInsightRules, getInsightRuleReport, type InsightDoors } from "./insight-rules.ts";
 import { getMetricData, getMetricStatistics, listMetrics } from "./metric-data.ts";
 import { cborCall, graniteJsonCall } from "./newer-calls.ts";
@@ -34,6 +35,10 @@ export function createCloudWatch({ clock, metrics, alarms, insights }: CloudWatc
     DescribeInsightRules: () => describeInsightRules(insights),
     GetInsightRuleReport: (input) => getInsightRuleReport(insights, input),
     ListTagsForResource: (input) => alarms.tagsOf(input),
+    TagResource: (input) => alarms.changeTags(input, { added: tagsIn(input) }),
+    UntagResource: (input) => alarms.changeTags(input, { removed: textsIn(input, "TagKeys") }),
+    EnableAlarmActions: (input) => alarms.enableActions(input, true),
+    DisableAlarmActions: (input) => alarms.enableActions(input, false),
   };
   return {
     signedFor: "monitoring",

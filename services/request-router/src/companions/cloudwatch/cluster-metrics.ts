@@ -8,13 +8,12 @@ import type { MinuteSeries } from "../../metrics/minute-series.ts";
 import { Alarms } from "./alarms.ts";
 import type { CloudWatchDoors } from "./cloudwatch.ts";
 
-export interface ClusterMetricsDoors extends Omit<HiddenItemsDoors, "parseContext">, Pick<InsightDoors, "follower"> {
+export interface ClusterMetricsDoors extends Omit<HiddenItemsDoors, "parseContext">, InsightDoors {
   readonly log: Logger;
   readonly series: MinuteSeries;
   readonly router: string;
   readonly region: string;
   readonly accountId: string;
-  readonly recorder: InsightDoors["recorder"];
 }
 
 export function openClusterMetrics(doors: ClusterMetricsDoors): CloudWatchDoors {

@@ -1,71 +1,91 @@
-// Metric math as far as dashboards for DynamoDB use it: numbers, ids of other queries, + - * / ^ with parentheses,
-// lists as [m1, m2], and SUM, AVG, MIN, MAX, FILL and PERIOD. Other functions are refused by name.
+// Evaluates an expression of metric math: numbers, ids of other queries, lists as [m1, m2], arithmetic, comparisons,
+// AND and OR, and the functions of math-functions.ts. Source: CloudWatch's user guide, "Using metric math".
 //
-//   m1 / m2 * 100          per point, where both have one
+//   m1 / m2 * 100          per point; a point that only one series has meets 0, and a division by 0 gives no point
 //   SUM([m1, m2])          per point over the series; SUM(m1) is one number, over the points of m1
 //   m1 / PERIOD(m1)        units a second
-import type { Points } from "./points.ts";
+import { isGraph, isList, valueAt, type Graph, type Value } from "./graph.ts";
+import { mathFunctions, type MathContext } from "./math-functions.ts";
 import { refusal, unsupported } from "./refusals.ts";
 
-export interface Graph {
-  readonly points: Points;
-  readonly periodMs: number;
-  /** The first and the last time that could have a point. */
-  readonly range: readonly [number, number];
+export type Result = Graph | readonly Graph[];
+
+export interface ExpressionContext extends MathContext {
+  /** Returns the result of another query. */
+  find(id: string): Result;
 }
 
-type Value = number | Graph | readonly Graph[];
+type Operator = (left: number, right: number) => number | boolean;
 
 const depthMax = 50;
-const tokenForm = /\s*(?:(\d+(?:\.\d+)?)|([A-Za-z_][A-Za-z0-9_]*)|([-+*/^()[\],]))/y;
+const tokenForm =
+  /\s*((?:\d+(?:\.\d+)?|\.\d+)(?:[eE][-+]?\d+)?|[A-Za-z_]\w*|"[^"]*"|'[^']*'|[=!<>]=|&&|\|\||[-+*/^()[\],<>])/y;
+const keywords = ["REPEAT", "LINEAR"];
 
-/** `find` gives the graph of another query. Throws for what is no expression of a series. */
-export function evaluate(text: string, find: (id: string) => Graph): Graph {
-  const value = new Evaluation(text, find).whole();
-  if (typeof value !== "number" && !Array.isArray(value)) return value as Graph;
-  throw wrong(text, "it must give one time series, not a number or a list");
+const either: Operator = (left, right) => left !== 0 || right !== 0;
+const both: Operator = (left, right) => left !== 0 && right !== 0;
+const times: Operator = (left, right) => left * right;
+
+/** From the lowest precedence to the highest; all associate to the left. */
+const levels: readonly Readonly<Record<string, Operator>>[] = [
+  { "OR": either, "||": either },
+  { "AND": both, "&&": both },
+  {
+    "==": (left, right) => left === right, "!=": (left, right) => left !== right,
+    "<": (left, right) => left < right, "<=": (left, right) => left <= right,
+    ">": (left, right) => left > right, ">=": (left, right) => left >= right,
+  },
+  { "+": (left, right) => left + right, "-": (left, right) => left - right },
+  { "*": times, "/": (left, right) => left / right },
+];
+
+/** Throws unless the expression gives a time series or a list of them. */
+export function evaluate(text: string, context: ExpressionContext): Result {
+  const value = new Evaluation(text, context).whole();
+  if (typeof value === "object") return value;
+  throw wrong(text, "it must give a time series or a list of time series");
+}
+
+/** Returns the words of the expression, among which are the ids that it refers to. */
+export function wordsIn(text: string): readonly string[] {
+  return tokensOf(text).filter((token, at, all) => /^[A-Za-z_]/.test(token) && all[at + 1] !== "(");
 }
 
 class Evaluation {
   readonly #text: string;
-  readonly #find: (id: string) => Graph;
+  readonly #context: ExpressionContext;
   readonly #tokens: readonly string[];
   #at = 0;
   #depth = 0;
 
-  constructor(text: string, find: (id: string) => Graph) {
+  constructor(text: string, context: ExpressionContext) {
     this.#text = text;
-    this.#find = find;
+    this.#context = context;
     this.#tokens = tokensOf(text);
   }
 
   whole(): Value {
-    const value = this.#sum();
+    const value = this.#binary();
     if (this.#at < this.#tokens.length) throw wrong(this.#text, `"${this.#tokens[this.#at]}" is not expected`);
     return value;
   }
 
-  #sum(): Value {
-    let value = this.#product();
-    for (let sign = this.#taken("+", "-"); sign !== undefined; sign = this.#taken("+", "-")) {
-      value = this.#combined(sign, value, this.#product());
-    }
-    return value;
-  }
-
-  #product(): Value {
-    let value = this.#power();
-    for (let sign = this.#taken("*", "/"); sign !== undefined; sign = this.#taken("*", "/")) {
-      value = this.#combined(sign, value, this.#power());
+  #binary(level = 0): Value {
+    const operators = levels[level];
+    if (operators === undefined) return this.#power();
+    const signs = Object.keys(operators);
+    let value = this.#binary(level + 1);
+    for (let sign = this.#taken(...signs); sign !== undefined; sign = this.#taken(...signs)) {
+      value = this.#combined(operators[sign]!, value, this.#binary(level + 1));
     }
     return value;
   }
 
   #power(): Value {
-    if (++this.#depth > depthMax) throw wrong(this.#text, "it is nested too deeply");
+    if (++this.#depth > depthMax) throw wrong(this.#text, `it is nested too deeply; the limit is ${depthMax} levels`);
     const isNegative = this.#taken("-") !== undefined;
-    let value = isNegative ? this.#combined("*", -1, this.#power()) : this.#one();
-    if (!isNegative && this.#taken("^") !== undefined) value = this.#combined("^", value, this.#power());
+    let value = isNegative ? this.#combined(times, -1, this.#power()) : this.#one();
+    if (!isNegative && this.#taken("^") !== undefined) value = this.#combined(Math.pow, value, this.#power());
     this.#depth--;
     return value;
   }
@@ -73,60 +93,46 @@ class Evaluation {
   #one(): Value {
     const token = this.#tokens[this.#at++];
     if (token === undefined) throw wrong(this.#text, "it ends too early");
-    if (token === "(") return this.#closed(this.#sum(), ")");
+    if (token === "(") return this.#closed(this.#binary(), ")");
     if (token === "[") return this.#closed(this.#arguments().flatMap((each) => this.#graphs(each)), "]");
-    if (/^\d/.test(token)) return Number(token);
+    if (/^[\d.]/.test(token)) return Number(token);
+    if (/^["']/.test(token)) return token.slice(1, -1);
     if (!/^[A-Za-z_]/.test(token)) throw wrong(this.#text, `"${token}" is not expected`);
-    if (this.#taken("(") === undefined) return this.#find(token);
+    if (this.#taken("(") === undefined) return keywords.includes(token) ? token : this.#context.find(token);
+    const called = mathFunctions.get(token);
+    if (called === undefined) throw unsupported(`The function ${token}`);
     const given = this.#tokens[this.#at] === ")" ? [] : this.#arguments();
-    return this.#called(token, this.#closed(given, ")"));
+    const value = called(this.#closed(given, ")"), this.#context);
+    if (value === undefined) throw wrong(this.#text, `${token} has other arguments`);
+    return value;
   }
 
   #arguments(): readonly Value[] {
-    const values = [this.#sum()];
-    while (this.#taken(",") !== undefined) values.push(this.#sum());
+    const values = [this.#binary()];
+    while (this.#taken(",") !== undefined) values.push(this.#binary());
     return values;
   }
 
-  #called(name: string, [first, second, ...more]: readonly Value[]): Value {
-    const known = ["SUM", "AVG", "MIN", "MAX", "FILL", "PERIOD"];
-    if (!known.includes(name)) throw unsupported(`The function ${name}`);
-    const isWhole = more.length === 0 && (name === "FILL") === (second !== undefined);
-    if (first === undefined || typeof first === "number" || !isWhole) {
-      throw wrong(this.#text, `${name} has other arguments`);
+  #combined(operator: Operator, left: Value, right: Value): Value {
+    if (typeof left === "string" || typeof right === "string" || (isList(left) && isList(right))) {
+      throw wrong(this.#text, "an operator takes numbers, time series and at most one list");
     }
-    if (name === "PERIOD") return (this.#graphs(first)[0]?.periodMs ?? 0) / 1000;
-    if (name === "FILL") {
-      if (typeof second !== "number") throw unsupported("FILL with another value than a number");
-      return filled(first as Graph, second);
+    if (isList(left)) return left.map((each) => this.#combined(operator, each, right) as Graph);
+    if (isList(right)) {
+      return right.map((each) => ({ ...this.#combined(operator, left, each) as Graph, label: each.label }));
     }
-    if (!Array.isArray(first)) return folded(name, [...(first as Graph).points.values()]);
-    const graphs = first as readonly Graph[];
-    const times = new Set(graphs.flatMap(({ points }) => [...points.keys()]));
-    const points = [...times].toSorted((left, right) => left - right).map((time) =>
-      [time, folded(name, graphs.flatMap((graph) => graph.points.get(time) ?? []))] as const);
-    // A list has one series at least.
-    return { ...graphs[0]!, points: new Map(points) };
-  }
-
-  #combined(sign: string, left: Value, right: Value): Value {
-    if (Array.isArray(left) || Array.isArray(right)) throw unsupported("Arithmetic on lists");
-    if (typeof left === "number" && typeof right === "number") return calculated(sign, left, right);
-    const graph = (typeof left === "number" ? right : left) as Graph;
-    const valueAt = (value: Value, time: number): number | undefined =>
-      typeof value === "number" ? value : (value as Graph).points.get(time);
-    const points = [...graph.points.keys()].flatMap((time) => {
-      const [one, other] = [valueAt(left, time), valueAt(right, time)];
-      const value = one === undefined || other === undefined ? NaN : calculated(sign, one, other);
-      // Like the service, which has no point where a division by zero would be.
-      return Number.isFinite(value) ? [[time, value] as const] : [];
-    });
-    return { ...graph, points: new Map(points) };
+    if (typeof left === "number" && typeof right === "number") return Number(operator(left, right));
+    const { builder } = this.#context;
+    const graphs = [left, right].filter(isGraph);
+    return builder.build(graphs[0]!, graphs.length === 1 ? graphs[0]!.points.keys() : builder.timesOf(graphs), (time) =>
+      Number(operator(valueAt(left, time) ?? 0, valueAt(right, time) ?? 0)));
   }
 
   #graphs(value: Value): readonly Graph[] {
-    if (typeof value === "number") throw wrong(this.#text, "a list holds time series only");
-    return Array.isArray(value) ? value : [value as Graph];
+    if (typeof value !== "object") throw wrong(this.#text, "a list holds time series only");
+    const graphs = isList(value) ? value : [value];
+    this.#context.builder.count(graphs.length);
+    return graphs;
   }
 
   #taken(...signs: readonly string[]): string | undefined {
@@ -149,38 +155,9 @@ function tokensOf(text: string): readonly string[] {
   for (let at = 0; at < end; at = tokenForm.lastIndex) {
     const found = tokenForm.exec(text);
     if (found === null) throw wrong(text, `"${text.slice(at).trim()}" is not understood`);
-    tokens.push((found[1] ?? found[2] ?? found[3])!);
+    tokens.push(found[1]!);
   }
   return tokens;
-}
-
-function filled(graph: Graph, value: number): Graph {
-  const { points, periodMs, range: [first, last] } = graph;
-  const all: [number, number][] = [];
-  for (let time = first; time <= last; time += periodMs) all.push([time, points.get(time) ?? value]);
-  return { ...graph, points: new Map(all) };
-}
-
-function folded(name: string, values: readonly number[]): number {
-  if (name === "MIN") return values.reduce((least, value) => Math.min(least, value), Infinity);
-  if (name === "MAX") return values.reduce((most, value) => Math.max(most, value), -Infinity);
-  const sum = values.reduce((total, value) => total + value, 0);
-  return name === "SUM" ? sum : sum / values.length;
-}
-
-function calculated(sign: string, left: number, right: number): number {
-  switch (sign) {
-    case "+":
-      return left + right;
-    case "-":
-      return left - right;
-    case "*":
-      return left * right;
-    case "/":
-      return left / right;
-    default:
-      return left ** right;
-  }
 }
 
 function wrong(text: string, problem: string): Error {

@@ -2,6 +2,7 @@
 // asked for most in a time, or throttled most. They come from the requests that this router remembers, the last 20,000;
 // requests to indexes are remembered without their keys.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { insightRules, type InsightRule } from "@azimuth/operations/tables/contributor-insights.ts";
@@ -10,6 +11,7 @@ import { numberIn, textIn, timeIn, type Members } from "./input.ts";
 
 export interface InsightDoors {
   readonly follower: Pick<MapFollower, "map">;
+  readonly syncMap?: SyncMap;
   readonly recorder: Pick<Recorder, "keyUses">;
 }
 
@@ -24,14 +26,14 @@ interface Rule {
 export async function describeInsightRules(doors: InsightDoors): Promise<object> {
   const schema = '{"Name":"CloudWatchLogRule","Version":1}';
   return {
-    InsightRules: rulesOf(doors).map(({ rule }) =>
+    InsightRules: (await rulesOf(doors)).map(({ rule }) =>
       ({ Name: rule.name, State: "ENABLED", Schema: schema, Definition: "{}", ManagedRule: true })),
   };
 }
 
 export async function getInsightRuleReport(doors: InsightDoors, input: Members): Promise<object> {
   const name = textIn(input, "RuleName");
-  const found = rulesOf(doors).find(({ rule }) => rule.name === name);
+  const found = (await rulesOf(doors)).find(({ rule }) => rule.name === name);
   if (found === undefined) throw new DynamoDbException("ResourceNotFoundException", `There is no rule ${name}`, 404);
   const { table, rule } = found;
   const [from = 0, to = Infinity] = [timeIn(input, "StartTime"), timeIn(input, "EndTime")];
@@ -63,7 +65,8 @@ function pointsOf(uses: readonly KeyUse[], periodMs: number): readonly object[] 
     .map(([at, { length }]) => ({ Timestamp: new Date(at), ApproximateValue: length }));
 }
 
-function rulesOf({ follower }: InsightDoors): readonly Rule[] {
+async function rulesOf({ follower, syncMap }: InsightDoors): Promise<readonly Rule[]> {
+  await syncMap?.(optionalSyncMs);
   return follower.map().tables.flatMap((table) =>
     (table.insights ?? []).flatMap((insights) => insightRules(table, insights).map((rule) => ({ table, rule }))));
 }

@@ -1,13 +1,14 @@
 // ListMetrics, GetMetricStatistics and GetMetricData over the cluster's metrics. Alarms use the same queries.
-import { minuteAt, minuteMs } from "../../metrics/minute-series.ts";
+import { minuteAt, minuteMs, type Minute } from "../../metrics/minute-series.ts";
 import { statisticOf } from "../../metrics/samples.ts";
 import { nameOfSeries, namespaceOf, seriesNamed, unitOf, type Dimensions, type Series } from "../../metrics/series.ts";
-import { evaluate, type Graph } from "./expression.ts";
+import { evaluate, wordsIn, type Result } from "./expression.ts";
+import { GraphBuilder, isList, type Graph } from "./graph.ts";
 import {
   flagIn, needed, numberIn, structureIn, structuresIn, textIn, textsIn, timeIn, type Members,
 } from "./input.ts";
 import {
-  checkedStatistic, minutesIn, periodOf, pointsOf, samplesBy, type MetricsSource, type Period, type Span,
+  checkedStatistic, minutesIn, periodOf, pointsOf, samplesBy, type MetricsSource, type Span,
 } from "./points.ts";
 import { refusal } from "./refusals.ts";
 
@@ -16,6 +17,8 @@ const listedMinutes = 180;
 const metricsPerPage = 500;
 const queriesMax = 500;
 const pointsMax = 1440;
+/** CloudWatch's limit, in characters. */
+const expressionLengthMax = 2048;
 
 /** Undefined: it is no metric of this cluster, so it has no data. */
 export function seriesOf(input: Members): string | undefined {
@@ -90,58 +93,84 @@ export async function getMetricStatistics(source: MetricsSource, input: Members)
 
 export async function getMetricData(source: MetricsSource, input: Members): Promise<object> {
   const queries = structuresIn(input, "MetricDataQueries");
-  const graphs = await graphsOf(source, queries, spanIn(input));
+  checkQueries(queries);
+  const builder = new GraphBuilder();
+  const resultOf = await graphsOf(source, queries, spanIn(input), builder);
   const isAscending = textIn(input, "ScanBy") === "TimestampAscending";
-  const results = queries.filter((query) => flagIn(query, "ReturnData") !== false).map((query) => {
-    const id = textIn(query, "Id") ?? "";
-    const points = [...graphs(id).points];
-    if (!isAscending) points.reverse();
-    const metric = structureIn(structureIn(query, "MetricStat") ?? {}, "Metric");
-    return {
-      Id: id, Label: textIn(query, "Label") ?? (metric === undefined ? id : textIn(metric, "MetricName")),
-      Timestamps: points.map(([time]) => new Date(time)), Values: points.map(([, value]) => value),
-      StatusCode: "Complete",
-    };
+  const results = queries.filter((query) => flagIn(query, "ReturnData") !== false).flatMap((query) => {
+    const [id, label] = [textIn(query, "Id") ?? "", textIn(query, "Label")];
+    const result = resultOf(id);
+    const isMetric = textIn(query, "Expression") === undefined;
+    return [result].flat().map((graph) => {
+      if (!isMetric) builder.count(graph.points.size + 1);
+      const points = isAscending ? [...graph.points] : [...graph.points].reverse();
+      return {
+        Id: id, Label: isList(result) ? [label, graph.label].join(" ").trim() : isMetric ? graph.label : label ?? id,
+        Timestamps: points.map(([time]) => new Date(time)), Values: points.map(([, value]) => value),
+        StatusCode: "Complete",
+      };
+    });
   });
   return { MetricDataResults: results, Messages: [] };
 }
 
-/** The graph of each query by its id. Throws for queries that make no sense. */
+/** Checks the queries of a request. Stored alarms are not checked again, because they may be older than the limit. */
+export function checkQueries(queries: readonly Members[]): void {
+  if (queries.every((query) => (textIn(query, "Expression")?.length ?? 0) <= expressionLengthMax)) return;
+  throw refusal("ValidationError", `An expression has at most ${expressionLengthMax} characters.`);
+}
+
+/** The result of each query by its id. Throws for queries that make no sense. */
 export async function graphsOf(
-  source: MetricsSource, queries: readonly Members[], span: Span,
-): Promise<(id: string) => Graph> {
+  source: MetricsSource, queries: readonly Members[], span: Span, builder = new GraphBuilder(),
+): Promise<(id: string) => Result> {
   if (queries.length === 0 || queries.length > queriesMax) {
     throw refusal("ValidationError", `There must be 1 to ${queriesMax} MetricDataQueries.`);
   }
   const byId = new Map(queries.map((query) => [needed(textIn(query, "Id"), "Id"), query]));
   if (byId.size < queries.length) throw refusal("ValidationError", "The ids of MetricDataQueries must be unique.");
   const minutes = await minutesIn(source, span);
-  const graphs = new Map<string, Graph | "under way">();
-  const find = (id: string): Graph => {
-    const known = graphs.get(id);
+  const metrics = [...byId].filter(([, query]) => textIn(query, "Expression") === undefined)
+    .map(([id, query]) => [id, graphOf(query, minutes, span)] as const);
+  const results = new Map<string, Result | "under way">(metrics);
+  const find = (id: string): Result => {
+    const known = results.get(id);
     const query = byId.get(id);
     if (known === "under way") throw refusal("ValidationError", `The expression ${id} depends on itself.`);
     if (known !== undefined) return known;
     if (query === undefined) throw refusal("ValidationError", `There is no query with the id ${id}.`);
-    graphs.set(id, "under way");
-    const expression = textIn(query, "Expression");
-    const graph = expression === undefined ? graphOf(query) : evaluate(expression, find);
-    graphs.set(id, graph);
-    return graph;
-  };
-  const graphOf = (query: Members): Graph => {
-    const stat = needed(structureIn(query, "MetricStat"), "MetricStat");
-    const series = seriesOf(needed(structureIn(stat, "Metric"), "Metric"));
-    const statistic = checkedStatistic(needed(textIn(stat, "Stat"), "Stat"));
-    const period: Period = { periodMs: periodOf(needed(numberIn(stat, "Period"), "Period")), origin: 0 };
-    const startOf = (time: number): number => Math.floor(time / period.periodMs) * period.periodMs;
-    return {
-      points: series === undefined ? new Map() : pointsOf(samplesBy(minutes, series, period), statistic),
-      periodMs: period.periodMs, range: [startOf(span.start), startOf(span.end - 1)],
-    };
+    results.set(id, "under way");
+    const expression = textIn(query, "Expression")!;
+    // With its inputs evaluated first, the nesting of one expression does not add to that of the next.
+    for (const word of wordsIn(expression)) if (byId.has(word)) find(word);
+    const seconds = numberIn(query, "Period");
+    const result = evaluate(expression, {
+      find, builder, blank: blankGraph(seconds ? periodOf(seconds) : metrics[0]?.[1].periodMs ?? minuteMs, span),
+      metrics: (text) => metrics.filter(([metricId]) => metricId.includes(text)).map(([, graph]) => graph),
+    });
+    results.set(id, result);
+    return result;
   };
   for (const id of byId.keys()) find(id);
   return find;
+}
+
+function graphOf(query: Members, minutes: ReadonlyMap<number, Minute>, span: Span): Graph {
+  const stat = needed(structureIn(query, "MetricStat"), "MetricStat");
+  const metric = needed(structureIn(stat, "Metric"), "Metric");
+  const series = seriesOf(metric);
+  const statistic = checkedStatistic(needed(textIn(stat, "Stat"), "Stat"));
+  const periodMs = periodOf(needed(numberIn(stat, "Period"), "Period"));
+  const samples = series === undefined ? new Map() : samplesBy(minutes, series, { periodMs, origin: 0 });
+  return {
+    ...blankGraph(periodMs, span), points: pointsOf(samples, statistic),
+    label: textIn(query, "Label") ?? textIn(metric, "MetricName"),
+  };
+}
+
+function blankGraph(periodMs: number, { start, end }: Span): Graph {
+  const startOf = (time: number): number => Math.floor(time / periodMs) * periodMs;
+  return { points: new Map(), periodMs, range: [startOf(start), startOf(end - 1)] };
 }
 
 function spanIn(input: Members): Span {

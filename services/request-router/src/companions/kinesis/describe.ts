@@ -40,9 +40,10 @@ export function identify(service: KinesisService, stream: KinesisStream): object
   };
 }
 
-export function describeSettings({ retentionHours }: KinesisStream): object {
+export function describeSettings({ retentionHours, shardMetrics = [] }: KinesisStream): object {
   return {
-    RetentionPeriodHours: retentionHours, EnhancedMonitoring: [{ ShardLevelMetrics: [] }], EncryptionType: "NONE",
+    RetentionPeriodHours: retentionHours, EnhancedMonitoring: [{ ShardLevelMetrics: shardMetrics }],
+    EncryptionType: "NONE",
   };
 }
 

@@ -6,6 +6,7 @@ import type { Companion } from "../companion.ts";
 import { jsonCall } from "../json-call.ts";
 import { rpcCall } from "../rpc-call.ts";
 import { cborCall } from "./cbor-call.ts";
+import { monitoringOperations } from "./monitoring-operations.ts";
 import { recordOperations } from "./record-operations.ts";
 import type { Input } from "./requests.ts";
 import type { KinesisOperation, KinesisService } from "./service.ts";
@@ -16,7 +17,7 @@ import { tagOperations } from "./tag-operations.ts";
 const target = "Kinesis_20131202";
 
 const operations: Readonly<Record<string, KinesisOperation>> = {
-  ...recordOperations, ...shardOperations, ...streamOperations, ...tagOperations,
+  ...recordOperations, ...shardOperations, ...streamOperations, ...tagOperations, ...monitoringOperations,
 };
 
 /** The rest of the API. */
@@ -24,7 +25,7 @@ const forbidden: ReadonlySet<string> = new Set([
   "CreateChannel", "DeleteChannel", "DescribeChannel", "ListChannels", "UpdateChannel", "DeleteResourcePolicy",
   "GetResourcePolicy", "PutResourcePolicy", "DeregisterStreamConsumer", "DescribeStreamConsumer", "ListStreamConsumers",
   "RegisterStreamConsumer", "SubscribeToShard", "DescribeAccountSettings", "UpdateAccountSettings",
-  "DisableEnhancedMonitoring", "EnableEnhancedMonitoring", "StartStreamEncryption", "StopStreamEncryption",
+  "StartStreamEncryption", "StopStreamEncryption",
   "UpdateStreamRecordDistributionStrategy", "UpdateStreamWarmThroughput",
 ]);
 

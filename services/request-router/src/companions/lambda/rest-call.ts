@@ -3,26 +3,34 @@
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseDocument, type HttpAnswer } from "../../http-answer.ts";
 import type { CompanionCall, CompanionRequest } from "../companion.ts";
+import { isLambdaPath } from "./lambda-path.ts";
 
 const contentType = "application/json";
-const form = /^\/2015-03-31\/(?:event-source-mappings(?:\/([^/]+))?\/?$|.)/;
+const mappingsPath = /^\/2015-03-31\/event-source-mappings(?:\/([^/]+))?\/?$/;
+const tagsPath = /^\/2017-03-31\/tags\/(.+)$/;
+const tagOperations: Readonly<Record<string, string>> = {
+  GET: "ListTags", POST: "TagResource", DELETE: "UntagResource",
+};
 
 /** Undefined: the request is for another API. */
 export function restCall({ method, path, query, body }: CompanionRequest): CompanionCall | undefined {
-  const found = form.exec(path);
-  if (found === null) return undefined;
-  const isOfMappings = path.startsWith("/2015-03-31/event-source-mappings");
-  const uuid = found[1];
-  const operation = isOfMappings ? operationOf(method, uuid !== undefined) : undefined;
+  if (!isLambdaPath(path)) return undefined;
+  const [mappings, uuid] = mappingsPath.exec(path) ?? [];
+  const arn = tagsPath.exec(path)?.[1];
+  const operation = arn !== undefined ? tagOperations[method] : mappings && operationOf(method, uuid !== undefined);
   const document = body.length === 0 ? {} : parseDocument(body)?.document;
   const isObject = typeof document === "object" && document !== null && !Array.isArray(document);
+  const parameters = new URLSearchParams(query);
   return {
     operation: operation ?? `${method} ${path}`,
     input: !isObject ? undefined : {
-      ...(method === "GET" ? Object.fromEntries(new URLSearchParams(query)) : document),
-      ...(uuid === undefined ? {} : { UUID: decoded(uuid) }),
+      ...(method === "GET" ? Object.fromEntries(parameters) : document),
+      // The path alone names the resource, whatever the body or the query say.
+      UUID: uuid && decoded(uuid), Resource: arn && decoded(arn),
+      ...(operation === "UntagResource" ? { TagKeys: parameters.getAll("tagKeys") } : {}),
     },
-    reply: (output) => ({ status: method === "GET" ? 200 : 202, contentType, body: JSON.stringify(output) }),
+    reply: (output) => method !== "GET" && arn !== undefined ? { status: 204, contentType, body: "" }
+      : { status: method === "GET" ? 200 : 202, contentType, body: JSON.stringify(output) },
     refuse,
   };
 }

@@ -1,6 +1,7 @@
-// `azimuth env`: prints the shell lines that make AWS tools talk to the local cluster and to nothing else.
+// `azimuth env`: prints the shell lines that make AWS tools talk to the local cluster.
 // Settings for the real AWS (a profile, a session, a proxy) would take precedence over an endpoint and a key,
-// so the lines clear them.
+// so the lines clear them. Services that the cluster does not have keep their AWS endpoints,
+// unless `allServices` is set.
 import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
 import type { Credentials } from "./local-files.ts";
 
@@ -17,10 +18,13 @@ const inTheWay = [
 ];
 
 /** For `eval "$(azimuth env)"` in sh, bash, zsh and their like. */
-export function clientEnvironment({ endpoint, region, credentials }: ClientCluster): string {
+export function clientEnvironment(
+  { endpoint, region, credentials }: ClientCluster, { allServices = false } = {},
+): string {
   const host = new URL(endpoint).hostname;
   const values = {
     ...endpointVariables(endpoint),
+    ...(allServices ? { AWS_ENDPOINT_URL: endpoint } : {}),
     AWS_ACCESS_KEY_ID: credentials?.accessKeyId ?? "any",
     AWS_SECRET_ACCESS_KEY: credentials?.secretAccessKey ?? "any",
     AWS_REGION: region,

@@ -44,21 +44,21 @@ export async function runClusterCommand(doors: ClusterDoors, command: ClusterCom
 async function runIn(directory: string, doors: ClusterDoors, command: ClusterCommand): Promise<number> {
   if (command.kind === "start-cluster") return start(doors, directory, command.wishes);
   if (command.kind === "reset-cluster") return reset(doors, directory, command.yes);
-  if (command.kind === "environment") return environment(doors, directory);
+  if (command.kind === "environment") return environment(doors, directory, command.allServices === true);
   const stopped = await stopLocalCluster(directory);
   doors.print(stopped === undefined ? "Azimuth does not run.\n" : `Stopped ${stopped.join(", ")}. The data stays.\n`);
   return 0;
 }
 
 /** Only what a shell is to evaluate is printed; whether the cluster runs at the moment makes no difference. */
-function environment({ surroundings, print, tell }: ClusterDoors, directory: string): number {
+function environment({ surroundings, print, tell }: ClusterDoors, directory: string, allServices: boolean): number {
   const cluster = readLocalCluster(directory);
   const credentials = readCredentials(directory);
   if (cluster === undefined || (cluster.auth && credentials === undefined)) {
     tell(`No cluster was started here; \`${surroundings.line("start", directory)}\` does it.`);
     return 1;
   }
-  print(clientEnvironment({ ...cluster, credentials: cluster.auth ? credentials : undefined }));
+  print(clientEnvironment({ ...cluster, credentials: cluster.auth ? credentials : undefined }, { allServices }));
   return 0;
 }
 

@@ -61,7 +61,7 @@ export type Command =
 export type ClusterCommand =
   | { readonly kind: "start-cluster"; readonly data: string | undefined; readonly wishes: StartWishes }
   | { readonly kind: "stop-cluster"; readonly data: string | undefined }
-  | { readonly kind: "environment"; readonly data: string | undefined }
+  | { readonly kind: "environment"; readonly data: string | undefined; readonly allServices?: true }
   | {
     readonly kind: "reset-cluster";
     readonly data: string | undefined;
@@ -77,7 +77,7 @@ const clusterVerbs: readonly string[] = ["start", "stop", "reset", "env"];
 /** Flags that go with one verb only. */
 const flagsOf: Readonly<Record<string, readonly string[]>> = {
   ...nodeFlagsOf, split: ["at"], capacity: ["heat", "minutes"], reset: ["yes"], drill: ["reports"],
-  start: Object.keys(startFlags), trail: Object.keys(accessFlags),
+  start: Object.keys(startFlags), trail: Object.keys(accessFlags), env: ["all-services"],
 };
 
 export const helpText = `azimuth: runs a cluster on this machine, breaks it, and tells what your application saw.
@@ -86,6 +86,7 @@ export const helpText = `azimuth: runs a cluster on this machine, breaks it, and
   azimuth stop                   stops it; the data stays
   azimuth reset [--yes]          stops it and deletes the data, after asking
   azimuth env                    for eval "$(azimuth env)": points the shell's AWS tools at it
+  azimuth env --all-services     the same for every AWS service, so that no call reaches the real AWS
 
   azimuth status [--json]        zones, nodes, routers, partitions, leaders
   azimuth kill TARGET…           cuts the power: SIGKILL
@@ -193,7 +194,7 @@ export function parseCommandLine(words: readonly string[]): Command {
       console: { type: "string" }, data: { type: "string" }, json: { type: "boolean" }, at: { type: "string" },
       heat: { type: "string" }, minutes: { type: "string" },
       ...faultFlags, ...nodeFlags, ...transferFlags, ...replicateFlags, ...accessFlags,
-      from: { type: "string" }, reports: { type: "string" },
+      from: { type: "string" }, reports: { type: "string" }, "all-services": { type: "boolean" },
       yes: { type: "boolean", short: "y" }, help: { type: "boolean", short: "h" }, ...startFlags,
     } });
   } catch (error) {
@@ -257,7 +258,7 @@ function clusterCommand(
   const data = values["data"] as string | undefined;
   if (values["console"] !== undefined) return mistake(`${verb} without a target goes with no --console`);
   if (verb === "stop") return { kind: "stop-cluster", data };
-  if (verb === "env") return { kind: "environment", data };
+  if (verb === "env") return { kind: "environment", data, ...(values["all-services"] ? { allServices: true } : {}) };
   if (verb === "reset") return { kind: "reset-cluster", data, yes: values["yes"] === true };
   try {
     return { kind: "start-cluster", data, wishes: readStartWishes(values) };

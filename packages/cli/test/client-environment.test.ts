@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { clientEnvironment } from "../src/client-environment.ts";
+import { parseCommandLine } from "../src/command-line.ts";
 
 const cluster = {
   endpoint: "http://127.0.0.1:8123", region: "eu-west-1",
@@ -36,4 +37,10 @@ test("a shell's AWS tools find the cluster, whatever was set for the real AWS", 
 test("a cluster without authentication still gets signed requests", () => {
   const after = shellWith({}, clientEnvironment({ ...cluster, credentials: undefined }));
   assert.equal(after["AWS_ACCESS_KEY_ID"], "any");
+});
+
+test("with --all-services every other AWS service is sent to the cluster too", () => {
+  assert.deepEqual(parseCommandLine(["env", "--all-services"]), { kind: "environment", data: undefined, allServices: true });
+  assert.equal(shellWith({}, clientEnvironment(cluster, { allServices: true }))["AWS_ENDPOINT_URL"], cluster.endpoint);
+  assert.equal(shellWith({}, clientEnvironment(cluster))["AWS_ENDPOINT_URL"], undefined);
 });

@@ -1,0 +1,152 @@
+// Takes every resource and data source that docs/terraform.md lists through Terraform's life cycle on a new cluster:
+// apply, an empty second plan, a change in place, import, destroy. The guide's example is applied and destroyed too.
+//
+//   node scripts/run.cjs test/terraform/cycle.ts --program PATH --plugins DIRECTORY [--keep]
+//
+// `--keep` leaves the working directory for inspection. The last line is `N passed, N failed`.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import { root } from "../../scripts/source-files.ts";
+import { configurationOnly, importBlock, notImportable } from "./imports.ts";
+import { enterIsolatedNetwork } from "./isolation.ts";
+import { Terraform, type Change, type Resource, type Tools } from "./terraform.ts";
+
+const guide = readFileSync(join(root, "docs/terraform.md"), "utf8");
+const changed = "-var=changed=true";
+const tally = { passed: 0, failed: 0 };
+
+try {
+  await main();
+} catch (error) {
+  tally.failed++;
+  print(`FAILED ${(error as Error).message}`);
+}
+print(`${tally.passed} passed, ${tally.failed} failed`);
+process.exitCode = tally.failed === 0 ? 0 : 1;
+
+async function main(): Promise<void> {
+  const { values: { program, plugins, keep } } = parseArgs({
+    options: { program: { type: "string" }, plugins: { type: "string" }, keep: { type: "boolean" } },
+  });
+  if (program === undefined || plugins === undefined) {
+    throw new Error("Give --program (terraform or tofu) and --plugins (a directory that mirrors the AWS provider).");
+  }
+  enterIsolatedNetwork();
+  const scratch = mkdtempSync(join(tmpdir(), "azimuth-terraform-"));
+  try {
+    await using cluster = await startOwnCluster(scratch);
+    const environment = environmentFor(cluster.directory, scratch);
+    const tools = { program: program.includes("/") ? resolve(program) : program, plugins: resolve(plugins), environment };
+    // Both use other names, so they can share the cluster.
+    await Promise.all([runExample(tools, scratch), runCycle(tools, scratch)]);
+  } finally {
+    if (keep === true) print(`The files are in ${scratch}.`);
+    else rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+function startOwnCluster(scratch: string): ReturnType<typeof startCluster> {
+  const [files, handler] = [join(scratch, "files"), join(scratch, "changes.mjs")];
+  mkdirSync(files);
+  writeFileSync(join(files, "items.csv"), "id,name\n1,first\n");
+  writeFileSync(handler, "export async function handler() {}\n");
+  return startCluster({
+    directory: join(scratch, "data"), buckets: { files }, functions: { changes: handler },
+    destinations: { lost: join(scratch, "lost.jsonl") },
+  });
+}
+
+/** The variables that `azimuth env --all-services` sets, and none of the caller's own but PATH. */
+function environmentFor(data: string, home: string): Tools["environment"] {
+  const base = {
+    PATH: process.env["PATH"] ?? "", HOME: home, CHECKPOINT_DISABLE: "1", AWS_EC2_METADATA_DISABLED: "true",
+    TF_AWS_EXPERIMENT_dynamodb_global_secondary_index: "1",
+  };
+  const lines = execFileSync(process.execPath, [join(root, "packages/cli/src/main.ts"), "env", "--all-services", "--data", data]);
+  const printed = execFileSync("sh", ["-c", `${lines}exec "$0" -p "JSON.stringify(process.env)"`, process.execPath], { env: base });
+  return { ...base, ...JSON.parse(String(printed)) as Tools["environment"] };
+}
+
+async function runExample(tools: Tools, scratch: string): Promise<void> {
+  const directory = join(scratch, "example");
+  mkdirSync(directory);
+  writeFileSync(join(directory, "main.tf"), /```hcl\n([^]*?)```/.exec(guide)?.[1] ?? "");
+  const terraform = new Terraform(tools, directory);
+  await step("the guide's example: apply, empty plan, destroy", async () => {
+    await terraform.init();
+    await terraform.apply();
+    assert.ok((await terraform.state()).length > 0, "the example has no resources");
+    assertNone(await terraform.plan());
+    await terraform.apply("-destroy");
+  });
+}
+
+async function runCycle(tools: Tools, scratch: string): Promise<void> {
+  const [first, second] = [join(scratch, "applied"), join(scratch, "imported")];
+  for (const directory of [first, second]) cpSync(join(import.meta.dirname, "configuration"), directory, { recursive: true });
+  const [terraform, importer] = [new Terraform(tools, first), new Terraform(tools, second)];
+  await Promise.all([terraform.init(), importer.init()]).catch((error: Error) => step("init", () => Promise.reject(error)));
+  if (!await step("apply", () => terraform.apply())) return;
+  const resources = await terraform.state();
+  await step("the guide lists exactly the types that were applied", async () => checkGuide(resources));
+  await step("the second plan is empty", async () => assertNone(await terraform.plan()));
+  await step("change in place", async () => {
+    const changes = await terraform.plan(changed);
+    assert.ok(changes.length > 0, "nothing changes");
+    assertNone(changes.filter(({ actions }) => actions.join() !== "update"));
+    await terraform.applyPlan();
+    return `${changes.length} resources`;
+  });
+  await step("the plan after the change is empty", async () => assertNone(await terraform.plan(changed)));
+  await step("import into an empty state", async () => {
+    const importable = (await terraform.state()).filter(({ mode, type }) => mode === "managed" && !notImportable.has(type));
+    writeFileSync(join(second, "imports.tf"), importable.map(importBlock).join("\n"));
+    assertNone((await importer.plan(changed)).filter(({ address, actions, differences }) => !notImportable.has(address.split(".")[0]!)
+      && (actions.join() === "create" || Object.keys(differences).some((name) => !configurationOnly.has(name)))));
+    return `${importable.length} resources`;
+  });
+  await step("destroy", async () => {
+    await terraform.apply("-destroy", changed);
+    assert.deepEqual(await terraform.state(), []);
+  });
+}
+
+function checkGuide(resources: readonly Resource[]): string {
+  const rows = /^## Supported resources\n([^]*?)^## /m.exec(guide)?.[1]?.split("\n").filter((line) => line.startsWith("|")) ?? [];
+  const counts = (["managed", "data"] as const).map((mode, column) => {
+    const listed = rows.flatMap((row) => row.split("|")[column + 2]?.match(/aws_\w+/g) ?? []);
+    const applied = new Set(resources.filter((resource) => resource.mode === mode).map(({ type }) => type));
+    assert.deepEqual(listed.toSorted(), [...applied].toSorted());
+    return applied.size;
+  });
+  return `${counts[0]} resource types, ${counts[1]} data sources`;
+}
+
+function assertNone(changes: readonly Change[]): void {
+  const lines = changes.map(({ address, actions, differences }) => `  ${address}: ${actions.join(", ")} ${JSON.stringify(differences)}`);
+  if (lines.length > 0) throw new Error(`unexpected changes:\n${lines.join("\n")}`);
+}
+
+/** Prints the result of one step; `work` may return a note. Returns whether it passed. */
+async function step(name: string, work: () => Promise<string | void>): Promise<boolean> {
+  const began = performance.now();
+  try {
+    const note = await work();
+    print(`ok     ${name}${note ? ` (${note})` : ""}, ${Math.round((performance.now() - began) / 1000)} s`);
+    tally.passed++;
+    return true;
+  } catch (error) {
+    print(`FAILED ${name}: ${(error as Error).message}`);
+    tally.failed++;
+    return false;
+  }
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

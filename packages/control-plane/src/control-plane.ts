@@ -342,7 +342,9 @@ class GroupZero implements ControlPlane {
   }
 
   #complete(outcome: ControlOutcome, command: ControlCommand): ControlOutcome {
-    if (command.operation === "ListTables") return { ...outcome, mapRevision: this.#machine.history.revision };
+    if (command.operation === "ListTables" && command.withRevision === true) {
+      return { ...outcome, mapRevision: this.#machine.history.revision };
+    }
     if (outcome.table === undefined) return outcome;
     if (command.operation === "DescribeRecovery" || command.operation === "SetRecovery") {
       return { ...outcome, restorableTo: this.#autoadmin.restorableTo(this.#machine.state, outcome.table) };

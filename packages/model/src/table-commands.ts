@@ -52,6 +52,8 @@ export interface ListTablesCommand {
   /** Names after this one, in byte order. */
   readonly exclusiveStart?: string | undefined;
   readonly limit: number;
+  /** Asks for the revision of the cluster map too. */
+  readonly withRevision?: true;
 }
 
 /** Members that are absent stay as they are, here and within each member. */

@@ -24,8 +24,9 @@ export function createMapSync({ clock, follower, controlClient, refreshMap }: Ma
   return async (withinMs) => {
     const deadline = clock.now() + withinMs;
     // Leaders of every version know this command; older ones respond without a revision.
-    const result = await new Promise<ControlResult>((done) => controlClient.send(
-      { operation: "ListTables", limit: 1 }, { trace: "map-sync", deadlineMs: withinMs, repeatable: true }, done));
+    const command = { operation: "ListTables", limit: 1, withRevision: true } as const;
+    const result = await new Promise<ControlResult>((done) =>
+      controlClient.send(command, { trace: "map-sync", deadlineMs: withinMs, repeatable: true }, done));
     if (result.status !== "ok") return false;
     const { mapRevision } = result.outcome;
     if (mapRevision === undefined) await new Promise<void>(refreshMap);

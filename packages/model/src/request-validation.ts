@@ -86,9 +86,9 @@ export class ConstraintList {
       `Member must have length greater than or equal to ${min}]`);
   }
 
-  /** `pattern` is matched against the whole text. */
-  pattern(value: unknown, path: string, pattern: string): void {
-    if (typeof value !== "string" || new RegExp(`^(?:${pattern})$`, "s").test(value)) return;
+  /** `pattern` is matched against the whole text. `equivalent` is matched in its place, if it backtracks too much. */
+  pattern(value: unknown, path: string, pattern: string, equivalent = pattern): void {
+    if (typeof value !== "string" || new RegExp(`^(?:${equivalent})$`, "s").test(value)) return;
     this.fail(value, path, `Member must satisfy regular expression pattern: ${pattern}`);
   }
 

@@ -40,6 +40,8 @@ export interface TableCatalogDoors {
 }
 
 /** One question to the control plane, which may hold it for a moment until the table is ready. */
+/** No valid request names more tables. An invalid one may name thousands, and must not flood the control plane. */
+const lookUpsPerRequestMax = 100;
 const lookUpWithinMs = 2000;
 /** How long requests wait for a table or an index that is being made, if they wait for tables at all. */
 const comesUpWithinMs = 3000;
@@ -136,7 +138,8 @@ export function createTableCatalog(doors: TableCatalogDoors): TableCatalog {
       if (stream !== undefined) return lookForStream(stream, context);
       if (names.every((name) => isKnown(name, indexName))) return prepared;
       const missing = names.map(tableNameOf).filter((name) => name !== "" && !isKnown(name, indexName));
-      return Promise.all([...new Set(missing)].map((name) => lookUp(name, context, indexName))).then(() => {});
+      const asked = [...new Set(missing)].slice(0, lookUpsPerRequestMax);
+      return Promise.all(asked.map((name) => lookUp(name, context, indexName))).then(() => {});
     },
   };
 }

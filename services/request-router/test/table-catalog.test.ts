@@ -13,9 +13,9 @@ import { executeControl, hiddenTable } from "../src/table-requests.ts";
 
 const context = { trace: "trace", deadline: 5000 };
 
-function catalogThatHears(answer: ControlResult): TableCatalog {
+function catalogThatHears(answer: ControlResult, asked: unknown[] = []): TableCatalog {
   const controlClient = {
-    send: (_command: unknown, _options: unknown, done: (answer: ControlResult) => void) => done(answer),
+    send: (command: unknown, _options: unknown, done: (answer: ControlResult) => void) => (asked.push(command), done(answer)),
   } as unknown as ControlClient;
   const clock = { now: () => 0 } as unknown as Clock;
   return createTableCatalog({ clock, follower: new MapFollower(), controlClient, refreshMap: (done) => done(), tablePatienceMs: 0 });
@@ -31,6 +31,12 @@ test("a table that the control plane does not know is denied", async () => {
   const catalog = catalogThatHears({ status: "ok", outcome: { refused } });
   await catalog.prepare(["users"], context);
   assert.equal(catalog.find("users"), undefined);
+});
+
+test("a request that names thousands of tables costs the control plane no more than a valid one", async () => {
+  const asked: unknown[] = [];
+  await catalogThatHears({ status: "ok", outcome: {} }, asked).prepare(Array.from({ length: 20_000 }, (_, at) => `t${at}`), context);
+  assert.equal(asked.length, 100);
 });
 
 const users: TableDefinition = {

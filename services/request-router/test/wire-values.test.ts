@@ -19,8 +19,9 @@ test("CBOR of indefinite length is read, as the SDKs for Java write it", async (
   assert.deepEqual(await decodeCbor(hex("bf 6161 9f 01 f6 ff 6162 7f 6178 6179 ff 6163 80 ff")), { a: [1, null], b: "xy", c: [] });
 });
 
-test("CBOR that is cut off, goes on, or has a number of millions of digits is malformed", async () => {
-  for (const text of ["a1 6161", "a0 00", "a1 6161 5a ffffffff", "ff", "a1 6161 c4 82 1a 0fffffff 01"]) {
+test("CBOR that is cut off, goes on, or has NaN or a number of millions of digits is malformed", async () => {
+  const numbers = ["a1 6161 f9 7e00", "a1 6161 c1 6161", "a1 6161 c4 82 1a 0fffffff 01"];
+  for (const text of [...numbers, "a1 6161", "a0 00", "a1 6161 5a ffffffff", "ff", "bf 6161 ff", "a1 01 01", "a1 6161 7f 01 ff"]) {
     assert.equal(await decodeCbor(hex(text)), undefined, text);
   }
 });

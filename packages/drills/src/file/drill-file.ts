@@ -6,6 +6,7 @@ import { lastEndMs, type Claim, type Drill, type DrillStep } from "../drill.ts";
 import { loadNames } from "../load/load-names.ts";
 import { parseDuration } from "./duration.ts";
 import { Fields, FileMistake, readAmount, readText } from "./yaml-fields.ts";
+import { excessOfYaml } from "./yaml-limits.ts";
 
 export type DrillFile =
   | { readonly kind: "drill"; readonly drill: Drill }
@@ -19,8 +20,10 @@ const drillMsMax = 3_600_000;
 const perSecondMax = 2_000;
 
 export function readDrillFile(text: string): DrillFile {
+  const excess = excessOfYaml(text);
+  if (excess !== undefined) return { kind: "mistake", line: 1, sentence: excess };
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines });
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   const [error] = document.errors;
   if (error !== undefined) {
     const sentence = `this is no YAML: ${error.message.split(/ at line |\n/)[0]}`;

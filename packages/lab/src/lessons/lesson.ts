@@ -1,6 +1,7 @@
 // Reads a lesson file: YAML with a title, a question, and steps that act on the cluster, wait for conditions and speak.
 // docs/lab.md has the format. A step may name processes by their parts ($A leads at first), which are known only in the
 // run. So steps are kept as written, and `parseStep` reads each twice: here with stand-ins, to find mistakes early.
+import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { parse } from "yaml";
 import {
   choiceOf, listOf, Mistake, objectOf, parseAction, parseSettings, runMsMax, textOf, wholeOf,
@@ -70,6 +71,8 @@ export function parseLesson(text: string): Lesson {
 }
 
 function parseYaml(text: string): unknown {
+  const excess = excessOfYaml(text);
+  if (excess !== undefined) throw new Mistake(`The lesson cannot be read: ${excess}.`);
   try {
     return parse(text);
   } catch (error) {

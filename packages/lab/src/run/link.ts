@@ -1,5 +1,6 @@
 // A link holds an experiment, the moment to show, and the run's fingerprint at that moment, by which another version of
 // Azimuth notices that it runs differently. It is JSON, deflated, in base64url behind "#run=", so no server sees it.
+import { scanBrackets } from "@azimuth/transfer/json/brackets.ts";
 import { deflateSync, inflateSync } from "fflate";
 import { listOf, Mistake, objectOf, parseAction, parseSettings, runMsMax, type Experiment } from "./experiment.ts";
 
@@ -9,6 +10,7 @@ export interface Link extends Experiment {
 }
 
 const jsonBytesMax = 1 << 20;
+const depthMax = 100;
 export const differentRun = "This link was made by another version of Azimuth: the same actions give another run here.";
 
 /** The part of an address from "#" on. */
@@ -37,9 +39,13 @@ function unpack(address: string): unknown {
   const [, packed] = /(?:^|#)run=([\w-]+)/.exec(address) ?? [];
   if (packed === undefined) throw new Mistake('This is no link to a run of the lab: it has no "#run=".');
   try {
-    const json = inflateSync(Buffer.from(packed, "base64url"), { out: new Uint8Array(jsonBytesMax) });
-    return JSON.parse(Buffer.from(json).toString());
-  } catch {
+    const json = inflateSync(Buffer.from(packed, "base64url"), { out: new Uint8Array(jsonBytesMax + 1) });
+    if (json.length > jsonBytesMax) throw new Mistake("This link exceeds the limit of 1 MB.");
+    const text = Buffer.from(json).toString();
+    if (scanBrackets(text).depthMax <= depthMax) return JSON.parse(text);
+    throw new Mistake(`This link is nested deeper than the limit of ${depthMax} levels.`);
+  } catch (error) {
+    if (error instanceof Mistake) throw error;
     throw new Mistake("This link cannot be read; perhaps its end was cut off.");
   }
 }

@@ -39,6 +39,8 @@ export const nonKeyAttributesMax = 20;
 /** Of the buckets and objects that exports and imports name. */
 export const bucketNameMax = 255;
 export const bucketNamePattern = "[a-z0-9A-Z]+[\\.\\-\\w]*[a-z0-9A-Z]+";
+/** Matches the same names. The service's own pattern takes cubic time for a name that ends in a wrong character. */
+export const linearBucketNamePattern = "[a-z0-9A-Z][\\.\\-\\w]*[a-z0-9A-Z]";
 export const ownerPattern = "[0-9]{12}";
 export const keyPrefixMax = 1024;
 export const clientTokenPattern = "[^\\$]+";

@@ -1,6 +1,8 @@
 // CloudWatch Logs, for the one log that DynamoDB writes itself: what was wrong with the items of imports. Each import
 // with errors has a stream in the group /aws-dynamodb/imports, named by the import's id.
+import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { readRequest, type Members } from "@azimuth/operations/request/request-shape.ts";
 import { importLogGroup } from "@azimuth/operations/transfers/import-job.ts";
 import type { Companion } from "./companion.ts";
 import { jsonCall } from "./json-call.ts";
@@ -31,7 +33,14 @@ interface Input {
   readonly nextToken?: string;
 }
 
+const members: Members = {
+  logGroupName: "String", logGroupIdentifier: "String", logGroupNamePrefix: "String", logStreamName: "String",
+  logStreamNamePrefix: "String", logStreamNames: { list: "String" }, filterPattern: "String", startFromHead: "Boolean",
+  limit: "Integer", nextToken: "String",
+};
+
 const eventsMax = 10_000;
+const patternLengthMax = 1024;
 const streamEnd = "/error";
 
 export function createImportLog(doors: ImportLogDoors): Companion {
@@ -46,7 +55,7 @@ export function createImportLog(doors: ImportLogDoors): Companion {
     read: (request) => jsonCall(request, "Logs_20140328"),
     answer(operation, input) {
       const answer = Object.hasOwn(operations, operation) ? operations[operation] : undefined;
-      if (answer !== undefined) return answer(input as Input);
+      if (answer !== undefined) return answer(readRequest<Input>(input as JsonObject, members));
       const message = `${operation}: not supported by this version of Azimuth`;
       throw new DynamoDbException("UnknownOperationException", message);
     },
@@ -86,6 +95,10 @@ async function getEvents(doors: ImportLogDoors, input: Input): Promise<object> {
 /** `filterPattern` may be words, all of which an event has. */
 async function filterEvents(doors: ImportLogDoors, input: Input): Promise<object> {
   const { logStreamNames, filterPattern = "", limit = eventsMax, nextToken = "0" } = input;
+  if (filterPattern.length > patternLengthMax) {
+    throw new DynamoDbException("InvalidParameterException",
+      `filterPattern is longer than the limit of ${patternLengthMax} characters`);
+  }
   if (/[{}[\]?%|-]/.test(filterPattern)) {
     throw new DynamoDbException("InvalidParameterException",
       "Filter patterns other than words are not supported by this version of Azimuth");

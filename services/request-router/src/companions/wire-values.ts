@@ -64,9 +64,11 @@ function objectIn(value: unknown): object | undefined {
 
 /** Times come as numbers under a tag, which the library marks with `mark`. Integers are rounded as JSON's are. */
 function untagged(value: unknown, unit: TimeUnit, mark: symbol): unknown {
+  // JSON has no NaN, and it would pass every check of a range.
+  if (Number.isNaN(value)) throw new RangeError("NaN");
   if (typeof value === "bigint") return Number(value);
   if (Array.isArray(value)) return value.map((each) => untagged(each, unit, mark));
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  if (mark in value && "value" in value) return Number(value.value) / unit;
+  if (mark in value && "value" in value) return untagged(Number(value.value) / unit, unit, mark);
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, untagged(each, unit, mark)]));
 }

@@ -37,33 +37,52 @@ const [indefinite, breakByte, timeTag] = [31, 0xff, 1];
  * another, and a few bytes of a big number or decimal fraction can stand for millions of digits.
  */
 export function excessOfCbor(body: Buffer, limits: DocumentLimits): keyof DocumentLimits | "malformed" | undefined {
-  /** How many items each open container still has; Infinity until its break. The first is the document. */
-  const left = [1];
+  /** The first stands for the document. */
+  const open: Container[] = [{ type: major.list, length: 1, seen: 0 }];
   let at = 0;
-  for (let values = 0; left.length > 0;) {
+  for (let values = 0, inner = open[0]; inner !== undefined; inner = open.at(-1)) {
     const first = body[at++];
     if (first === undefined) return "malformed";
     if (first === breakByte) {
-      if (left.pop() !== Infinity) return "malformed";
+      if (inner.length !== Infinity || (inner.type === major.map && inner.seen % 2 === 1)) return "malformed";
+      open.pop();
     } else {
       const [type, minor] = [first >> 5, first & 31];
+      if (!isWellFormed(type, minor, inner)) return "malformed";
       let argument = minor === indefinite ? Infinity : minor < 24 ? minor : 0;
       const width = minor >= 24 && minor < 28 ? 2 ** (minor - 24) : 0;
       for (const byte of body.subarray(at, at += width)) argument = argument * 256 + byte;
-      if (type === major.tag && argument !== timeTag) return "malformed";
-      left[left.length - 1]!--;
+      inner.seen++;
       if (++values > limits.valuesMax) return "valuesMax";
-      if (type === major.tag) left.push(1);
-      else if (type === major.list || type === major.map) left.push(type === major.map ? 2 * argument : argument);
-      else if (type === major.bytes || type === major.text) {
-        if (minor === indefinite) left.push(Infinity);
-        else at += argument;
+      if (isString(type) && minor !== indefinite) at += argument;
+      else if (type >= major.bytes && type <= major.tag) {
+        open.push({ type, length: type === major.map ? 2 * argument : type === major.tag ? 1 : argument, seen: 0 });
       }
-      if (left.length > limits.depthMax + 1) return "depthMax";
+      if (open.length > limits.depthMax + 1) return "depthMax";
     }
-    while (left.at(-1) === 0) left.pop();
+    while (open.length > 0 && open.at(-1)!.seen === open.at(-1)!.length) open.pop();
   }
   return at === body.length ? undefined : "malformed";
+}
+
+/** A list, a map, a tag, or a string in chunks. */
+interface Container {
+  readonly type: number;
+  /** In items, of which a map has two for each entry. Infinity: a break ends it. */
+  readonly length: number;
+  seen: number;
+}
+
+/** The library is more lenient, and must never divide a document into other items than this scan did. */
+function isWellFormed(type: number, minor: number, inner: Container): boolean {
+  if (isString(inner.type)) return type === inner.type && minor < 28;
+  if (inner.type === major.map && inner.seen % 2 === 0 && type !== major.text) return false;
+  if (type === major.tag) return minor === timeTag;
+  return minor < 28 || (minor === indefinite && type >= major.bytes && type <= major.map);
+}
+
+function isString(type: number): boolean {
+  return type === major.bytes || type === major.text;
 }
 
 export function limitExceeded(limit: keyof DocumentLimits, limits: DocumentLimits): DynamoDbException {

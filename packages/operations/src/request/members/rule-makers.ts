@@ -37,7 +37,8 @@ export const length = (min: number, max: number): Constraint => (faults, value, 
   faults.length(value, path, min, max);
 export const range = (min: number, max?: number): Constraint => (faults, value, path) =>
   faults.range(value, path, min, max);
-export const pattern = (form: string): Constraint => (faults, value, path) => faults.pattern(value, path, form);
+export const pattern = (form: string, equivalent = form): Constraint => (faults, value, path) =>
+  faults.pattern(value, path, form, equivalent);
 
 export const nameForm = pattern(namePattern);
 export const nameLength: Constraint<string | undefined> = (faults, value, path) =>

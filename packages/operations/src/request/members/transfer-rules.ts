@@ -2,7 +2,8 @@
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { invalidParameterText, validationException } from "@azimuth/model/exceptions.ts";
 import {
-  bucketNameMax, bucketNamePattern, clientTokenPattern, keyPrefixMax, listExportsMax, ownerPattern,
+  bucketNameMax, bucketNamePattern, clientTokenPattern, keyPrefixMax, linearBucketNamePattern, listExportsMax,
+  ownerPattern,
 } from "../limits.ts";
 import { accessDenied } from "../table-name.ts";
 import type { Rule } from "./common-rules.ts";
@@ -13,7 +14,7 @@ const headersMax = 255;
 const headerLengthMax = 65_536;
 
 const token = at("ClientToken", pattern(clientTokenPattern));
-const bucket = [given, length(0, bucketNameMax), pattern(bucketNamePattern)];
+const bucket = [given, length(0, bucketNameMax), pattern(bucketNamePattern, linearBucketNamePattern)];
 
 export const ofExport = [
   at("TableArn", given),

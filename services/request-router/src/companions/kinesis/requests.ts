@@ -26,6 +26,8 @@ export type Rules = Readonly<Record<string, readonly Rule[]>>;
 const nameLengthMax = 128;
 const namePattern = "[a-zA-Z0-9_.-]+";
 const arnPattern = "arn:aws.*:kinesis:.*:\\d{12}:stream/\\S+";
+/** No member with a pattern may be longer. The pattern of an ARN takes cubic time. */
+const matchedLengthMax = 2048;
 const streamMembers: Members = { StreamName: "String", StreamARN: "String" };
 
 /** Throws what does not fit the members or breaks a rule. */
@@ -76,7 +78,11 @@ function constrain(constraints: ConstraintList, member: string, value: unknown, 
   else if ("oneOf" in rule) {
     if (value === undefined || rule.oneOf.includes(value as string)) return;
     constraints.failMember(name, `Member must satisfy enum value set: [${rule.oneOf.join(", ")}]`);
-  } else if (typeof value === "string" && !new RegExp(`^(?:${rule.pattern})$`).test(value)) {
+  } else if (typeof value === "string" && !matches(value, rule.pattern)) {
     constraints.failMember(name, `Member must satisfy regular expression pattern: ${rule.pattern}`);
   }
+}
+
+function matches(value: string, pattern: string): boolean {
+  return value.length <= matchedLengthMax && new RegExp(`^(?:${pattern})$`).test(value);
 }

@@ -1,8 +1,9 @@
 // The REST protocol of Lambda's API (restJson1): the operation follows from method and path, members are in the path,
 // the query and the body, and errors name their type in a header.
-import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { parseDocument, type HttpAnswer } from "../../http-answer.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { HttpAnswer } from "../../http-answer.ts";
 import type { CompanionCall, CompanionRequest } from "../companion.ts";
+import { decodeJson } from "../wire-values.ts";
 import { isLambdaPath } from "./lambda-path.ts";
 
 const contentType = "application/json";
@@ -18,12 +19,11 @@ export function restCall({ method, path, query, body }: CompanionRequest): Compa
   const [mappings, uuid] = mappingsPath.exec(path) ?? [];
   const arn = tagsPath.exec(path)?.[1];
   const operation = arn !== undefined ? tagOperations[method] : mappings && operationOf(method, uuid !== undefined);
-  const document = body.length === 0 ? {} : parseDocument(body)?.document;
-  const isObject = typeof document === "object" && document !== null && !Array.isArray(document);
+  const document = decodeJson(body);
   const parameters = new URLSearchParams(query);
   return {
     operation: operation ?? `${method} ${path}`,
-    input: !isObject ? undefined : {
+    input: document === undefined || document instanceof DynamoDbException ? document : {
       ...(method === "GET" ? Object.fromEntries(parameters) : document),
       // The path alone names the resource, whatever the body or the query say.
       UUID: uuid && decoded(uuid), Resource: arn && decoded(arn),

@@ -22,7 +22,8 @@ const patterns = {
   ],
   whole: ["test/**/*.test.ts"],
 };
-const fileTimeoutMs = 15 * 60_000;
+/** The long run of the fuzzer takes its minutes, and a fifth of them for the parsers. */
+const fileTimeoutMs = (15 + 1.2 * Number(process.env["AZIMUTH_FUZZ_MINUTES"] ?? 0)) * 60_000;
 
 const words = process.argv.slice(2);
 const began = performance.now();

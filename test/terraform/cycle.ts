@@ -12,7 +12,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import { root } from "../../scripts/source-files.ts";
-import { configurationOnly, importBlock, notImportable } from "./imports.ts";
+import { importBlock, isMismatch, notImportable } from "./imports.ts";
 import { enterIsolatedNetwork } from "./isolation.ts";
 import { Terraform, type Change, type Resource, type Tools } from "./terraform.ts";
 
@@ -90,8 +90,7 @@ async function runCycle(tools: Tools, scratch: string): Promise<void> {
   const [first, second] = [join(scratch, "applied"), join(scratch, "imported")];
   for (const directory of [first, second]) cpSync(join(import.meta.dirname, "configuration"), directory, { recursive: true });
   const [terraform, importer] = [new Terraform(tools, first), new Terraform(tools, second)];
-  await Promise.all([terraform.init(), importer.init()]).catch((error: Error) => step("init", () => Promise.reject(error)));
-  if (!await step("apply", () => terraform.apply())) return;
+  if (!await step("apply", () => terraform.init().then(() => terraform.apply()))) return;
   const resources = await terraform.state();
   await step("the guide lists exactly the types that were applied", async () => checkGuide(resources));
   await step("the second plan is empty", async () => assertNone(await terraform.plan()));
@@ -105,9 +104,9 @@ async function runCycle(tools: Tools, scratch: string): Promise<void> {
   await step("the plan after the change is empty", async () => assertNone(await terraform.plan(changed)));
   await step("import into an empty state", async () => {
     const importable = (await terraform.state()).filter(({ mode, type }) => mode === "managed" && !notImportable.has(type));
+    await importer.init();
     writeFileSync(join(second, "imports.tf"), importable.map(importBlock).join("\n"));
-    assertNone((await importer.plan(changed)).filter(({ address, actions, differences }) => !notImportable.has(address.split(".")[0]!)
-      && (actions.join() === "create" || Object.keys(differences).some((name) => !configurationOnly.has(name)))));
+    assertNone((await importer.plan(changed)).filter(isMismatch));
     return `${importable.length} resources`;
   });
   await step("destroy", async () => {

@@ -1,5 +1,6 @@
 // How the provider imports each resource type: its import id, and the arguments that no AWS API returns.
-import type { Resource, Values } from "./terraform.ts";
+import { normalForm } from "@azimuth/iam/policy/normal-form.ts";
+import type { Change, Resource, Values } from "./terraform.ts";
 
 /** The provider has no importer for these. */
 export const notImportable: ReadonlySet<string> = new Set([
@@ -7,9 +8,9 @@ export const notImportable: ReadonlySet<string> = new Set([
 ]);
 
 /** These arguments exist only in a configuration, so an import from AWS lacks them too. */
-export const configurationOnly: ReadonlySet<string> = new Set([
+const configurationOnly: ReadonlySet<string> = new Set([
   "bypass_policy_lockout_safety_check", "confirm_remove_self_resource_access", "deletion_window_in_days", "force_destroy",
-  "import_table", "restore_source_name", "restore_to_latest_time", "retire_on_delete", "enforce_consumer_deletion",
+  "retire_on_delete", "enforce_consumer_deletion",
 ]);
 
 const joined = (separator: string, ...names: readonly string[]) => (values: Values): string =>
@@ -31,4 +32,12 @@ const idByType: Readonly<Record<string, (values: Values) => string>> = {
 
 export function importBlock({ address, type, values }: Resource): string {
   return `import {\n  to = ${address}\n  id = ${JSON.stringify(idByType[type]?.(values) ?? values["id"])}\n}\n`;
+}
+
+/** Whether a change in the plan of an import shows that the cluster returned something else than was applied. */
+export function isMismatch({ address, actions, differences }: Change): boolean {
+  if (notImportable.has(address.split(".")[0]!)) return false;
+  return actions.join() !== "update" || Object.entries(differences).some(([name, [imported, configured]]) =>
+    // DynamoDB returns a resource policy in its normal form, and the provider compares an imported one as text.
+    name === "policy" ? imported !== normalForm(String(configured)) : !configurationOnly.has(name));
 }

@@ -147,6 +147,11 @@ resource "aws_dynamodb_table" "restored" {
   restore_source_name    = aws_dynamodb_table.source.name
   restore_to_latest_time = true
   provider               = aws.untagged
+
+  # An import cannot learn where the table came from.
+  lifecycle {
+    ignore_changes = [restore_source_name, restore_to_latest_time]
+  }
 }
 
 resource "aws_dynamodb_table" "imported" {
@@ -166,6 +171,10 @@ resource "aws_dynamodb_table" "imported" {
       bucket     = "files"
       key_prefix = "items"
     }
+  }
+
+  lifecycle {
+    ignore_changes = [import_table]
   }
 }
 

@@ -23,6 +23,9 @@ export interface Throughput {
   readonly writeUnits: number;
 }
 
+/** Provisioned units of one direction that all tables and indexes of the account may have together. */
+export const accountUnitsMax = 80_000;
+
 /** When UpdateTable last changed provisioned units (control-plane/src/unit-changes.ts); milliseconds since 1970. */
 export interface UnitChanges {
   readonly raisedAt?: number;
@@ -187,6 +190,10 @@ export interface TableDefinition {
   /** When it was last made PAY_PER_REQUEST; milliseconds since 1970. Absent: never, or when it was created. */
   readonly payPerRequestAt?: number;
   readonly throughput: Throughput;
+  /** The units that clients see while the table is UPDATING to `throughput`. */
+  readonly throughputBefore?: Throughput | undefined;
+  /** Set only in the response to UpdateTable, which shows the warm throughput from before a raise. */
+  readonly isWarming?: true;
   readonly unitChanges?: UnitChanges;
   readonly onDemandMaximum?: OnDemandMaximum | undefined;
   /** The most it was ever to take at once (warm-throughput.ts). */
@@ -199,6 +206,8 @@ export interface TableDefinition {
   readonly tableClassGiven?: boolean;
   /** Milliseconds since 1970; absent: it is as it was created. */
   readonly tableClassChangedAt?: number;
+  /** The change before that one. */
+  readonly tableClassChangedBeforeAt?: number | undefined;
   /** GlobalTableSettingsReplicationMode, as it was given. */
   readonly settingsReplication?: "ENABLED" | "DISABLED";
   /** ARN of the KMS key that the table is said to be encrypted with; absent: DynamoDB's own. Nothing is encrypted. */
@@ -234,4 +243,9 @@ export interface TableDefinition {
   readonly kinesis?: readonly KinesisDestination[];
   /** Of a table that was deleted and whose partitions are kept for its streams: the name it had. */
   readonly formerName?: string;
+}
+
+/** While a table is being restored, most operations other than DescribeTable do not find it. */
+export function isBeingRestored({ status, restored }: TableDefinition): boolean {
+  return status === "CREATING" && restored !== undefined;
 }

@@ -33,6 +33,8 @@ export interface PartitionDoors {
   readonly capacity?: CapacityDoors;
   /** Why the disks of a partition's replicas have no room for more; undefined: they have. Absent: they always have. */
   fullDisks?(partition: number, growth: Growth): string | undefined;
+  /** The deletion of an expired item of this table was committed. Absent: such deletions are not counted. */
+  expired?(table: TableDefinition): void;
   /** Something about this replica is worth a report at once. */
   changed(): void;
   /** A split of this replica is in the engine: the child's replica is to be created. `leads`: it should lead. */

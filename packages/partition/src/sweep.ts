@@ -2,6 +2,7 @@
 // delete expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds
 // no snapshot open and never has more than a few hundred tasks under way. A task looks at its item again. While many
 // changes wait for an index it waits, too, so that they do not become too many for the writes of clients.
+import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDoors } from "./doors.ts";
@@ -13,6 +14,8 @@ import type { WriteTask } from "./writes/write-task.ts";
 export interface Sweep {
   /** The task for an item as it was found; undefined: none. Keys are whole. */
   taskOf(key: Uint8Array, value: Uint8Array): WriteTask | undefined;
+  /** Receives the outcome of each task that succeeded. */
+  succeeded?(outcome: Outcome): void;
   /** `complete`: every item was seen and every task done, in one term of this leader. */
   done(complete: boolean): void;
 }
@@ -54,9 +57,10 @@ export function sweepItems(doors: PartitionDoors, state: ReplicaState, writes: W
     };
     if (waiting === 0) doors.clock.defer(settle);
     for (const task of tasks) {
-      writes.submitTask(task, ({ status }) => {
+      writes.submitTask(task, (reply) => {
         waiting--;
-        if (status !== "ok") failed = true;
+        if (reply.status !== "ok") failed = true;
+        else sweep.succeeded?.(reply.outcome);
         settle();
       });
     }

@@ -42,6 +42,9 @@ export class TimeToLive {
         const isDue = hasExpired(table, value, this.#doors.clock.wallNow());
         return isDue ? this.#deletion(table, key) : undefined;
       },
+      succeeded: ({ isDeleted }) => {
+        if (isDeleted === true) this.#doors.expired?.(table);
+      },
       done: () => {
         this.#sweeping = false;
       },
@@ -61,7 +64,8 @@ export class TimeToLive {
       // An item that a transaction holds is left to the next sweep.
       if (look(lockKey(key)) !== undefined) return nothingToDo({});
       probe("an expired item was deleted");
-      return followDecision(current, { key, collection, before: item }, { after: null, outcome: {} }, look);
+      const decision = { after: null, outcome: { isDeleted: true } };
+      return followDecision(current, { key, collection, before: item }, decision, look);
     });
     return { ...task, isExpiry: true };
   }

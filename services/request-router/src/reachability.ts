@@ -5,8 +5,10 @@
 // A node is silent from the moment its connection breaks or a request times out during which it answered nothing
 // else, until it answers again. Silent nodes are only asked last, not excluded: when all are silent, all are asked.
 // The router itself counts as well while nodes of a majority of zones answer, because no leader can be elsewhere.
+import { takeExpiredBody, type ExpiredReport } from "@azimuth/cluster/expired-counts.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { decodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
 
 export interface KnownNode {
@@ -31,6 +33,8 @@ export interface ReachabilityDoors {
   readonly random: Random;
   readonly requester: Requester;
   nodes(): Iterable<KnownNode>;
+  /** Receives the numbers of expired items that the responses carry. */
+  expired?(tableName: string, items: number): void;
 }
 
 const askPeriodMs = 500;
@@ -58,7 +62,10 @@ export function createReachability(doors: ReachabilityDoors): Reachability {
   };
 
   const ask = (name: string): void => {
-    observed.request(name, { ...question, requestToken: empty, body: empty }, askTimeoutMs, () => {});
+    observed.request(name, { ...question, requestToken: empty, body: takeExpiredBody }, askTimeoutMs, (result) => {
+      if (doors.expired === undefined || result.kind !== "response" || result.status !== "ok") return;
+      for (const [table, items] of decodeBody<ExpiredReport>(result.body).expired ?? []) doors.expired(table, items);
+    });
   };
 
   const round = (): void => {

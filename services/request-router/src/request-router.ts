@@ -119,8 +119,7 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
   const follower = new MapFollower();
   const knownNodes = (): Iterable<KnownNode> => nodesKnownTo(follower, config.members);
   const reachability = createReachability({
-    clock,
-    random: random.split("reachability"),
+    clock, random: random.split("reachability"), expired: (table, items) => meter.expired(table, items),
     requester: createRequester({ transport, clock, random: random.split("requests") }),
     nodes: knownNodes,
   });

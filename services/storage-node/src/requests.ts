@@ -14,6 +14,7 @@ import { settleIndexesMethod } from "@azimuth/partition/indexes/settled-indexes.
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { keepPastMethod, type PastStates } from "@azimuth/partition/past-states.ts";
 import type { PartitionReply } from "@azimuth/partition/requests.ts";
+import { takeExpiredBody, type ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { encodeBody, MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain, RequestMessage, ResponseMessage } from "@azimuth/rpc/messages.ts";
 import type { IdentifyAnswer } from "./identity.ts";
@@ -28,6 +29,8 @@ const empty = new Uint8Array(0);
 
 export interface RequestHandlerDoors {
   identify(): IdentifyAnswer;
+  /** Absent: expired items are not counted. */
+  readonly expired?: ExpiredCounts;
   /** Undefined until the node has opened its replicas. */
   replicas(): Replicas | undefined;
   /** Undefined on nodes that hold no replica of group 0. */
@@ -75,8 +78,10 @@ function answer(doors: RequestHandlerDoors, from: string, request: RequestMessag
       return control(doors, request, reply);
     case watchMethod:
       return watch(doors, from, request, reply);
-    case identifyMethod:
-      return reply("ok", encodeBody(doors.identify() as unknown as Plain));
+    case identifyMethod: {
+      const counts = request.body[0] === takeExpiredBody[0] ? doors.expired?.take() : undefined;
+      return reply("ok", encodeBody({ ...doors.identify(), ...counts } as unknown as Plain));
+    }
     default:
       return reply("unknown-method");
   }

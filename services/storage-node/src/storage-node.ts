@@ -27,6 +27,7 @@ import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";
+import { ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { createDispatcher, type BatchDispatcher, type Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import { executeInstruction, instructionTopic } from "@azimuth/cluster/control/instructions.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -179,6 +180,7 @@ class NodeProcess implements StorageNode {
   readonly #handleRequest: (from: string, request: RequestMessage) => void;
   readonly #timers: Timer[] = [];
   readonly #past: PastStates;
+  readonly #expired = new ExpiredCounts();
   readonly #heat: HeatHistory;
   readonly #reports = new ReportCompleter();
   readonly #archives: TableArchives | undefined;
@@ -210,6 +212,7 @@ class NodeProcess implements StorageNode {
     this.#archives = store && createTableArchives({ clock, log, metrics, store, follower, controlPlane });
     this.#handleRequest = createRequestHandler({
       identify: () => this.#identity,
+      expired: this.#expired,
       replicas: () => this.#opened?.replicas,
       controlPlane: () => this.#opened?.control.current(),
       map: () => follower.map(),
@@ -345,6 +348,7 @@ class NodeProcess implements StorageNode {
       logStore,
       node: () => this.#identity.number,
       findTable: (id) => this.#follower.tableOwning(id),
+      expired: ({ name }) => this.#expired.add(name),
       transactions: recovery,
       archive: this.#archives,
       capacity: {

@@ -4,7 +4,7 @@
 // It also notes what is provisioned: every five minutes, like the service, and when it has changed.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
-import type { TableDefinition } from "@azimuth/model/table.ts";
+import { accountUnitsMax, type TableDefinition } from "@azimuth/model/table.ts";
 import type { StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import { wholeBytesOfRecord } from "@azimuth/streams/stream-record.ts";
 import type { MinuteSeries } from "./minute-series.ts";
@@ -31,8 +31,7 @@ type Named = Pick<TableDefinition, "name">;
 type Tallies = Map<string, Tally>;
 
 const statesEveryMinutes = 5;
-/** Units per second that an account may provision or use (developer guide, "Quotas"). */
-const accountMaxUnits = 80_000;
+/** Units per second that a table may provision or use (developer guide, "Quotas"). */
 const tableMaxUnits = 40_000;
 
 /** Which dimensions each of them has; an account's errors have none. */
@@ -114,6 +113,11 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
     });
   }
 
+  expired(TableName: string, items: number): void {
+    // The cluster's own tables have no metrics.
+    if (!TableName.startsWith("$")) this.#series.add({ TableName }, { TimeToLiveDeletedItemCount: items });
+  }
+
   #tally(metric: string, dimensions: Dimensions): Tally {
     return this.#series.tally(nameOfSeries({ metric, dimensions }));
   }
@@ -145,9 +149,9 @@ function statesOf(all: readonly TableDefinition[]): ReadonlyMap<string, number> 
         largest = Math.max(largest, provisioned);
       }
     }
-    note(`AccountMax${direction}s`, {}, accountMaxUnits);
+    note(`AccountMax${direction}s`, {}, accountUnitsMax);
     note(`AccountMaxTableLevel${direction}s`, {}, tableMaxUnits);
-    note(`AccountProvisioned${direction}CapacityUtilization`, {}, (sum / accountMaxUnits) * 100);
+    note(`AccountProvisioned${direction}CapacityUtilization`, {}, (sum / accountUnitsMax) * 100);
     note(`MaxProvisionedTable${direction}CapacityUtilization`, {}, (largest / tableMaxUnits) * 100);
   }
   return states;

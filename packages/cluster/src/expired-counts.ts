@@ -1,0 +1,26 @@
+// Carries the numbers of expired items from the storage nodes, which delete them, to the routers, which keep the
+// metrics. Routers probe every node twice a second anyway. A probe with this body also takes the node's counts, so
+// each deletion is counted by one router. Counts are lost with a response or with the node's process.
+
+/** Nodes of older versions ignore the body. */
+export const takeExpiredBody = Uint8Array.of(1);
+
+/** The member that a node adds to its response if it has counts. */
+export interface ExpiredReport {
+  readonly expired?: readonly (readonly [tableName: string, items: number])[];
+}
+
+export class ExpiredCounts {
+  readonly #countByTable = new Map<string, number>();
+
+  add(tableName: string): void {
+    this.#countByTable.set(tableName, (this.#countByTable.get(tableName) ?? 0) + 1);
+  }
+
+  /** Returns the counts since the last call. */
+  take(): ExpiredReport {
+    const expired = [...this.#countByTable];
+    this.#countByTable.clear();
+    return expired.length === 0 ? {} : { expired };
+  }
+}

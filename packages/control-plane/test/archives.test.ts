@@ -82,7 +82,7 @@ test("a restore waits for the archive, also when recovery is disabled meanwhile,
   plane.now += 1000;
   const restore = { operation: "RestoreTable", source: { table: "orders" }, target: "again", overrides: {} } as const;
   assert.equal(plane.run(restore).table?.status, "CREATING");
-  assert.equal(plane.run(restore).refused?.type, "TableAlreadyExistsException");
+  assert.equal(plane.run(restore).refused?.type, "TableInUseException");
   plane.run({ operation: "SetRecovery", name: "orders", isEnabled: false });
   assert.deepEqual(plane.plan(open(start), open(start)), []);
   assert.deepEqual(plane.plan(open(start + 1000), open(start + 1000)), ["restore-ready"]);

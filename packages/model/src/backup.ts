@@ -81,6 +81,16 @@ export interface RestoreOverrides {
   }[];
   readonly localIndexes?: readonly string[];
   readonly vectorIndexes?: readonly string[];
+  /** The `indexShape` of each global and local index above. Absent: they are matched with the source's by name. */
+  readonly shapes?: readonly (readonly [name: string, shape: string])[];
+}
+
+/** Returns the same text for indexes with the same key attributes and the same projection, whatever their names. */
+export function indexShape(
+  key: readonly [partition: readonly string[], sort: readonly string[]], projection: string | undefined,
+  projected: readonly string[] = [],
+): string {
+  return JSON.stringify([key, projection, projected.toSorted()]);
 }
 
 export interface RestoreTableCommand {

@@ -162,7 +162,12 @@ export interface SetKinesisDestinationCommand {
       };
 }
 
-export type TableCommand = MayWait & (
+/** The control plane does not know the region, but some of its messages name it. */
+export interface InRegion {
+  readonly region?: string | undefined;
+}
+
+export type TableCommand = MayWait & InRegion & (
   | CreateTableCommand | DeleteTableCommand | DescribeTableCommand | ListTablesCommand | UpdateTableCommand
   | TagResourceCommand | UntagResourceCommand | UpdateTimeToLiveCommand | SetResourcePolicyCommand
   | SetScalingCommand | SetInsightsCommand | SetKinesisDestinationCommand | BackupCommand

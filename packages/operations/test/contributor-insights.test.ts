@@ -20,7 +20,7 @@ test("insights are enabled for accessed and throttled keys unless the request sa
       { TableName, ContributorInsightsStatus: "ENABLING", ContributorInsightsMode: kept });
   }
   assert.deepEqual(tables.call("UpdateContributorInsights", { TableName, ContributorInsightsAction: "DISABLE" }),
-    { TableName, ContributorInsightsStatus: "DISABLED" });
+    { TableName, ContributorInsightsStatus: "DISABLING" });
 });
 
 test("enabled insights are described with their rules, and listed", () => {

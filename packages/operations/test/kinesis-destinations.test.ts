@@ -11,7 +11,7 @@ const in_ = (ApproximateCreationDateTimePrecision: string) => ({ ApproximateCrea
 
 test("each request says what is to change, and its answer what state the destination is in", () => {
   for (const [asked, more, change, status, told] of [
-    ["Enable", {}, { kind: "enable" }, "ENABLING", {}],
+    ["Enable", {}, { kind: "enable" }, "ENABLING", { EnableKinesisStreamingConfiguration: {} }],
     ["Enable", { EnableKinesisStreamingConfiguration: in_("MICROSECOND") }, { kind: "enable", precision: "MICROSECOND" }, "ENABLING",
       { EnableKinesisStreamingConfiguration: in_("MICROSECOND") }],
     ["Update", { UpdateKinesisStreamingConfiguration: in_("MILLISECOND") }, { kind: "update", precision: "MILLISECOND" }, "UPDATING",

@@ -5,7 +5,7 @@ import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { CreateTableCommand, TableCommand } from "@azimuth/model/table-commands.ts";
-import { objectIn } from "@azimuth/operations/permissions/need.ts";
+import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
 import { failureOf, pause, promised } from "./outcomes.ts";
 import type { PipelineDoors } from "./pipeline-doors.ts";
@@ -22,10 +22,7 @@ const followUpsMax = 2;
 
 /** Whether the request could miss a change made through another router, such as a new stream or a new KMS key. */
 export function needsCurrentMap(operation: string, input: unknown): boolean {
-  const { SSESpecification, SSESpecificationOverride, TableCreationParameters } = objectIn(input);
-  const encryption = SSESpecification ?? SSESpecificationOverride
-    ?? objectIn(TableCreationParameters)["SSESpecification"];
-  return readsOfMap.test(operation) || objectIn(encryption)["KMSMasterKeyId"] !== undefined;
+  return readsOfMap.test(operation) || chosenKeyIn(input) !== undefined;
 }
 
 export async function executeControl(
@@ -51,7 +48,7 @@ export async function executeControl(
 }
 
 function send(
-  { clock, controlClient, tablePatienceMs: patienceMs }: PipelineDoors,
+  { clock, controlClient, tablePatienceMs: patienceMs, parseContext: { region } }: PipelineDoors,
   command: TableCommand,
   { trace, deadline, requestToken, firstAttempt }: DispatchContext,
 ): Promise<ControlResult> {
@@ -62,7 +59,7 @@ function send(
     repeatable: isRead,
     identity: isRead ? undefined : { requestToken, firstAttempt },
   };
-  return promised<ControlResult>((done) => controlClient.send({ ...command, patienceMs }, options, done));
+  return promised<ControlResult>((done) => controlClient.send({ ...command, patienceMs, region }, options, done));
 }
 
 export type HiddenTableDoors = Pick<PipelineDoors, "catalog" | "clock" | "controlClient">;

@@ -13,7 +13,8 @@ test("a table's policy lets a user in, and changes only at the revision that is 
   await db.getItem(table);
   await denied(db.deleteItem(table));
   assert.equal((await root.db.putResourcePolicy({ ...table, Policy: ` ${Policy}\n` })).RevisionId, RevisionId);
-  assert.partialDeepStrictEqual(await root.db.getResourcePolicy(table), { Policy, RevisionId });
+  const stored = await root.db.getResourcePolicy(table);
+  assert.deepEqual([JSON.parse(stored.Policy!), stored.RevisionId], [JSON.parse(Policy), RevisionId]);
   await assert.rejects(root.db.putResourcePolicy({ ...table, Policy, ExpectedRevisionId: "NO_POLICY" }), /expecting none/);
   await assert.rejects(root.db.deleteResourcePolicy({ ...table, ExpectedRevisionId: "7" }), /Shared has revision id \d+\./);
   await assert.rejects(root.db.putResourcePolicy({ ...table, Policy: "{" }), /Invalid policy document: This policy contains invalid Json/);

@@ -7,7 +7,7 @@ import type {
   BackupDescription, BackupDetails, BackupSummary, ContinuousBackupsDescription, TableDescription,
 } from "@aws-sdk/client-dynamodb";
 import {
-  assertRefused, call, createTable, deleteTable, eventually, fresh, invalid, n, put, R, refuses, s, untilStatus, V,
+  assertRefused, call, createTable, deleteTable, eventually, fresh, n, put, R, refuses, s, untilStatus, V,
   type Attributes,
 } from "../harness.ts";
 
@@ -92,7 +92,7 @@ test("a table is restored to a second between two writes, with its indexes", asy
   assert.deepEqual(await itemsOf(latest), after);
   const { RestoreSummary, DeletionProtectionEnabled, TableArn: ResourceArn, ItemCount } =
     (await ask("DescribeTable", { TableName: TargetTableName })).Table;
-  assert.deepEqual([RestoreSummary?.RestoreInProgress, DeletionProtectionEnabled, ItemCount], [false, false, 3]);
+  assert.deepEqual([RestoreSummary, DeletionProtectionEnabled, ItemCount], [undefined, false, 3]);
   assert.deepEqual((await call("ListTagsOfResource", { ResourceArn })).Tags, []);
   assert.deepEqual(await recoveryOf(TargetTableName), { PointInTimeRecoveryStatus: "DISABLED" });
 });
@@ -124,7 +124,7 @@ test("a backup survives its table, and is restored with other settings", async (
   await untilStatus(TableName, "ACTIVE");
   assert.deepEqual(await itemsOf(TableName), before);
   const { Table } = await ask("DescribeTable", { TableName });
-  assert.deepEqual([Table.RestoreSummary?.SourceBackupArn, Table.ProvisionedThroughput?.ReadCapacityUnits], [BackupArn, 7]);
+  assert.deepEqual([Table.RestoreSummary, Table.ProvisionedThroughput?.ReadCapacityUnits], [undefined, 7]);
   assert.deepEqual([Table.GlobalSecondaryIndexes, Table.LocalSecondaryIndexes?.length], [undefined, 1]);
 
   const { BackupDescription: { BackupDetails: deleted } } = await ask("DeleteBackup", { BackupArn });
@@ -202,8 +202,7 @@ describe("what backups and restores refuse", () => {
     await enable(SourceTableName);
     await eventually(async () => assert.ok((await recoveryOf(SourceTableName)).EarliestRestorableDateTime));
     const restore = (more: object) => ({ SourceTableName, ...to, ...more });
-    const wrongTime = "An invalid restore time was specified. RestoreDateTime must be between EarliestRestorableDateTime " +
-      "and LatestRestorableDateTime.";
+    const wrongTime = /^RestoreDateTime '\S+Z' must be within EarliestRestorableDateTime '\S+Z' and LatestRestorableDateTime '\S+Z'$/;
     for (const days of [-1, 1]) {
       const RestoreDateTime = new Date(Date.now() + days * 86_400_000);
       await assertRefused("RestoreTableToPointInTime", restore({ RestoreDateTime }), "InvalidRestoreTimeException", wrongTime);
@@ -212,6 +211,6 @@ describe("what backups and restores refuse", () => {
       "TableAlreadyExistsException", `Table already exists: ${TableName}`);
     const { GlobalSecondaryIndexes: GlobalSecondaryIndexOverride } = groups;
     await assertRefused("RestoreTableToPointInTime", restore({ UseLatestRestorableTime: true, GlobalSecondaryIndexOverride }),
-      V, `${invalid}The source table has no such index: by-group`);
+      V, /Index by-group does not match a secondary index that existed in the source table/);
   });
 });

@@ -105,7 +105,8 @@ describe("capacity settings", () => {
     assert.equal(table.WarmThroughput?.ReadUnitsPerSecond, 12_000);
     await update(TableName, { BillingMode: "PAY_PER_REQUEST" });
     await untilStatus(TableName, "ACTIVE");
-    assert.deepEqual((await described(TableName)).byName("one").ProvisionedThroughput, { NumberOfDecreasesToday: 0, ...units(0) });
+    assert.partialDeepStrictEqual((await described(TableName)).byName("one").ProvisionedThroughput,
+      { NumberOfDecreasesToday: 1, ...units(0) });
     await deleteTable(TableName);
   });
 

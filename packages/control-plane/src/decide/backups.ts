@@ -21,7 +21,7 @@ export function decideBackupCommand(
     case "DescribeBackup":
       return decideDescribeBackup(state, command);
     case "DeleteBackup":
-      return decideDeleteBackup(state, command);
+      return decideDeleteBackup(state, command, context);
     case "ListBackups":
       return decideListBackups(state, command);
     case "ArchiveMoment":

@@ -69,32 +69,46 @@ export function withCapacity(
   const modes = { before: table.billingMode, after: mode };
   const indexes = table.indexes?.map((index) => index.kind === "local" ? index
     : withCapacityOf(index, indexChanges.find(({ name }) => name === index.name) ?? {}, modes, now));
+  // The switch to on-demand counts as a decrease for each global index, but not for the table.
+  const counted = modes.before === "PROVISIONED" && mode === "PAY_PER_REQUEST"
+    ? indexes?.map((index, at) => index.kind === "local" ? index
+      : { ...index, unitChanges: unitChangesAfter(table.indexes![at]!, noUnits, now) })
+    : indexes;
   return {
     ...withCapacityOf(table, change, modes, now),
     ...(mode === table.billingMode ? {} : { billingMode: mode, payPerRequestAt: payPerRequestAtAfter(table, now) }),
-    ...(indexes === undefined ? {} : { indexes }),
+    ...(counted === undefined ? {} : { indexes: counted }),
   };
 }
 
 /** The table as it is described at `now`. Records of earlier versions may have a maximum that was taken away, as -1. */
 export function describedAt(table: TableDefinition, now: number): TableDefinition {
-  return mapOwners(table, (owner) => withMaximum(countedToday(owner, now), owner.onDemandMaximum ?? {}));
+  const { throughputBefore, ...rest } = table;
+  const shown = table.status === "UPDATING" && throughputBefore ? { ...rest, throughput: throughputBefore } : rest;
+  return mapOwners(shown, (owner) => withMaximum(countedToday(owner, now), owner.onDemandMaximum ?? {}));
 }
 
 /**
- * The table as UpdateTable answers: a maximum that it took away is told as the -1 that was asked for, and an index that
- * gets other units is UPDATING like its table.
+ * The table as UpdateTable returns it. A maximum that was removed is shown as the -1 of the request. An index that gets
+ * other units is UPDATING and has its old ones, and so does a warm throughput that is raised.
  */
 export function answeredCapacity(
-  table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[],
+  before: TableDefinition, table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[],
 ): TableDefinition {
+  const isSameMode = before.billingMode === table.billingMode;
   return mapOwners(table, (owner, index) => {
     const asked = index === undefined ? change : indexChanges.find(({ name }) => name === index);
+    const old = before.indexes?.find(({ name }) => name === index) ?? before;
     const maximum = asked?.onDemandMaximum;
+    const [oldWarm, warm] = [warmThroughputOf(before.billingMode, old), warmThroughputOf(table.billingMode, owner)];
+    const isWarming = isSameMode && asked?.warmThroughput !== undefined
+      && (warm.readUnits > oldWarm.readUnits || warm.writeUnits > oldWarm.writeUnits);
+    const hasNewUnits = index !== undefined && asked?.throughput !== undefined;
     return {
       ...owner,
       ...(maximum === undefined ? {} : { onDemandMaximum: { ...owner.onDemandMaximum, ...maximum } }),
-      ...(index === undefined || asked?.throughput === undefined ? {} : { status: "UPDATING" }),
+      ...(hasNewUnits ? { status: "UPDATING", throughput: (isSameMode ? old : owner).throughput } : {}),
+      ...(isWarming ? { warmThroughput: oldWarm, isWarming } : {}),
     };
   });
 }

@@ -4,6 +4,7 @@ import { assert, unreachable } from "@azimuth/foundation/assert.ts";
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { ControlState } from "../state/control-state.ts";
 import { decideAccess, isAccessCommand } from "./access/access.ts";
+import { exceededAccountLimit } from "./account-limit.ts";
 import { decideCancelReplacement, decideRecordMembership, decideStartReplacement } from "./membership.ts";
 import { decideBackupCommand } from "./backups.ts";
 import { decideIndexEvent } from "./index.ts";
@@ -23,7 +24,14 @@ import { decideScale, decideSetScaling } from "./scaling.ts";
 import { decideRecordSplit, decideStartSplit } from "./split.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
 
-export function decide(state: ControlState, command: ControlCommand, context: DecisionContext): ControlDecision {
+export function decide(state: ControlState, command: ControlCommand, given: DecisionContext): ControlDecision {
+  const context = "region" in command ? { ...given, region: command.region } : given;
+  const decision = decideByOperation(state, command, context);
+  const mayAddUnits = /^(CreateTable|UpdateTable|RestoreTable|Scale)$/.test(command.operation);
+  return (mayAddUnits ? exceededAccountLimit(state, decision, context) : undefined) ?? decision;
+}
+
+function decideByOperation(state: ControlState, command: ControlCommand, context: DecisionContext): ControlDecision {
   assert(state.meta !== undefined || command.operation === "Bootstrap", "the control plane has not been set up");
   if (isAccessCommand(command)) return decideAccess(state, command, context);
   switch (command.operation) {

@@ -12,6 +12,8 @@ export interface DecisionContext {
   readonly now: number;
   readonly random: Random;
   readonly options: DecisionOptions;
+  /** The region of the router that sent the command, for messages. */
+  readonly region?: string | undefined;
   /** As last reported. Absent: nothing is known. */
   sizesOf?(table: TableDefinition): TableSizes;
   /** The last moment that its archive can have now; milliseconds since 1970. */
@@ -45,4 +47,14 @@ export function refused(type: string, message: string): ControlDecision {
 
 export function tableNotFound(name: string): ControlDecision {
   return refused("ResourceNotFoundException", `Requested resource not found: Table: ${name} not found`);
+}
+
+export function backupArnOf(table: string, id: string, { region = "", options }: DecisionContext): string {
+  return `arn:aws:dynamodb:${region}:${options.accountId}:table/${table}/backup/${id}`;
+}
+
+/** Formats a time in milliseconds as DynamoDB's messages do. */
+export function timeText(time: number): string {
+  const date = new Date(time);
+  return Number.isNaN(date.getTime()) ? String(time) : date.toISOString().replace(/\.\d+Z$/, "Z");
 }

@@ -229,7 +229,10 @@ function deleteIndex(
   }
   if (isBusy && !isFilling) return refused("LimitExceededException", onlineIndexLimit);
   const deleting = withIndex(table, { ...index, status: "DELETING", backfilling: false });
-  const next: TableDefinition = { ...deleting, status: "UPDATING", indexVersion: (table.indexVersion ?? 0) + 1 };
+  const next: TableDefinition = {
+    ...deleting, status: "UPDATING", indexVersion: (table.indexVersion ?? 0) + 1,
+    ...(table.insights && { insights: table.insights.filter((each) => each.index !== name) }),
+  };
   return { effects: [putTable(next), ...dropPartitions(state, index.indexId)], outcome: { table: next } };
 }
 

@@ -15,7 +15,9 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ArchiveEventCommand } from "@azimuth/cluster/control/commands.ts";
 import { putBackup, putTable, type ControlEffect } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
-import { ignored, refused, tableNotFound, type ControlDecision, type DecisionContext } from "./decision.ts";
+import {
+  backupArnOf, ignored, refused, tableNotFound, timeText, type ControlDecision, type DecisionContext,
+} from "./decision.ts";
 
 const timeDigits = 14;
 
@@ -120,9 +122,16 @@ export function findBackup(state: ControlState, { id, of }: Pick<OneBackupComman
 /** The router says which. */
 export const backupNotFound = refused("BackupNotFoundException", "Backup not found");
 
-export function decideDeleteBackup(state: ControlState, { id, of }: OneBackupCommand): ControlDecision {
+export function decideDeleteBackup(
+  state: ControlState, { id, of }: OneBackupCommand, context: DecisionContext,
+): ControlDecision {
   const backup = findBackup(state, { id, of });
   if (backup === undefined) return backupNotFound;
+  if (backup.expiresAt !== undefined) {
+    return refused("ValidationException", "Invalid Request: User is not allowed to delete the system backup with arn "
+      + `${backupArnOf(backup.table.name, id, context)}. `
+      + `It will automatically expire on ${timeText(backup.expiresAt)}`);
+  }
   const isRead = [...state.tables.values()].some(({ restored }) => restored?.backup === id && !restored.isDone);
   if (backup.status === "CREATING" || isRead) {
     const doing = isRead ? "restored" : "created";

@@ -1,14 +1,16 @@
 // Decides on a restore: makes a new table like the source, which then loads its items from the source's archive
 // (packages/partition, archiving/restorer.ts). A restore to a point in time takes the table's present settings, one
 // from a backup those of then. As on the service, the new table has no tags, stream, time to live, auto scaling,
-// deletion protection or point-in-time recovery of its own.
+// table class, deletion protection or point-in-time recovery of its own.
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
-import { earliestOf, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
+import { earliestOf, indexShape, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { onDemandOnly, type NewTable } from "@azimuth/model/table-commands.ts";
-import type { IndexDefinition, NewIndex, TableDefinition, TableRestore } from "@azimuth/model/table.ts";
+import {
+  isBeingRestored, type IndexDefinition, type NewIndex, type TableDefinition, type TableRestore,
+} from "@azimuth/model/table.ts";
 import { putTable } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
-import { refused, type ControlDecision, type DecisionContext } from "./decision.ts";
+import { backupArnOf, refused, timeText, type ControlDecision, type DecisionContext } from "./decision.ts";
 import { partitionsPerTableMax } from "./partition-count.ts";
 import { backupNotFound, findBackup, noArchive, recoveryDisabled, withArchivedThrough } from "./recovery.ts";
 import { decideCreateTable } from "./table.ts";
@@ -30,9 +32,8 @@ export function decideRestoreTable(
   if ("effects" in found) return found;
   const ofKey = command.refusalByKey?.[found.table.encryptionKey ?? ""];
   if (ofKey !== undefined) return refused(ofKey.type, ofKey.message);
-  if (state.tableByName(target) !== undefined) {
-    return refused("TableAlreadyExistsException", `Table already exists: ${target}`);
-  }
+  const existing = state.tableByName(target);
+  if (existing !== undefined) return nameTaken(existing, context);
   const definition = definitionOf(found, target, overrides);
   if (typeof definition === "string") return refused("ValidationException", `${invalidParameterText}${definition}`);
   const partitions = found.partitions > 1 ? { partitions: Math.min(found.partitions, partitionsPerTableMax) } : {};
@@ -40,6 +41,13 @@ export function decideRestoreTable(
   if (created.effects.length === 0 || found.restored.isReady) return created;
   const archived = putTable(withArchivedThrough(found.table, found.restored.time));
   return { ...created, effects: [...created.effects, archived] };
+}
+
+function nameTaken(table: TableDefinition, context: DecisionContext): ControlDecision {
+  if (!isBeingRestored(table)) return refused("TableAlreadyExistsException", `Table already exists: ${table.name}`);
+  const { sourceName, backup } = table.restored!;
+  const from = backup === undefined ? "" : ` from backup: ${backupArnOf(sourceName, backup, context)}`;
+  return refused("TableInUseException", `Table: ${table.name} is already being restored${from}`);
 }
 
 function backupSource(
@@ -72,9 +80,13 @@ function momentSource(
   }
   const latest = restorableTo?.(table) ?? now;
   const moment = time ?? latest;
-  if (moment < (earliestOf(recovery, now) ?? Infinity) || moment > latest) {
-    return refused("InvalidRestoreTimeException", "An invalid restore time was specified. RestoreDateTime must be " +
-      "between EarliestRestorableDateTime and LatestRestorableDateTime.");
+  const earliest = earliestOf(recovery, now);
+  if (earliest === undefined || moment < earliest || moment > latest) {
+    // The bounds are the whole seconds that DescribeContinuousBackups shows.
+    const first = Math.ceil((earliest ?? now) / 1000) * 1000;
+    return refused("InvalidRestoreTimeException", `RestoreDateTime '${timeText(moment)}' must be within `
+      + `EarliestRestorableDateTime '${timeText(first)}' and LatestRestorableDateTime `
+      + `'${timeText(Math.max(first, latest))}'`);
   }
   const restored = {
     source: table.uuid, sourceName: name, time: moment, shownTime: moment, isReady: false, isDone: false,
@@ -90,7 +102,10 @@ function definitionOf({ table, restored }: Source, name: string, overrides: Rest
   const isProvisioned = billingMode === "PROVISIONED";
   const throughput = isProvisioned ? overrides.throughput ?? table.throughput : { readUnits: 0, writeUnits: 0 };
   if (isProvisioned && throughput.readUnits === 0) {
-    return "ProvisionedThroughputOverride must be specified when the BillingMode becomes PROVISIONED";
+    return "Must override ProvisionedThroughput if BillingMode is overridden to PROVISIONED";
+  }
+  if (!isProvisioned && overrides.throughput !== undefined) {
+    return "Cannot override ProvisionedThroughput unless BillingMode is PROVISIONED";
   }
   const onDemandMaximum = isProvisioned ? undefined : overrides.onDemandMaximum ?? table.onDemandMaximum;
   const encryptionKey = encryption === undefined ? table.encryptionKey : encryption.key;
@@ -99,7 +114,7 @@ function definitionOf({ table, restored }: Source, name: string, overrides: Rest
   return {
     name, key: table.key, billingMode, throughput, deletionProtection: false, tags: {}, restored,
     attributes: table.attributes.filter((attribute) => used.has(attribute.name)),
-    tableClass: table.tableClass, ...(table.tableClassGiven === true ? { tableClassGiven: true } : {}),
+    tableClass: "STANDARD",
     ...(onDemandMaximum === undefined ? {} : { onDemandMaximum }),
     ...(encryptionKey === undefined ? {} : { encryptionKey }),
     ...(indexes.length === 0 ? {} : { newIndexes: indexes }),
@@ -108,16 +123,9 @@ function definitionOf({ table, restored }: Source, name: string, overrides: Rest
 
 function indexesOf(table: TableDefinition, overrides: RestoreOverrides): readonly NewIndex[] | string {
   const { billingMode = table.billingMode } = overrides;
-  const { globalIndexes, localIndexes, vectorIndexes } = overrides;
-  const indexes = (table.indexes ?? []).filter(({ status }) => status !== "DELETING");
-  const kindOf = ({ kind, vector }: IndexDefinition): "global" | "local" | "vector" =>
-    (vector === undefined ? kind : "vector");
-  const wanted = { global: globalIndexes?.map(({ name }) => name), local: localIndexes, vector: vectorIndexes };
-  for (const [kind, names = []] of Object.entries(wanted)) {
-    const strange = names.find((name) => !indexes.some((index) => index.name === name && kindOf(index) === kind));
-    if (strange !== undefined) return `The source table has no such index: ${strange}`;
-  }
-  const kept = indexes.filter((index) => wanted[kindOf(index)]?.includes(index.name) ?? true);
+  const { globalIndexes } = overrides;
+  const kept = keptIndexes(table, overrides);
+  if (typeof kept === "string") return kept;
   if (billingMode === "PROVISIONED" && kept.some(({ vector }) => vector !== undefined)) {
     return onDemandOnly;
   }
@@ -135,4 +143,36 @@ function indexesOf(table: TableDefinition, overrides: RestoreOverrides): readonl
       ...(onDemandMaximum === undefined ? {} : { onDemandMaximum }),
     };
   });
+}
+
+/** An override selects an index of the source by its keys and its projection, and may give it another name. */
+function keptIndexes(table: TableDefinition, overrides: RestoreOverrides): readonly IndexDefinition[] | string {
+  const { globalIndexes, localIndexes, vectorIndexes } = overrides;
+  const indexes = (table.indexes ?? []).filter(({ status }) => status !== "DELETING");
+  const kindOf = ({ kind, vector }: IndexDefinition): "global" | "local" | "vector" =>
+    (vector === undefined ? kind : "vector");
+  const wanted = { global: globalIndexes?.map(({ name }) => name), local: localIndexes, vector: vectorIndexes };
+  const shapeByName = new Map(overrides.shapes);
+  const nameByIndex = new Map(indexes.flatMap((index) =>
+    (wanted[kindOf(index)] ? [] : [[index, index.name] as const])));
+  for (const [kind, names = []] of Object.entries(wanted)) {
+    for (const name of names) {
+      if ([...nameByIndex.values()].includes(name)) return `Duplicate index name: ${name}`;
+      const shape = kind === "vector" ? undefined : shapeByName.get(name);
+      const fitting = indexes.filter((index) => kindOf(index) === kind && !nameByIndex.has(index)
+        && (shape === undefined ? index.name === name : shapeOf(index) === shape));
+      const found = fitting.find((index) => index.name === name) ?? fitting[0];
+      if (found === undefined) {
+        return `Index ${name} does not match a secondary index that existed in the source table and cannot be created `
+          + "during the restore operation";
+      }
+      nameByIndex.set(found, name);
+    }
+  }
+  return indexes.flatMap((index) => (nameByIndex.has(index) ? [{ ...index, name: nameByIndex.get(index)! }] : []));
+}
+
+function shapeOf({ key, projection }: IndexDefinition): string {
+  const [partition, sort] = [key.partition.map(({ name }) => name), key.sort.map(({ name }) => name)];
+  return indexShape([partition, sort], projection.kind, projection.kind === "INCLUDE" ? projection.attributes : []);
 }

@@ -1,5 +1,6 @@
 // Decides on the settings of UpdateTable besides capacity and indexes: deletion protection, the table class and the
 // encryption key. They take effect at once. Routers check the key, which is only stored here.
+import { dayMs } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { EncryptionChange, UpdateTableCommand } from "@azimuth/model/table-commands.ts";
 
@@ -17,6 +18,14 @@ export function encryptionProblem(
     "Use KMSMasterKeyId parameter if you want to change Master Key";
 }
 
+/** Once the limit is reached, even the present class is rejected. */
+export function tableClassProblem(
+  table: TableDefinition, { tableClass }: TableChange, now: number,
+): string | undefined {
+  if (tableClass === undefined || now - (table.tableClassChangedBeforeAt ?? -Infinity) >= 30 * dayMs) return undefined;
+  return "Subscriber limit exceeded: Updates to TableClass are limited to 2 times in 30 day(s).";
+}
+
 export function withSettings(table: TableDefinition, change: TableChange, now: number): TableDefinition {
   const { deletionProtection, tableClass, settingsReplication, tags, encryption } = change;
   const { encryptionKey: before, ...rest } = table;
@@ -25,7 +34,8 @@ export function withSettings(table: TableDefinition, change: TableChange, now: n
     ...rest,
     ...(encryptionKey === undefined ? {} : { encryptionKey }),
     ...(deletionProtection === undefined ? {} : { deletionProtection }),
-    ...(tableClass === undefined || tableClass === table.tableClass ? {} : { tableClass, tableClassChangedAt: now }),
+    ...(tableClass === undefined || tableClass === table.tableClass ? {}
+      : { tableClass, tableClassChangedAt: now, tableClassChangedBeforeAt: table.tableClassChangedAt }),
     ...(settingsReplication === undefined ? {} : { settingsReplication }),
     ...(tags === undefined ? {} : { tags }),
   };

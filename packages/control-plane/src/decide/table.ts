@@ -9,7 +9,7 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
 import { endOfTime, type BackupRecord } from "@azimuth/model/backup.ts";
-import type { TableDefinition } from "@azimuth/model/table.ts";
+import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
 import {
   onDemandOnly, type CreateTableCommand, type DeleteTableCommand, type DescribeTableCommand, type ListTablesCommand,
   type UpdateTableCommand, type UpdateTimeToLiveCommand,
@@ -21,7 +21,7 @@ import { putBackup, putMeta, putTable, type ControlEffect } from "../state/contr
 import type { ControlState } from "../state/control-state.ts";
 import { answeredCapacity, capacityProblem, describedAt, withCapacity } from "./capacity.ts";
 import { decideIndexUpdate, dropPartitions, newPartitions, withIds } from "./index.ts";
-import { encryptionProblem, withSettings } from "./settings.ts";
+import { encryptionProblem, tableClassProblem, withSettings } from "./settings.ts";
 import { ignored, refused, tableNotFound, type ControlDecision, type DecisionContext } from "./decision.ts";
 import { isBackedUp, newBackup } from "./recovery.ts";
 import { createPlacer } from "./placer.ts";
@@ -40,7 +40,7 @@ export function decideCreateTable(
   const existing = state.tableByName(definition.name);
   if (existing !== undefined) {
     return existing.status === "CREATING"
-      ? inUse(`Table is being created: ${definition.name}`)
+      ? inUse(`Table is being ${isBeingRestored(existing) ? "used" : "created"}: ${definition.name}`)
       : refused("ResourceInUseException", `Table already exists: ${definition.name}`);
   }
   const placer = createPlacer(state, context.options.replicas);
@@ -163,7 +163,7 @@ export function decideUpdateTable(
   state: ControlState, command: UpdateTableCommand, context: DecisionContext,
 ): ControlDecision {
   const table = state.tableByName(command.name);
-  if (table === undefined) return tableNotFound(command.name);
+  if (table === undefined || isBeingRestored(table)) return tableNotFound(command.name);
   const transition = tableTransition(table.status, "update");
   if (transition.kind === "refuse") return inUse(transition.because(command.name));
   assert(transition.kind === "become", "updating a table changes its status or is refused");
@@ -179,21 +179,32 @@ export function decideUpdateTable(
   }
   const problem = capacityProblem(table, change, indexChanges, context.now);
   if (problem !== undefined) return { effects: [], outcome: { refused: problem } };
+  const classRefused = tableClassProblem(table, change, context.now);
+  if (classRefused !== undefined) return refused("LimitExceededException", classRefused);
   const streamRefused = change.stream && streamProblem(table, change.stream);
   if (streamRefused !== undefined) return refused("ValidationException", streamRefused);
-  const sized = withSettings(withCapacity(table, change, indexChanges, context.now), change, context.now);
+  const shown = withShownUnits(table, change);
+  const sized = withSettings(withCapacity(shown, change, indexChanges, context.now), change, context.now);
   const changed = change.stream === undefined ? sized : withStream(sized, change.stream, context.now);
   if (indexUpdate !== undefined && indexUpdate.kind !== "change") {
     return decideIndexUpdate(state, changed, indexUpdate, context);
   }
-  // Only units, the billing mode and the stream take time to change; the other settings hold at once.
+  // Only the table's own units, the billing mode and the stream take time to change; the other settings hold at once.
   const takesTime = changed.billingMode !== table.billingMode || change.stream !== undefined
-    || [change, ...indexChanges].some(({ throughput }) => throughput !== undefined);
+    || change.throughput !== undefined;
   const updated = { ...changed, status: takesTime ? transition.status : table.status };
-  const answered = answeredCapacity(describedAt(updated, context.now), change, indexChanges);
-  // A billing mode is answered as if it changed, even if it is what it was.
-  const status = change.billingMode === undefined ? updated.status : transition.status;
+  const answered = answeredCapacity(table, describedAt(updated, context.now), change, indexChanges);
+  // The response to a billing mode or a table class says UPDATING, even if the value is what it was.
+  const status = (change.billingMode ?? change.tableClass) === undefined ? updated.status : transition.status;
   return { effects: [putTable(updated)], outcome: { table: { ...answered, status } } };
+}
+
+/** Notes the units that clients go on seeing until the table is ACTIVE again. */
+function withShownUnits(table: TableDefinition, change: UpdateTableCommand["change"]): TableDefinition {
+  if (table.status !== "ACTIVE") return table;
+  const { throughputBefore: _earlier, ...rest } = table;
+  const hasNewUnits = table.billingMode === "PROVISIONED" && change.throughput !== undefined;
+  return hasNewUnits ? { ...rest, throughputBefore: table.throughput } : rest;
 }
 
 function isIndexChanging(table: TableDefinition): boolean {
@@ -204,7 +215,7 @@ export function decideUpdateTimeToLive(
   state: ControlState, { name, attribute, enabled }: UpdateTimeToLiveCommand, { now, options }: DecisionContext,
 ): ControlDecision {
   const table = state.tableByName(name);
-  if (table === undefined) return tableNotFound(name);
+  if (table === undefined || isBeingRestored(table)) return tableNotFound(name);
   if (table.status === "CREATING" || table.status === "DELETING") {
     return inUse(`Table ${name} is being ${table.status === "CREATING" ? "created" : "deleted"}`);
   }

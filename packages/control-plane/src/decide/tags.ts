@@ -1,6 +1,6 @@
 // Decides TagResource and UntagResource: a table's tags change as one record, so that concurrent requests merge
 // and the limit holds. The change is seen at once and needs no other state of the table than that it exists.
-import type { TableDefinition } from "@azimuth/model/table.ts";
+import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
 import type { TagResourceCommand, UntagResourceCommand } from "@azimuth/model/table-commands.ts";
 import { putTable } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
@@ -10,7 +10,7 @@ const tagsPerTableMax = 50;
 
 export function decideTagResource(state: ControlState, command: TagResourceCommand): ControlDecision {
   const table = taggedTable(state, command.name);
-  if (table === undefined) return tableNotFound(command.name);
+  if ("effects" in table) return table;
   const tags = { ...table.tags, ...command.tags };
   if (Object.keys(tags).length > tagsPerTableMax) {
     return refused("ValidationException",
@@ -21,15 +21,17 @@ export function decideTagResource(state: ControlState, command: TagResourceComma
 
 export function decideUntagResource(state: ControlState, command: UntagResourceCommand): ControlDecision {
   const table = taggedTable(state, command.name);
-  if (table === undefined) return tableNotFound(command.name);
+  if ("effects" in table) return table;
   const removed = new Set(command.keys);
   return withTags(table, Object.fromEntries(Object.entries(table.tags).filter(([key]) => !removed.has(key))));
 }
 
-/** One that is being deleted has no tags any more. */
-function taggedTable(state: ControlState, name: string): TableDefinition | undefined {
+/** A table that is being deleted has no tags any more. One that is being restored is named in the outcome. */
+function taggedTable(state: ControlState, name: string): TableDefinition | ControlDecision {
   const table = state.tableByName(name);
-  return table?.status === "DELETING" ? undefined : table;
+  const missing = tableNotFound(name);
+  if (table === undefined || table.status === "DELETING") return missing;
+  return isBeingRestored(table) ? { ...missing, outcome: { ...missing.outcome, table } } : table;
 }
 
 function withTags(table: TableDefinition, tags: Readonly<Record<string, string>>): ControlDecision {

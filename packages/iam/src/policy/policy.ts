@@ -35,7 +35,7 @@ export const invalidJson = "This policy contains invalid Json";
 
 /** Actions for which a policy remembers its statements. */
 const actionsMax = 256;
-const statementElements = [
+export const statementElements = [
   "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition",
 ];
 
@@ -68,7 +68,8 @@ export function readPolicy(text: string, { name, kind }: { readonly name: string
   if (statements.length === 0) throw new MalformedPolicy("Could not parse the policy: Statement is empty!");
   const sids = statements.flatMap(({ sid }) => sid ?? []);
   if (new Set(sids).size < sids.length) {
-    throw new MalformedPolicy("Statement IDs (SID) in a single policy must be unique.");
+    throw new MalformedPolicy(kind === "resource" ? "The Statement Ids in the policy are not unique"
+      : "Statement IDs (SID) in a single policy must be unique.");
   }
   const statementsByAction = new Map<string, readonly Statement[]>();
   return {
@@ -113,6 +114,8 @@ function readStatement(written: JsonObject, number: number, kind: PolicyKind, ha
   if (kind === "trust" && ("Resource" in written || "NotResource" in written)) {
     throw new MalformedPolicy("Has prohibited field Resource");
   }
+  const missing = ["Action", "Resource"].find((element) => !(element in written || `Not${element}` in written));
+  if (kind === "resource" && missing !== undefined) throw new MalformedPolicy(`Missing required field ${missing}`);
   return {
     number, sid: sid === "" ? undefined : sid, effect, written,
     names: readNames(written, kind),

@@ -21,6 +21,13 @@ export function backupIdIn(arn: string): string {
   return id;
 }
 
+/** Throws for the ARN of a backup in another account or region, before any command is sent. */
+export function checkOwnBackup(arn: string, { region, accountId }: DescriptionContext): void {
+  const [, , , arnRegion, arnAccount] = arn.split(":");
+  if (arnAccount !== accountId) throw new DynamoDbException("AccessDeniedException", "Access is denied");
+  if (arnRegion !== region) throw notFound(arn);
+}
+
 export function backupTableIn(arn: string): string | undefined {
   return arn.split("/")[1];
 }

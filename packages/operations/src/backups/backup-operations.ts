@@ -6,7 +6,7 @@ import { listBackupsMax } from "../request/limits.ts";
 import { throwIfRefused } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
-import { backupArn, backupIdIn, backupTableIn, backupIn } from "./backup-arn.ts";
+import { backupArn, backupIdIn, backupTableIn, backupIn, checkOwnBackup } from "./backup-arn.ts";
 import { backupDescription, backupDetails, backupSummary } from "./backup-description.ts";
 import { throwAboutSavedTable } from "./saved-table.ts";
 import { checkMembers } from "../request/members/member-order.ts";
@@ -56,9 +56,11 @@ function onBackup(operation: "DescribeBackup" | "DeleteBackup"): RouterOperation
     parse(input, context): ControlPlan {
       const { BackupArn: arn = "" } = readRequest<{ readonly BackupArn?: string }>(input, { BackupArn: "String" });
       checkMembers(operation, { BackupArn: arn }, context);
+      const id = backupIdIn(arn);
+      checkOwnBackup(arn, context);
       return {
         kind: "control",
-        command: { operation, id: backupIdIn(arn), of: backupTableIn(arn) },
+        command: { operation, id, of: backupTableIn(arn) },
         reply(outcome) {
           const backup = backupIn(outcome, arn, context);
           const described = backupDescription(backup, context) as { readonly BackupDetails: object };

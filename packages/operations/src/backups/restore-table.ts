@@ -1,19 +1,19 @@
 // The RestoreTableToPointInTime and RestoreTableFromBackup operations. Both make a new table, which is like the source
 // but for the overrides; the control plane knows what the source has.
-import type { RestoreOverrides, RestoreTableCommand } from "@azimuth/model/backup.ts";
-import { validationException } from "@azimuth/model/exceptions.ts";
+import { indexShape, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
+import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { checkTableName, namedTable } from "../request/table-name.ts";
 import {
-  capacityMembers, checkUnitsFitMode, checkUnitsInBounds, onDemandMaximumOf, throughputOf, type CapacityOfOne,
+  capacityMembers, checkUnitsInBounds, onDemandMaximumOf, throughputOf, type CapacityOfOne,
 } from "../tables/capacity-settings.ts";
 import { encryptionMembers, encryptionOf, type EncryptionSettings } from "../tables/encryption-settings.ts";
 import { indexMembers, type IndexRequest } from "../tables/index-definitions.ts";
 import { tableReply } from "../tables/table-operations.ts";
 import { vectorIndexesShape, type VectorIndexRequest } from "../tables/vector-indexes.ts";
-import { backupIdIn, backupTableIn, throwAboutBackup } from "./backup-arn.ts";
+import { backupIdIn, backupTableIn, checkOwnBackup, throwAboutBackup } from "./backup-arn.ts";
 import { throwAboutSavedTable } from "./saved-table.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
@@ -92,6 +92,7 @@ function parseBackup(input: unknown, context: ParseContext): ControlPlan {
   checkMembers("RestoreTableFromBackup", request, context);
   const { BackupArn: arn } = request;
   const source = { backup: backupIdIn(arn), of: backupTableIn(arn) };
+  checkOwnBackup(arn, context);
   return planOf(request, source, context, (outcome) => throwAboutBackup(outcome, arn));
 }
 
@@ -117,7 +118,9 @@ function planOf(
 function overridesOf(request: OverrideRequest, context: ParseContext): RestoreOverrides {
   const { region } = context;
   const provisioned = request.ProvisionedThroughputOverride;
-  if (request.BillingModeOverride !== undefined) checkUnitsFitMode(request.BillingModeOverride, provisioned);
+  if (request.BillingModeOverride === "PROVISIONED" && provisioned === undefined) {
+    throw invalidParameter("Must override ProvisionedThroughput if BillingMode is overridden to PROVISIONED");
+  }
   checkUnitsInBounds(provisioned, { region });
   const { OnDemandThroughputOverride: OnDemandThroughput, SSESpecificationOverride: SSESpecification } = request;
   const onDemandMaximum = onDemandMaximumOf({ OnDemandThroughput } as CapacityOfOne);
@@ -125,7 +128,9 @@ function overridesOf(request: OverrideRequest, context: ParseContext): RestoreOv
   const namesOf = (indexes: readonly { readonly IndexName: string }[]): readonly string[] =>
     indexes.map(({ IndexName }) => IndexName);
   const { GlobalSecondaryIndexOverride, LocalSecondaryIndexOverride, VectorIndexOverride } = request;
+  const keyed = [...GlobalSecondaryIndexOverride ?? [], ...LocalSecondaryIndexOverride ?? []];
   return {
+    ...(keyed.length === 0 ? {} : { shapes: keyed.map((index) => [index.IndexName, shapeOf(index)] as const) }),
     ...(request.BillingModeOverride === undefined ? {} : { billingMode: request.BillingModeOverride }),
     ...(provisioned === undefined ? {} : { throughput: throughputOf(provisioned) }),
     ...(onDemandMaximum === undefined ? {} : { onDemandMaximum }),
@@ -144,4 +149,10 @@ function overridesOf(request: OverrideRequest, context: ParseContext): RestoreOv
       }),
     }),
   };
+}
+
+function shapeOf({ KeySchema = [], Projection }: IndexRequest): string {
+  const namesOf = (type: string): readonly string[] =>
+    KeySchema.filter((element) => element?.KeyType === type).map(({ AttributeName }) => AttributeName);
+  return indexShape([namesOf("HASH"), namesOf("RANGE")], Projection?.ProjectionType, Projection?.NonKeyAttributes);
 }

@@ -57,7 +57,8 @@ function parseInsights(input: unknown, context: ParseContext, isUpdate: boolean)
     reply(outcome) {
       throwIfRefused(outcome);
       const { table } = outcome as TableOutcome;
-      const status = kept === undefined ? "DISABLED" : "ENABLING";
+      const isUnchanged = "ignored" in outcome && outcome.ignored === true;
+      const status = kept === undefined ? isUnchanged ? "DISABLED" : "DISABLING" : isUnchanged ? "ENABLED" : "ENABLING";
       return JSON.stringify({
         TableName: table.name, IndexName, ContributorInsightsStatus: status, ContributorInsightsMode: kept,
       });

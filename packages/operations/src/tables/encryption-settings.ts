@@ -1,6 +1,6 @@
 // Reads the SSESpecification of CreateTable and UpdateTable, which names the KMS key for a table. A key is kept by
-// its ARN. Until the account has keys of its own, every key of the right form is taken to be there, so that templates
-// which name keys of a real account work. An alias then stands for a key whose id is made from the alias.
+// its ARN. Until the account has keys of its own, every well-formed key of this account is taken to exist, so that
+// templates which name keys on AWS work. An alias then stands for a key whose id is made from the alias.
 import { aliasOfDynamoDb, keyIdFrom } from "@azimuth/iam/kms/find-key.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
@@ -28,6 +28,15 @@ export function constrainEncryption(constraints: ConstraintList, request: Encryp
   const { SSESpecification: asked } = request;
   constraints.oneOf(asked?.SSEType, "sSESpecification.sSEType", ["AES256", "KMS"]);
   constraints.length(asked?.KMSMasterKeyId, "sSESpecification.kMSMasterKeyId", 1);
+}
+
+/** Returns the KMSMasterKeyId of an unchecked request that creates, changes, restores or imports a table. */
+export function chosenKeyIn(input: unknown): unknown {
+  type Unchecked =
+    Partial<Record<"SSESpecification" | "SSESpecificationOverride", { KMSMasterKeyId?: unknown } | null>>;
+  const request = input as (Unchecked & { readonly TableCreationParameters?: Unchecked | null }) | null | undefined;
+  const ofImport = request?.TableCreationParameters?.SSESpecification;
+  return (request?.SSESpecification ?? request?.SSESpecificationOverride ?? ofImport)?.KMSMasterKeyId;
 }
 
 /** Undefined when the request does not say. */

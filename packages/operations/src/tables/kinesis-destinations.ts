@@ -79,7 +79,7 @@ function answer(asked: Asked, request: DestinationRequest, { name, kinesis = [] 
   const told = { TableName: name, StreamArn, DestinationStatus };
   if (asked === "Disable") return told;
   const configuration = `${asked}KinesisStreamingConfiguration` as const;
-  return { ...told, [configuration]: request[configuration] };
+  return { ...told, [configuration]: request[configuration] ?? {} };
 }
 
 export const kinesisDestinationsOnRouter: readonly RouterOperation[] = [

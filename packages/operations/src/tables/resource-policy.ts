@@ -1,8 +1,10 @@
 // PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy, of tables and streams. The router checks the document;
-// the control plane keeps it in the table's definition, without white space, and compares revisions.
+// the control plane keeps it in the table's definition, in its normal form, and compares revisions.
 import { MalformedPolicy } from "@azimuth/iam/policy/malformed-policy.ts";
+import { normalForm } from "@azimuth/iam/policy/normal-form.ts";
 import { readNewPolicy } from "@azimuth/iam/policy/policy.ts";
-import { DynamoDbException, invalidParameter } from "@azimuth/model/exceptions.ts";
+import { isPublic } from "@azimuth/iam/policy/public-access.ts";
+import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { policyNotFoundText, policyOwner } from "@azimuth/model/resource-policy.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
@@ -25,11 +27,12 @@ export function checkedResourcePolicy(text: string): string {
     throw invalidParameter(`Maximum policy size of ${policyBytesMax} bytes exceeded`);
   }
   try {
-    readNewPolicy(text, { name: "", kind: "resource" });
+    if (!readNewPolicy(text, { name: "", kind: "resource" }).statements.some(isPublic)) return normalForm(text);
   } catch (error) {
     throw error instanceof MalformedPolicy ? invalidParameter(`Invalid policy document: ${error.message}`) : error;
   }
-  return text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, "$1");
+  throw validationException("Resource-based policy grants unbounded access in one or more elements. "
+    + "Please revise the policy to ensure least-privilege form of access");
 }
 
 function parse(input: unknown, context: ParseContext, verb: "Get" | "Put" | "Delete"): ControlPlan {

@@ -27,6 +27,7 @@ interface Capacity {
   readonly unitChanges?: UnitChanges;
   readonly onDemandMaximum?: OnDemandMaximum | null | undefined;
   readonly warmThroughput?: Throughput;
+  readonly isWarming?: true;
 }
 
 export function describeTable(
@@ -109,14 +110,14 @@ function describeEncryption({ encryptionKey }: TableDefinition, inaccessibleSinc
   return { SSEDescription: { Status: "ENABLED", SSEType: "KMS", KMSMasterKeyArn: encryptionKey, ...since } };
 }
 
-/** Of a table that was restored; its source may be gone. */
-function describeRestore({ restored }: TableDefinition, { region, accountId }: DescriptionContext): object {
-  if (restored === undefined) return {};
+/** Only a table that is being restored has a summary; its source may be gone. */
+function describeRestore({ restored, status }: TableDefinition, { region, accountId }: DescriptionContext): object {
+  if (restored === undefined || status !== "CREATING") return {};
   const source = tableArn(restored.sourceName, region, accountId);
   return {
     RestoreSummary: {
       ...(restored.backup === undefined ? {} : { SourceBackupArn: `${source}/backup/${restored.backup}` }),
-      SourceTableArn: source, RestoreDateTime: restored.shownTime / 1000, RestoreInProgress: !restored.isDone,
+      SourceTableArn: source, RestoreDateTime: restored.shownTime / 1000, RestoreInProgress: true,
     },
   };
 }
@@ -143,7 +144,7 @@ function describeLimits(
     ...(isCreation && warmThroughput === undefined ? {} : {
       WarmThroughput: {
         ReadUnitsPerSecond: readUnits, WriteUnitsPerSecond: writeUnits,
-        Status: status === "CREATING" ? "UPDATING" : "ACTIVE",
+        Status: status === "CREATING" || owner.isWarming === true ? "UPDATING" : "ACTIVE",
       },
     }),
   };

@@ -1,8 +1,9 @@
 // Helpers for operations on features that no table here has, such as backups (absent-features/). Infrastructure tools
 // ask for these features on every run. The router gives the answer that DynamoDB gives for a table without them, after
 // it has asked the control plane whether the table exists. Nothing is changed.
-import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { TableOutcome } from "@azimuth/model/table-commands.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
+import type { TableCommandOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
 import type { BatchPlan, ControlPlan, RouterOperation } from "../plan.ts";
 import { throwIfRefused } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
@@ -21,9 +22,17 @@ export function answerAboutTable(name: string, answer: (table: TableDefinition) 
     command: { operation: "DescribeTable", name },
     reply(outcome) {
       throwIfRefused(outcome);
-      return JSON.stringify(answer((outcome as TableOutcome).table));
+      return JSON.stringify(answer(settledTable(outcome)));
     },
   };
+}
+
+/** Returns the table of an outcome, for an operation that does not find a table while it is being restored. */
+export function settledTable(outcome: TableCommandOutcome): TableDefinition {
+  const { table } = outcome as TableOutcome;
+  if (!isBeingRestored(table)) return table;
+  const message = `Requested resource not found: Table: ${table.name} not found`;
+  throw new DynamoDbException("ResourceNotFoundException", message);
 }
 
 /**

@@ -1,12 +1,12 @@
 // TagResource, UntagResource and ListTagsOfResource. A table's tags are in its definition; the control plane changes
 // them one request at a time, so that two requests never lose each other's tags, and holds the limit of 50.
 import { validationException } from "@azimuth/model/exceptions.ts";
-import type { TableOutcome } from "@azimuth/model/table-commands.ts";
 import { tagKeyLengthMax, tagsPerTableMax, tagValueLengthMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
 import { readRequest, type Members, type Shape } from "../request/request-shape.ts";
 import { tableOfArn, throwIfNotThere } from "../request/resource-arn.ts";
+import { settledTable } from "./table-lookup.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
 export interface Tag {
@@ -112,7 +112,7 @@ function parseListTags(input: unknown, context: ParseContext): ControlPlan {
     command: { operation: "DescribeTable", name: tableOfArn(resource, context, "tags") },
     reply(outcome) {
       throwIfNotThere(outcome, resource);
-      const { tags } = (outcome as TableOutcome).table;
+      const { tags } = settledTable(outcome);
       return JSON.stringify({ Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) });
     },
   };
@@ -124,6 +124,8 @@ function changePlan(resource: string, command: ControlPlan["command"]): ControlP
     kind: "control",
     command,
     reply(outcome) {
+      // The error for a table that is being restored names the table, not the ARN.
+      if (outcome.table !== undefined) settledTable(outcome);
       throwIfNotThere(outcome, resource);
       return "";
     },

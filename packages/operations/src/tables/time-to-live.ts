@@ -2,12 +2,13 @@
 // service refuses a second one within half an hour, which would only hamper here: a cluster does so when it is asked
 // to (--ttl-update-interval-ms of its nodes, control-plane/src/decide/table.ts).
 import { validationException } from "@azimuth/model/exceptions.ts";
-import type { TableCommandOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
+import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
 import { throwIfRefused } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
+import { settledTable } from "./table-lookup.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
 interface UpdateTimeToLiveRequest {
@@ -53,7 +54,7 @@ function parseDescribe(input: unknown, context: ParseContext): ControlPlan {
 
 function describe(outcome: TableCommandOutcome): string {
   throwIfRefused(outcome);
-  const { timeToLive, status } = (outcome as TableOutcome).table;
+  const { timeToLive, status } = settledTable(outcome);
   if (status === "CREATING" || status === "DELETING") {
     throw validationException(
       `Cannot describe time to live while table is in ${status} state: Current table state is ${status}`,

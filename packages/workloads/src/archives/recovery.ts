@@ -17,7 +17,8 @@ const restoresMax = 2;
 interface State {
   readonly written: WrittenVersions;
   /** Names of tables that were restored under load. */
-  readonly restored: string[];
+  /** The moment of each table that was restored to the latest time; undefined if the response was lost. */
+  readonly restored: Map<string, number | undefined>;
   /** Of the table, by which its archive goes. */
   uuid: string;
   from: number;
@@ -26,7 +27,7 @@ interface State {
 
 /** `pastRestores`: so many tables are restored in the end, each to a random second of the history. */
 export function createRecoveryWorkload(pastRestores = 2): Workload {
-  const state: State = { written: new WrittenVersions(), restored: [], uuid: "", from: 0, versions: 0 };
+  const state: State = { written: new WrittenVersions(), restored: new Map(), uuid: "", from: 0, versions: 0 };
   return {
     name: "recovery",
     async setUp(context) {
@@ -45,7 +46,7 @@ export function createRecoveryWorkload(pastRestores = 2): Workload {
     },
     async run(context, client, number) {
       while (!context.isStopped()) {
-        const mayRestore = number === 0 && state.restored.length < restoresMax && context.random.chance(0.03);
+        const mayRestore = number === 0 && state.restored.size < restoresMax && context.random.chance(0.03);
         if (mayRestore) await restore(client, state);
         else await write(context, client, number, state);
         await context.think();
@@ -96,12 +97,23 @@ function partOf(id: string, version: Version): { readonly Put?: object; readonly
   return { Put: { TableName: table, Item } };
 }
 
-async function restore(client: Client, { restored }: State): Promise<void> {
-  const TargetTableName = `${table}-${restored.length + 1}`;
-  restored.push(TargetTableName);
-  await client.call("RestoreTableToPointInTime", {
+/** Returns whether the moment is known. Only the response tells it, because an ACTIVE table has no RestoreSummary. */
+async function restore(client: Client, { restored }: State, refused?: (why: string) => void): Promise<boolean> {
+  const TargetTableName = `${table}-${restored.size + 1}`;
+  restored.set(TargetTableName, undefined);
+  const result = await client.call("RestoreTableToPointInTime", {
     SourceTableName: table, TargetTableName, UseLatestRestorableTime: true,
   });
+  if (result.kind === "refused" && !isNameTaken(result.type)) refused?.(`${result.type}: ${result.message}`);
+  if (result.kind !== "ok") return false;
+  const { RestoreSummary } = result.body["TableDescription"] as { RestoreSummary: { RestoreDateTime: number } };
+  restored.set(TargetTableName, Math.round(RestoreSummary.RestoreDateTime * 1000));
+  return true;
+}
+
+/** An earlier attempt has created the table. */
+function isNameTaken(type: string): boolean {
+  return type === "TableAlreadyExistsException" || type === "TableInUseException";
 }
 
 async function judge(context: WorkloadContext, state: State, pastRestores: number): Promise<void> {
@@ -111,16 +123,14 @@ async function judge(context: WorkloadContext, state: State, pastRestores: numbe
     aheadMs: time.latestWallSince(0) - time.wallNow(), behindMs: time.clocksBehindMsMax() + 1,
   };
   // It makes the archive complete up to its own moment, in case no other restore was carried out.
-  const last = `${table}-last`;
-  await callUntilRestored(context, last, { UseLatestRestorableTime: true });
-  const names = [...state.restored, last];
+  const refused = (why: string): void => context.violated(`a restore was refused: ${why}`);
+  while (!await restore(context.clients[0]!, state, refused)) await time.sleep(100);
   let until = 0;
-  for (const name of names) {
+  for (const [name, moment] of state.restored) {
     const described = await context.clients[0]!.call("DescribeTable", { TableName: name });
-    if (described.kind !== "ok") continue;
-    const { RestoreSummary: { RestoreDateTime: seconds } } =
-      await untilActive(context, name) as { readonly RestoreSummary: { readonly RestoreDateTime: number } };
-    const moment = Math.round(seconds * 1000);
+    if (described.kind !== "ok" && moment === undefined) continue;
+    await untilActive(context, name);
+    if (moment === undefined) continue;
     until = Math.max(until, moment);
     await judgeRestored(context, name, await itemsAt(context, state, moment));
   }
@@ -148,7 +158,7 @@ async function callUntilRestored(context: WorkloadContext, TargetTableName: stri
   for (;;) {
     const input = { SourceTableName: table, TargetTableName, ...when };
     const result = await context.clients[0]!.call("RestoreTableToPointInTime", input);
-    if (result.kind === "ok" || (result.kind === "refused" && result.type === "TableAlreadyExistsException")) return;
+    if (result.kind === "ok" || (result.kind === "refused" && isNameTaken(result.type))) return;
     if (result.kind === "refused") context.violated(`a restore was refused: ${result.type}: ${result.message}`);
     await context.time.sleep(100);
   }

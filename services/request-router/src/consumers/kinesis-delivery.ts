@@ -157,7 +157,9 @@ export class KinesisDelivery {
       && (await kinesis.streams.all()).some((stream) => stream.name === name);
     switch (destination.status) {
       case "ENABLING": {
-        if (!isThere) return { status: "ENABLE_FAILED", problem: `There is no stream ${destination.streamArn}.` };
+        // DynamoDB gives this reason for a missing stream too.
+        const problem = "User does not have a permission to use kinesis stream";
+        if (!isThere) return { status: "ENABLE_FAILED", problem };
         const open = (await source.shards() ?? []).filter(({ isClosed }) => !isClosed);
         const isWhole = (token: string): boolean =>
           open.some(({ id, view }) => tokenOfShard(id) === token && view === "NEW_AND_OLD_IMAGES");

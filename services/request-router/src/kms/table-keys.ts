@@ -1,6 +1,7 @@
 // Ties tables to their keys of KMS, after their own policies have let a request in. A request that needs a table's key
 // is refused while the key is not enabled, or if its caller may not decrypt with it. The table's state is computed from
-// the key and never stored, so the two cannot disagree. In an account without keys no request is read here.
+// the key and never stored, so the two cannot disagree. In an account without keys, only a key of another
+// account is rejected here.
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "@azimuth/iam/kms/find-key.ts";
 import { contextKeysOf, guardOf } from "@azimuth/iam/kms/key-guard.ts";
 import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
@@ -8,6 +9,7 @@ import type { Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableKeys } from "@azimuth/operations/operation.ts";
 import { nameIn, objectIn, tableTarget, type Need } from "@azimuth/operations/permissions/need.ts";
+import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { Gate } from "../access/gate.ts";
 import type { Sender } from "../access/sender.ts";
 import type { TableGateDoors } from "../access/table-gate.ts";
@@ -20,7 +22,7 @@ const needingKey = /^(UpdateTimeToLive|UpdateContributorInsights|CreateBackup|(E
 export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner, doors: TableGateDoors): Inner {
   const authorize: Gate["authorize"] = (request, admitted, given) => {
     const context = gate.authorize(request, admitted, given);
-    if (!doors.keeper.copy.hasKmsKeys) return context;
+    if (!doors.keeper.copy.hasKmsKeys && !isForeign(chosenKeyIn(admitted.input), doors.tables)) return context;
     const sender = doors.senderOf(request, admitted.caller, context.now);
     const keys = keysOfRequest(doors, sender, admitted, (need, guard) => {
       if (doors.isEnforced) doors.authorizer.require(sender, need, guard);
@@ -28,6 +30,11 @@ export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner
     return { ...context, keys };
   };
   return { ...gate, authorize };
+}
+
+/** Whether it is the ARN of a key or an alias in another account. */
+function isForeign(named: unknown, { accountId }: TableGateDoors["tables"]): boolean {
+  return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;
 }
 
 /** Is given each permission on a key that the request needs; it may throw the denial. */
@@ -75,6 +82,11 @@ class RequestKeys implements TableKeys {
   }
 
   choose(named: string): string {
+    if (isForeign(named, this.#doors.tables)) {
+      throw asOfDynamoDb(new DynamoDbException("AccessDeniedException", `User: ${this.#sender.identity.arn} is not `
+        + "authorized to perform: kms:DescribeKey on this resource because the resource does not exist in this Region, "
+        + "no resource-based policies allow access, or a resource-based policy explicitly denies access"));
+    }
     const key = findKey(this.#scope, named);
     if (key === undefined) throw asOfDynamoDb(notFound(this.#scope, named));
     if (key.isOfAws !== true) for (const action of ["kms:DescribeKey", "kms:CreateGrant"]) this.#require(key, action);

@@ -2,6 +2,7 @@
 // with it. Its revision is the time of the change, as on DynamoDB; putting the same policy again keeps the revision.
 import type { SetResourcePolicyCommand } from "@azimuth/model/table-commands.ts";
 import { policyNotFoundText, policyOwner } from "@azimuth/model/resource-policy.ts";
+import { isBeingRestored } from "@azimuth/model/table.ts";
 import { putTable } from "../../state/control-records.ts";
 import type { ControlState } from "../../state/control-state.ts";
 import { refused, tableNotFound, type ControlDecision } from "../decision.ts";
@@ -11,7 +12,7 @@ export function decideSetResourcePolicy(
 ): ControlDecision {
   const { name, stream, document } = command;
   const before = state.tableByName(name);
-  if (before === undefined || before.status === "DELETING") return tableNotFound(name);
+  if (before === undefined || before.status === "DELETING" || isBeingRestored(before)) return tableNotFound(name);
   const owner = policyOwner(before, stream);
   if (owner === undefined) {
     return refused("ResourceNotFoundException", `Requested resource not found: Stream: ${stream} not found`);

@@ -50,6 +50,9 @@ test("a restore takes no table class, may rename an index, and is hidden from ot
   const restore = (more: object) => call("RestoreTableFromBackup", { BackupArn, TargetTableName: "target", ...more });
   await assert.rejects(restore({ BillingModeOverride: "PROVISIONED" }), /Must override ProvisionedThroughput if BillingMode is overridden/);
   await assert.rejects(restore({ ProvisionedThroughputOverride: units(5) }), /Cannot override ProvisionedThroughput unless/);
+  await assert.rejects(restore({
+    BillingModeOverride: "PROVISIONED", ProvisionedThroughputOverride: units(5), OnDemandThroughputOverride: { MaxReadRequestUnits: 5 },
+  }), /Cannot override OnDemandThroughput unless/);
   const narrower = index("old", { Projection: { ProjectionType: "KEYS_ONLY" } });
   await assert.rejects(restore({ GlobalSecondaryIndexOverride: [narrower] }), /Index old does not match a secondary index/);
   const foreign = BackupArn.replace("000000000000", "111122223333");

@@ -123,7 +123,7 @@ test("whether a change of a table took effect is said to be unknown only if it m
   const tell = async (operation: "DescribeTable" | "DeleteTable", mayHaveHappened: boolean): Promise<string> => {
     const answer: ControlResult = { status: "unavailable", reason: "nobody leads", mayHaveHappened };
     const controlClient: ControlClient = { send: (_command, _options, done) => done(answer) };
-    const doors = { clock: { now: () => 0 }, controlClient } as unknown as PipelineDoors;
+    const doors = { parseContext: {}, clock: { now: () => 0 }, controlClient } as unknown as PipelineDoors;
     const plan: ControlPlan = { kind: "control", command: { operation, name: "users" }, reply: () => "" };
     const asked = { trace: "", deadline: 1000, requestToken: new Uint8Array(), firstAttempt: 0 };
     return executeControl(doors, plan, asked).catch((error: Error) => error.message);

@@ -16,7 +16,7 @@ import type { ArchiveEventCommand } from "@azimuth/cluster/control/commands.ts";
 import { putBackup, putTable, type ControlEffect } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import {
-  backupArnOf, ignored, refused, tableNotFound, timeText, type ControlDecision, type DecisionContext,
+  backupArnOf, ignored, refused, tableNotFound, type ControlDecision, type DecisionContext,
 } from "./decision.ts";
 
 const timeDigits = 14;
@@ -130,7 +130,7 @@ export function decideDeleteBackup(
   if (backup.expiresAt !== undefined) {
     return refused("ValidationException", "Invalid Request: User is not allowed to delete the system backup with arn "
       + `${backupArnOf(backup.table.name, id, context)}. `
-      + `It will automatically expire on ${timeText(backup.expiresAt)}`);
+      + `It will automatically expire on ${new Date(backup.expiresAt).toISOString()}`);
   }
   const isRead = [...state.tables.values()].some(({ restored }) => restored?.backup === id && !restored.isDone);
   if (backup.status === "CREATING" || isRead) {

@@ -107,6 +107,9 @@ function definitionOf({ table, restored }: Source, name: string, overrides: Rest
   if (!isProvisioned && overrides.throughput !== undefined) {
     return "Cannot override ProvisionedThroughput unless BillingMode is PROVISIONED";
   }
+  if (isProvisioned && overrides.onDemandMaximum !== undefined) {
+    return "Cannot override OnDemandThroughput unless BillingModeOverride is PAY_PER_REQUEST";
+  }
   const onDemandMaximum = isProvisioned ? undefined : overrides.onDemandMaximum ?? table.onDemandMaximum;
   const encryptionKey = encryption === undefined ? table.encryptionKey : encryption.key;
   const used = new Set([table.key.partition, table.key.sort, ...indexes.flatMap(({ key, vector }) =>

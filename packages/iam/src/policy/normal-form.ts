@@ -7,7 +7,7 @@ import { rootArn } from "./principals.ts";
 
 /** `text` is a valid policy. */
 export function normalForm(text: string): string {
-  const { Version, Id, Statement } = JSON.parse(text) as JsonObject;
+  const { Version = "2008-10-17", Id, Statement } = JSON.parse(text) as JsonObject;
   return JSON.stringify({ Version, Id, Statement: ([Statement].flat() as JsonObject[]).map(normalStatement) });
 }
 

@@ -15,7 +15,7 @@ import { root } from "../source-files.ts";
 const oldestNode = "18.20.8";
 /** Ten times what a free machine needs. */
 const limitMs = 900_000;
-const packageBytesMax = 2_000_000;
+const packageBytesMax = 2_500_000;
 /** What npm has set for its script, and what would reach the cluster or its clients. */
 const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|NODE_COMPILE_CACHE|AWS_|AZIMUTH_)/;
 

@@ -49,7 +49,7 @@ export async function startTestCluster(
     readonly nodesPerZone?: number; readonly ttlSweepMs?: number; readonly partitionMb?: number;
     readonly routers?: number; readonly reads?: string; readonly functions?: ReadonlyMap<string, string>;
     readonly buckets?: ReadonlyMap<string, string>; readonly partitionsPerTable?: number; readonly heatSeconds?: number;
-    readonly recogniseRetries?: boolean; readonly keyFile?: string;
+    readonly recogniseRetries?: boolean; readonly keyFile?: string; readonly s3Endpoint?: string; readonly archive?: string;
   } = {},
 ): Promise<TestCluster> {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));

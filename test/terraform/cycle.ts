@@ -43,7 +43,7 @@ async function main(): Promise<void> {
     const environment = environmentFor(cluster.directory, scratch);
     const tools = { program: program.includes("/") ? resolve(program) : program, plugins: resolve(plugins), environment };
     // Both use other names, so they can share the cluster.
-    await Promise.all([runExample(tools, scratch), runCycle(tools, scratch)]);
+    await Promise.all([runExample(tools, scratch).then(() => runOtherServices(tools, scratch)), runCycle(tools, scratch)]);
   } finally {
     if (keep === true) print(`The files are in ${scratch}.`);
     else rmSync(scratch, { recursive: true, force: true });
@@ -83,6 +83,21 @@ async function runExample(tools: Tools, scratch: string): Promise<void> {
     assert.ok((await terraform.state()).length > 0, "the example has no resources");
     assertNone(await terraform.plan());
     await terraform.apply("-destroy");
+  });
+}
+
+async function runOtherServices(tools: Tools, scratch: string): Promise<void> {
+  const directory = join(scratch, "other-services");
+  cpSync(join(import.meta.dirname, "other-services"), directory, { recursive: true });
+  const terraform = new Terraform(tools, directory);
+  await step("a bucket and a queue are sent to the cluster, and fail there", async () => {
+    await terraform.init();
+    await assert.rejects(terraform.apply(), ({ message }: Error) => {
+      for (const operation of ["CreateBucket", "CreateQueue"]) {
+        assert.match(message, new RegExp(`${operation}, https response error StatusCode: 4`));
+      }
+      return true;
+    });
   });
 }
 

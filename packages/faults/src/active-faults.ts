@@ -11,6 +11,8 @@ export interface ToldFault<Kind extends FaultKind = FaultKind> {
   readonly fault: Extract<Fault, { readonly kind: Kind }>;
   /** For faults of the network: the names of the processes on the other side. */
   readonly peers?: readonly string[];
+  /** When it began, by the agent's clock. It tells a fault from an earlier one with the same id. */
+  readonly since?: number;
   /** How much longer it lasts; null: until the agent leaves it out. */
   readonly restMs: number | null;
 }

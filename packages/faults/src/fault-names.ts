@@ -32,6 +32,7 @@ export function nameOf(fault: Fault): string {
   if (fault.kind === "cut" && fault.oneWay === true) words.push("one way");
   if ("from" in fault && fault.from !== undefined) words.push("from", fault.from);
   if (fault.kind === "answers") words.push(fault.disturbance, fault.operation, fault.table, fault.keyPrefix);
+  if (fault.kind === "answers" && fault.nth !== undefined) words.push(`nth ${fault.nth}`);
   return words.filter((word) => word !== undefined).join(" ");
 }
 
@@ -66,17 +67,37 @@ export function describeFault(fault: Fault): string {
 }
 
 function describeAnswers(fault: Extract<Fault, { readonly kind: "answers" }>): string {
-  const { disturbance, percent = 100, ms = 0, operation = "requests", table, keyPrefix } = fault;
+  const { disturbance, ms = 0, table, keyPrefix } = fault;
   const some = [
-    `${percent} % of the ${operation}`, table === undefined ? "" : ` on ${table}`,
+    describeSelection(fault), table === undefined ? "" : ` on ${table}`,
     keyPrefix === undefined ? "" : ` for keys with ${keyPrefix}…`,
   ].join("");
+  const isOne = (fault.times ?? (fault.nth === undefined ? Infinity : 1)) === 1 && (fault.attempts ?? 1) === 1;
+  const are = isOne ? "is" : "are";
   switch (disturbance) {
-    case "late": return `${some} are answered ${ms} ms late`;
-    case "partly": return `${some} are carried out in part`;
-    case "lost": return `${some} are carried out and never answered`;
-    default: return `${some} are answered with ${disturbance}`;
+    case "late": return `${some} ${are} answered ${ms} ms late`;
+    case "partly": return `${some} ${are} carried out in part`;
+    case "lost": return `${some} ${are} carried out and never answered`;
+    default: return `${some} ${are} answered with ${disturbance}`;
   }
+}
+
+/** For example "20 % of the requests", "the 3rd UpdateItem" or "the first 2 attempts of all PutItem calls". */
+function describeSelection(fault: Extract<Fault, { readonly kind: "answers" }>): string {
+  const { percent, operation, nth, times, attempts } = fault;
+  if ((nth ?? times ?? attempts) === undefined) return `${percent ?? 100} % of the ${operation ?? "requests"}`;
+  const calls = operation === undefined ? "calls" : `${operation} calls`;
+  const chosen = nth === undefined && times === undefined ? `all ${calls}`
+    : (times ?? 1) === 1 ? `the ${ordinal(nth ?? 1)} ${operation ?? "call"}`
+      : nth === undefined ? `the first ${times} ${calls}` : `${times} ${calls} from the ${ordinal(nth)}`;
+  const share = percent === undefined ? chosen : `${chosen} (each chosen with ${percent} %)`;
+  if (attempts === undefined) return share;
+  return `the first ${attempts === 1 ? "attempt" : `${attempts} attempts`} of ${share}`;
+}
+
+function ordinal(number: number): string {
+  const suffix = Math.floor(number / 10) % 10 === 1 ? undefined : ["th", "st", "nd", "rd"][number % 10];
+  return `${number}${suffix ?? "th"}`;
 }
 
 /** Combines what several host agents list: one fault may strike processes of each. */

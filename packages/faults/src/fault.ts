@@ -66,6 +66,14 @@ export type ServiceFault =
     readonly table?: string;
     /** Requests for items whose partition key begins so. */
     readonly keyPrefix?: string;
+    /** Only the nth of the calls concerned, counted from 1. An SDK's retry belongs to its call and is not counted. */
+    readonly nth?: number;
+    /** Only this many calls, beginning with `nth`. */
+    readonly times?: number;
+    /** The first this many attempts of each chosen call; one if only `nth` or `times` is given. */
+    readonly attempts?: number;
+    /** Makes the choice by `percent` repeatable: the same sequence of requests gets the same faults. */
+    readonly seed?: number;
   }
   /** Eventually consistent reads are answered as by a replica that lags by a second. */
   | { readonly kind: "stale-reads"; readonly target?: string }

@@ -6,7 +6,7 @@ export type Field =
   | { readonly type: "text" }
   | { readonly type: "choice"; readonly choices: readonly string[] }
   | { readonly type: "yes or no" }
-  | { readonly type: "number"; readonly least: number; readonly most: number };
+  | { readonly type: "number"; readonly least: number; readonly most: number; readonly isWhole?: true };
 
 export interface FaultShape {
   readonly required: Readonly<Record<string, Field>>;
@@ -18,6 +18,9 @@ const text: Field = { type: "text" };
 export const durationMsMax = 2 ** 31 - 1;
 const duration: Field = { type: "number", least: 0, most: durationMsMax };
 const percent: Field = { type: "number", least: 0, most: 100 };
+const count: Field = { type: "number", least: 1, most: 1_000_000_000, isWhole: true };
+export const seedMax = 2 ** 32 - 1;
+const seed: Field = { type: "number", least: 0, most: seedMax, isWhole: true };
 const process: FaultShape = { required: { target: text }, optional: {} };
 
 export const faultShapes: Readonly<Record<FaultKind, FaultShape>> = {
@@ -37,7 +40,10 @@ export const faultShapes: Readonly<Record<FaultKind, FaultShape>> = {
   "clock-drift": { required: { target: text, percent: { type: "number", least: -99, most: 1_000 } }, optional: {} },
   answers: {
     required: { disturbance: { type: "choice", choices: disturbances } },
-    optional: { target: text, percent, ms: duration, operation: text, table: text, keyPrefix: text },
+    optional: {
+      target: text, percent, ms: duration, operation: text, table: text, keyPrefix: text,
+      nth: count, times: count, attempts: count, seed,
+    },
   },
   "stale-reads": { required: {}, optional: { target: text } },
   "index-lag": { required: { ms: duration }, optional: { target: text } },
@@ -69,12 +75,18 @@ export function parseFault(value: unknown): ParsedFault {
   return { kind: "wish", wish: value as FaultWish };
 }
 
+export function isSeed(value: unknown): value is number {
+  return fits(seed, value);
+}
+
 function fits(field: Field, value: unknown): boolean {
   switch (field.type) {
     case "text": return typeof value === "string" && value !== "";
     case "choice": return field.choices.includes(value as string);
     case "yes or no": return typeof value === "boolean";
-    case "number": return typeof value === "number" && value >= field.least && value <= field.most;
+    case "number":
+      return typeof value === "number" && value >= field.least && value <= field.most &&
+        (field.isWhole !== true || Number.isInteger(value));
   }
 }
 
@@ -83,6 +95,6 @@ function wordsFor(field: Field): string {
     case "text": return "a text";
     case "choice": return `one of ${field.choices.join(", ")}`;
     case "yes or no": return "true or false";
-    case "number": return `a number from ${field.least} to ${field.most}`;
+    case "number": return `a ${field.isWhole === true ? "whole " : ""}number from ${field.least} to ${field.most}`;
   }
 }

@@ -46,6 +46,8 @@ export interface RequestRecord {
   /** The documents as they were sent, in full detail; those above 400 KB are left out. */
   readonly input?: string;
   readonly output?: string;
+  /** For a page whose output is left out: its LastEvaluatedKey or NextToken and its Count, as JSON. */
+  readonly pageEnd?: string;
 }
 
 export interface RecordedRequests {

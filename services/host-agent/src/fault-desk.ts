@@ -97,11 +97,12 @@ export class FaultDesk {
   toldTo(name: string): readonly ToldFault[] {
     this.#forgetEnded();
     const now = this.#doors.clock.now();
-    return [...this.#entries].flatMap(([id, { fault, endsAt, blows }]): readonly ToldFault[] => {
+    return [...this.#entries].flatMap(([id, { fault, since, endsAt, blows }]): readonly ToldFault[] => {
       const blow = blows.get(name);
       if (blow === undefined || fault.kind in stateAfter) return [];
       const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
-      return [{ id, fault, restMs, ...(blow.peers === undefined ? {} : { peers: blow.peers }) } as ToldFault];
+      const peers = blow.peers === undefined ? {} : { peers: blow.peers };
+      return [{ id, fault, restMs, ...peers, ...(fault.kind === "answers" ? { since } : {}) } as ToldFault];
     });
   }
 

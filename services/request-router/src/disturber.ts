@@ -6,6 +6,7 @@
 // A request that is refused by a fault has changed nothing. One whose answer is late or lost has been carried out.
 import { partitionExceeded } from "@azimuth/capacity/throttling.ts";
 import type { ActiveFaults, ToldFault } from "@azimuth/faults/active-faults.ts";
+import { FaultSelector } from "@azimuth/faults/fault-selector.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -15,12 +16,14 @@ import type { BatchPlan, PartResult, Plan } from "@azimuth/operations/plan.ts";
 import type { HttpAnswer } from "./http-answer.ts";
 import { keysOf, partitionKeyText, type KeptKey } from "./record/item-keys.ts";
 import { tablesOf, type Passage } from "./record/passage.ts";
+import { invocationOf } from "./request-token.ts";
+import type { RouterRequest } from "./router-request.ts";
 
 type AnswersFault = ToldFault<"answers">["fault"];
 
 export interface Disturber {
   /** The plan to carry out, from which parts of a batch may be gone; throws when the request is to be refused. */
-  disturb(operation: string, plan: Plan, passage: Passage): Plan;
+  disturb(request: RouterRequest, plan: Plan, passage: Passage): Plan;
   /** Holds back the answer to a request that `disturb` has chosen for that. */
   delay(passage: Passage): Promise<void>;
 }
@@ -39,11 +42,24 @@ const refusals: Readonly<Record<string, () => DynamoDbException>> = {
 };
 
 export function createDisturber({ faults, clock, random }: DisturberDoors): Disturber {
+  // The agent sends the whole list at every change. A fault that goes on keeps its selector, and so its count.
+  let active: readonly { readonly key: string; readonly fault: AnswersFault; readonly selector: FaultSelector }[] = [];
+  const update = (): void => {
+    active = faults.of("answers").map(({ id, since, fault }) => {
+      const key = JSON.stringify([id, since, fault]);
+      return active.find((each) => each.key === key) ?? { key, fault, selector: new FaultSelector(fault, random) };
+    });
+  };
+  update();
+  faults.onChange(update);
   return {
-    disturb(operation, plan, passage) {
+    disturb({ target: { operation }, headers }, plan, passage) {
       if (!faults.strike) return plan;
-      const fault = passage.fault ?? faults.of("answers").map((told) => told.fault)
-        .find((each) => concerns(each, operation, plan, passage) && random.next() * 100 < (each.percent ?? 100));
+      // Every fault counts the request, also if an earlier one takes it. A second plan is not counted again.
+      const selected = passage.isCounted ? [] : active.filter((each) =>
+        concerns(each.fault, operation, plan, passage) && each.selector.selects(invocationOf(headers)));
+      passage.isCounted = true;
+      const fault = passage.fault ?? selected[0]?.fault;
       if (fault === undefined) return plan;
       passage.fault = fault;
       passage.disturbance = fault.disturbance;

@@ -126,7 +126,7 @@ function makePlan(doors: PipelineDoors, request: RouterRequest, admitted: Admitt
   const context = { ...doors.parseContext, now: doors.clock.wallNow(), host: request.headers["host"], findTable };
   const plan = parseBounded(() => operation.parse(input, doors.gate?.authorize(request, admitted, context) ?? context));
   passage.plan = plan;
-  return doors.disturber?.disturb(operation.name, plan, passage) ?? plan;
+  return doors.disturber?.disturb(request, plan, passage) ?? plan;
 }
 
 /** The map here may be of a table that is being deleted or was; there may be another one under its name. */

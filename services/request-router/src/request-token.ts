@@ -46,7 +46,7 @@ export function requestIdentity(
   body: Uint8Array,
   random: Random,
 ): RequestIdentity {
-  const invocation = headers["amz-sdk-invocation-id"] ?? headers["aws-sdk-invocation-id"];
+  const invocation = invocationOf(headers);
   if (typeof invocation !== "string" || invocation === "") return newIdentity(random);
   const payload = headers["x-amz-content-sha256"] ?? hash("sha1", body);
   const token = hash("sha256", `${invocation}\n${accessKeyId}\n${target}\n${payload}`, "buffer").subarray(
@@ -54,6 +54,11 @@ export function requestIdentity(
     tokenBytes,
   );
   return { token, attempt: earlierAttempts(headers) * attemptsPerClientAttempt };
+}
+
+/** Returns the id that an SDK gives to all attempts of one call. */
+export function invocationOf(headers: HttpRequest["headers"]): string | undefined {
+  return headers["amz-sdk-invocation-id"] ?? headers["aws-sdk-invocation-id"];
 }
 
 /** How many there may have been, as far as the client tells. */

@@ -100,3 +100,15 @@ test("only parts with such keys are handed back, and a single item never is", as
   assert.deepEqual(await write("cold", "warm"), {});
   assert.deepEqual(await write("hot 1"), {});
 });
+
+test("a targeted fault keeps its count when the list of faults is sent again, and restarts it when it begins anew", async () => {
+  const { nodes, faults } = struckBy();
+  const fault = { kind: "answers", disturbance: "InternalServerError", operation: "PutItem", nth: 2 } as const;
+  const statusesAfter = async (since: number, count: number): Promise<readonly number[]> => {
+    faults.set([{ id: "second put", since, fault, restMs: null }]);
+    const statuses = [];
+    for (let call = 0; call < count; call++) statuses.push((await nodes.call("PutItem", put("a"))).status);
+    return statuses;
+  };
+  assert.deepEqual([await statusesAfter(1, 1), await statusesAfter(1, 2), await statusesAfter(2, 2)], [[200], [500, 200], [200, 500]]);
+});

@@ -5,6 +5,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { decodeBody } from "../encodings.ts";
 import type { HttpAnswer } from "../http-answer.ts";
+import { invocationOf } from "../request-token.ts";
 import type { RouterRequest } from "../router-request.ts";
 import { keysOf, keyText, type KeptKey } from "./item-keys.ts";
 import { tablesOf, type Passage } from "./passage.ts";
@@ -44,6 +45,7 @@ interface Documents {
   readonly input: string | undefined;
   readonly inputEncoding: Said;
   readonly output: string | Buffer | undefined;
+  readonly pageEnd: string | undefined;
 }
 
 /** Longer documents are left out. */
@@ -62,7 +64,7 @@ export function keepRequest(
   return {
     requestId: id,
     operation: target.operation,
-    invocation: headers["amz-sdk-invocation-id"] ?? headers["aws-sdk-invocation-id"],
+    invocation: invocationOf(headers),
     attempts: headers["amz-sdk-request"] ?? headers["amz-sdk-retry"] ?? headers["aws-sdk-retry"],
     accessKeyId: passage.accessKeyId,
     remote,
@@ -88,7 +90,15 @@ function documentsOf(input: Buffer, inputEncoding: Said, output: string | Buffer
     input: input.length > documentBytesMax ? undefined : input.toString("latin1"),
     inputEncoding,
     output: output.length > documentBytesMax ? undefined : output,
+    pageEnd: output.length > documentBytesMax ? pageEndOf(String(output)) : undefined,
   };
+}
+
+/** A page that ends at 1 MB is too long to keep, but a drill must know whether it announced another. */
+function pageEndOf(output: string): string | undefined {
+  if (!output.includes('"LastEvaluatedKey"') && !output.includes('"NextToken"')) return undefined;
+  const { LastEvaluatedKey, NextToken, Count } = JSON.parse(output) as Readonly<Record<string, unknown>>;
+  return JSON.stringify({ LastEvaluatedKey, NextToken, Count });
 }
 
 /** `startedAt`: milliseconds since 1970 when the stopwatch was at 0. */
@@ -115,8 +125,10 @@ export function describeRequest(kept: KeptRequest, number: number, startedAt: nu
   };
 }
 
-function describeDocuments({ input, inputEncoding, output }: Documents): Pick<RequestRecord, "input" | "output"> {
+function describeDocuments(documents: Documents): Pick<RequestRecord, "input" | "output" | "pageEnd"> {
+  const { input, inputEncoding, output, pageEnd } = documents;
   return {
+    ...(pageEnd === undefined ? {} : { pageEnd }),
     ...(input === undefined ? {} : { input: readInput(input, inputEncoding) }),
     ...(output === undefined ? {} : { output: String(output) }),
   };

@@ -26,12 +26,14 @@ export interface Passage {
   disturbance: RequestRecord["disturbance"];
   /** What disturbs its answer; the same for a second plan. */
   fault: ToldFault<"answers">["fault"] | undefined;
+  /** Whether the active faults have counted this request. */
+  isCounted: boolean;
 }
 
 export function beginPassage(began: number): Passage {
   return {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, hindrances: 0,
-    isRecognised: false, error: null, disturbance: null, fault: undefined, admitted: undefined,
+    isRecognised: false, error: null, disturbance: null, fault: undefined, isCounted: false, admitted: undefined,
   };
 }
 

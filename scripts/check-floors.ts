@@ -16,7 +16,7 @@ const floorOf: Readonly<Record<string, number>> = {
   consumers: 3,
   cluster: 4, operator: 4,
   partition: 5, "control-plane": 5, drills: 5,
-  "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6,
+  "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6, explore: 6,
   simulation: 7, cli: 7,
   lab: 8,
 };

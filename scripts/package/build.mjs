@@ -29,9 +29,11 @@ const programs = {
 };
 
 /** What `import "azimuth-db"` and `require("azimuth-db")` give. */
-const library = "packages/cli/src/start-cluster.ts";
-/** The vocabulary of faults, which the library's declarations use. */
-const faults = "packages/faults/src/fault.ts";
+const library = "packages/cli/src/library/library.ts";
+/** The files whose declarations make up those of the library. They import types only from each other. */
+const declared = [
+  library, "packages/cli/src/start-cluster.ts", "packages/faults/src/fault.ts", "packages/explore/src/explore-types.ts",
+];
 
 /** Native ones, and one that msgpackr takes only where it is installed. */
 const external = ["rocksdb-native", "msgpackr-extract"];
@@ -112,16 +114,16 @@ function writeTypes() {
   const words = [
     "--ignoreConfig", "--declaration", "--emitDeclarationOnly", "--noCheck", "--allowImportingTsExtensions",
     "--target", "es2022", "--lib", "es2022,esnext.disposable", "--module", "nodenext",
-    "--rootDir", root, "--outDir", scratch, join(root, library), join(root, faults),
+    "--rootDir", root, "--outDir", scratch, ...declared.map((file) => join(root, file)),
   ];
   const compiler = join(root, "node_modules", "typescript", "bin", "tsc");
   execFileSync(process.execPath, [compiler, ...words], { stdio: "inherit" });
   const declarationsOf = (source) => readFileSync(join(scratch, source.replace(/ts$/, "d.ts")), "utf8");
-  // The vocabulary goes in whole; its one value exists only in our sources.
-  const vocabulary = declarationsOf(faults).replace("export declare const", "declare const");
-  const declarations = declarationsOf(library)
-    .replace(/^import type .* from "@azimuth\/faults\/fault.ts";$/m, () => vocabulary) + "export {};\n";
-  if (/^(import|export \* from)/m.test(declarations)) throw new Error(`The types of ${library} need other files.`);
+  const isDeclared = (line) => declared.some((file) => line.endsWith(`/${file.split("/").at(-1)}";`));
+  // Constants exist only in our sources, so the package does not export them.
+  const declarations = declared.map(declarationsOf).join("").replaceAll("export declare const", "declare const")
+    .split("\n").filter((line) => !isDeclared(line)).join("\n") + "export {};\n";
+  if (/^(import|export .* from)/m.test(declarations)) throw new Error(`The types of ${library} need other files.`);
   const text = `/// <reference lib="esnext.disposable" />\n${declarations}`;
   for (const name of ["index.d.ts", "index.d.cts"]) writeFileSync(join(lib, name), text);
   rmSync(scratch, { recursive: true });

@@ -3,7 +3,7 @@
 // drills runs as a test; `AZIMUTH_ROUNDS=10 npm test -- sample-applications` runs ten and counts.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { CreateTableCommand, DynamoDBClient, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
+import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
 import { DynamoDBDocumentClient } from "@aws-sdk/lib-dynamodb";
 import { doorsOfCluster } from "@azimuth/drills/cluster-doors.ts";
 import type { DrillDoors } from "@azimuth/drills/drill-doors.ts";
@@ -32,10 +32,11 @@ const faults: readonly FaultWish[] = [
 
 const sentences: Readonly<Record<MistakeKind, RegExp>> = {
   "applied twice": /^UpdateItem on Visits \(id .+\) counted (twice|[34] times)\. .+ and the service added (once more|each time)\.$/,
-  "own refusal": /^PutItem on Names \(id .+\) was refused .+ it was the call itself that had made its condition false\./,
+  "own refusal": /^PutItem on Names \(id .+\) failed with .+ it was the call itself that had made its condition false\./,
   "stale read": /^Query on the index by-customer of Orders did not show what the same client had written to id /,
   "lost update": /^PutItem on Stock \(id .+\) at .+ undid what another call had written to "pieces" at /,
   "left unprocessed": /^BatchWriteItem at .+ as UnprocessedItems, and the application never sent (it|them) again: /,
+  "ignored page": /^Scan on Invoices at .+ returned a page with LastEvaluatedKey, and the application never asked /,
   "no back-off": /^PutItem on Jobs \(id .+\) was sent 30 times in a row .+ after ThrottlingException: /,
 };
 
@@ -51,6 +52,9 @@ before(async () => {
   doors = doorsOfCluster({ ...outside, runCommand: undefined }, cluster.cluster, service);
   const client = new DynamoDBClient(service);
   await Promise.all(mistakeKinds.map((kind) => createTable(client, samples[kind].table)));
+  for (const id of "abcde") {
+    await client.send(new PutItemCommand({ TableName: "Invoices", Item: { id: { S: id }, pdf: { S: "x".repeat(300_000) } } }));
+  }
   client.destroy();
 }, { timeout: 180_000 });
 
@@ -87,7 +91,7 @@ async function judgeRound(version: "wrong" | "mended", round: number): Promise<D
     for (const fault of faults) assert.deepEqual((await doors.strike(fault)).problems, []);
     await Promise.all(mistakeKinds.map((kind) => run(kind, version, round)));
   };
-  const drill = { name: version, description: "", load: undefined, steadyMs: 0, steps: [], recoveryMs: 2_000, claims: [] };
+  const drill = { name: version, description: "", load: undefined, steadyMs: 0, steps: [], recoveryMs: 2_500, claims: [] };
   const verdict = await startDrill(doors, drill, { meanwhile }).verdict;
   assert.notEqual(verdict.outcome, "none", verdict.why ?? "");
   assert.ok(verdict.sight.calls >= mistakeKinds.length, "the applications have worked");
@@ -115,13 +119,17 @@ async function countRounds(
   assert.deepEqual(unexpected, []);
 }
 
-function sentencesOn(kind: MistakeKind, { mistakes }: DrillVerdict): readonly string[] {
-  return mistakes.filter(({ table }) => table === samples[kind].table).map((mistake) => `${mistake.kind}: ${mistake.sentence}`);
+function sentencesOn(kind: MistakeKind, { mistakes, warnings }: DrillVerdict): readonly string[] {
+  // The traffic does not show whether an application looks at the item that comes with a failed condition.
+  return [...mistakes, ...warnings.filter((warning) => warning.kind !== "own refusal")]
+    .filter(({ table }) => table === samples[kind].table).map((mistake) => `${mistake.kind}: ${mistake.sentence}`);
 }
 
 test("each wrong application is convicted of its own mistake and no other", { timeout: rounds * roundMsMax }, () =>
-  countRounds("wrong", (kind, { mistakes }) => {
-    const own = mistakes.filter(({ table }) => table === samples[kind].table);
+  countRounds("wrong", (kind, { mistakes, warnings }) => {
+    const isCertain = ["applied twice", "lost update", "left unprocessed"].includes(kind);
+    const own = [...mistakes, ...warnings].filter(({ table }) => table === samples[kind].table);
+    assert.ok(own.every(({ level }) => (level === "error") === isCertain), kind);
     return own.length > 0 && own.every((mistake) => mistake.kind === kind && sentences[kind].test(mistake.sentence));
   }));
 

@@ -3,8 +3,8 @@
 // them while the service misbehaves, and expects every wrong one to be convicted and no mended one.
 import { setTimeout as wait } from "node:timers/promises";
 import {
-  BatchWriteCommand, GetCommand, PutCommand, QueryCommand, TransactWriteCommand, UpdateCommand,
-  type BatchWriteCommandInput, type DynamoDBDocumentClient,
+  BatchWriteCommand, GetCommand, PutCommand, QueryCommand, ScanCommand, TransactWriteCommand, UpdateCommand,
+  paginateScan, type BatchWriteCommandInput, type DynamoDBDocumentClient,
 } from "@aws-sdk/lib-dynamodb";
 import type { MistakeKind } from "@azimuth/drills/mistakes/mistake.ts";
 
@@ -25,6 +25,9 @@ export interface Sample {
 
 const isRefusal = (error: unknown): error is Error & { readonly Item?: { readonly owner?: { readonly S?: string } } } =>
   (error as Error).name === "ConditionalCheckFailedException";
+
+/** The test fills this table with more than 1 MB, so the first page is too long for the router's record. */
+const unpaid = { TableName: "Invoices", FilterExpression: "attribute_not_exists(paid)" };
 
 export const samples: Readonly<Record<MistakeKind, Sample>> = {
   "applied twice": {
@@ -110,6 +113,16 @@ export const samples: Readonly<Record<MistakeKind, Sample>> = {
         left = (await client.send(new BatchWriteCommand({ RequestItems: left }))).UnprocessedItems;
         await wait(pauseMs * Math.random());
       }
+    },
+  },
+
+  "ignored page": {
+    table: "Invoices",
+    async wrong({ client }) {
+      await client.send(new ScanCommand(unpaid));
+    },
+    async mended({ client }) {
+      for await (const _page of paginateScan({ client }, { ...unpaid }));
     },
   },
 

@@ -4,7 +4,8 @@ import { parseArgs } from "node:util";
 import { heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { tokenBeginningWith } from "@azimuth/placement/token.ts";
 import { accessFlags, accessVerbs, parseAccessCommand, type AccessCommand } from "./access/access-command-line.ts";
-import { parseDrillCommand, type DrillCommand } from "./drills/drill-command-line.ts";
+import { drillFlags, parseDrillCommand, type DrillCommand } from "./drills/drill-command-line.ts";
+import { commandOf, parseExploreCommand, type ExploreCommand } from "./explore/explore-command-line.ts";
 import {
   faultFlags, faultVerbs, joinNegativeNumbers, parseFaultCommand, type FaultCommand,
 } from "./faults/fault-command-line.ts";
@@ -25,6 +26,7 @@ export type Command =
   | AccessCommand
   | ClusterCommand
   | DrillCommand
+  | ExploreCommand
   | FaultCommand
   | NodeCommand
   | TransferCommand
@@ -76,7 +78,7 @@ const clusterVerbs: readonly string[] = ["start", "stop", "reset", "env"];
 
 /** Flags that go with one verb only. */
 const flagsOf: Readonly<Record<string, readonly string[]>> = {
-  ...nodeFlagsOf, split: ["at"], capacity: ["heat", "minutes"], reset: ["yes"], drill: ["reports"],
+  ...nodeFlagsOf, split: ["at"], capacity: ["heat", "minutes"], reset: ["yes"], drill: Object.keys(drillFlags),
   start: Object.keys(startFlags), trail: Object.keys(accessFlags), env: ["all-services"],
 };
 
@@ -107,6 +109,7 @@ export const helpText = `azimuth: runs a cluster on this machine, breaks it, and
                                    clock-jump --ms -5000    clock-drift --percent 10    index-lag --ms 500
                                    stale-reads    answers --disturbance lost [--percent 5] [--ms 200]
                                      [--operation PutItem] [--table Orders] [--key-prefix a]
+                                     [--nth 3] [--times 2] [--attempts 2] [--seed 7]
                                  --for goes with kill, pause, stop and cut, too
   azimuth capacity [--json]      what tables have used, and what was throttled or would have been
   azimuth capacity --heat TABLE [--minutes 60]
@@ -134,9 +137,15 @@ export const helpText = `azimuth: runs a cluster on this machine, breaks it, and
   azimuth certificate            prints a certificate of the cluster with its key, for curl and Prometheus
   azimuth replace-root-key       makes a new root access key; the old one and all sessions end
 
+  azimuth explore [FLAGS] -- COMMAND…
+                                 runs your program with one fault at each call, and reports what breaks;
+                                 azimuth explore --help lists the flags
+
   azimuth drill list             experiments with a verdict: the ready ones
   azimuth drill run FILE         runs one, ready or your own: load, faults, what your application saw, reports
                                  in ./drill-reports (or --reports DIR); ends with 0, 1 (failed) or 2 (no verdict)
+  azimuth drill run FILE [--setup COMMAND] [--may-exit] [--seed 7] -- COMMAND…
+                                 runs it with your application in place of the built-in load
   azimuth drill new NAME         writes NAME.yaml, to begin a drill of your own with
 
 TARGET is a node (node-2), a router (router-1) or a zone (az-2), and for faults also "leader of Orders", the
@@ -188,13 +197,22 @@ export function isClusterCommand(command: Command): command is ClusterCommand {
 }
 
 export function parseCommandLine(words: readonly string[]): Command {
+  const dashes = words.includes("--") ? words.indexOf("--") : words.length;
+  const [own, program] = [words.slice(0, dashes), words.slice(dashes + 1)];
+  if (words[0] === "explore") return orMistake(parseExploreCommand(own.slice(1), program));
+  const command = parseWords(own);
+  if (command.kind === "run-drill" && program.length > 0) return { ...command, run: commandOf(program) };
+  return program.length === 0 ? command : parseWords(words);
+}
+
+function parseWords(words: readonly string[]): Command {
   let parsed;
   try {
     parsed = parseArgs({ args: [...joinNegativeNumbers(words)], allowPositionals: true, options: {
       console: { type: "string" }, data: { type: "string" }, json: { type: "boolean" }, at: { type: "string" },
       heat: { type: "string" }, minutes: { type: "string" },
       ...faultFlags, ...nodeFlags, ...transferFlags, ...replicateFlags, ...accessFlags,
-      from: { type: "string" }, reports: { type: "string" }, "all-services": { type: "boolean" },
+      from: { type: "string" }, ...drillFlags, "all-services": { type: "boolean" },
       yes: { type: "boolean", short: "y" }, help: { type: "boolean", short: "h" }, ...startFlags,
     } });
   } catch (error) {
@@ -237,13 +255,13 @@ export function parseCommandLine(words: readonly string[]): Command {
   }
   if (accessVerbs.includes(verb)) return orMistake(parseAccessCommand(verb, targets, { values, where }));
   if (verb === "split") return splitCommand(targets, values.at, where);
-  if (verb === "drill") return orMistake(parseDrillCommand(targets, values.reports, where));
+  if (verb === "drill") return orMistake(parseDrillCommand(targets, values, where));
   if (verb === "reset") return mistake("reset takes no target; it deletes the whole cluster");
   if (verb === "env") return mistake("env takes no target; it is about the whole cluster");
   if (!actions.includes(verb)) {
     const verbs = new Set([
       "status", "capacity", "cost", ...actions, ...faultVerbs, "faults", "reset", "env", "split", ...nodeVerbs,
-      ...transferVerbs, "replicate", ...accessVerbs, "drill",
+      ...transferVerbs, "replicate", ...accessVerbs, "drill", "explore",
     ]);
     return mistake(`There is no command ${verb}; there are ${[...verbs].join(", ")}`);
   }

@@ -1,11 +1,13 @@
 // The program of the keeper process, which runs one cluster for a test. The test's process starts it through
 // startCluster (start-cluster.ts) and sends it requests as lines of JSON: `{ id, verb, value }` is answered
 // by `{ id, value }` or `{ id, error }`. When standard input ends, because the test stopped the cluster or
-// died, the keeper ends the cluster and itself.
+// died, the keeper ends the cluster and itself. For `explore()` of the library it runs a search instead, and sends the
+// search's events as `{ value }`.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
+import type { FaultWish } from "@azimuth/faults/fault.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { gatherStatus } from "@azimuth/operator/gather-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
@@ -16,7 +18,9 @@ import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { parseCommandLine } from "./command-line.ts";
 import { cutPower, startLocalCluster, stopLocalCluster, type StartedCluster } from "./local-cluster.ts";
 import { findTargets } from "./consumers/find-targets.ts";
+import type { KeptSearch, SearchRequest } from "./explore/kept-search.ts";
 import { makeBuckets } from "./local-files.ts";
+import type { VerdictOptions } from "./start-cluster.ts";
 import type { WatchedTraffic } from "./drills/watch-traffic.ts";
 
 const anyKey = { accessKeyId: "any", secretAccessKey: "any" };
@@ -32,6 +36,7 @@ interface Kept {
 let kept: Kept | undefined;
 let ending: Promise<void> | undefined;
 let watched: Promise<WatchedTraffic> | undefined;
+let search: Promise<KeptSearch> | undefined;
 
 process.stdout.on("error", () => undefined);
 const input = createInterface({ input: process.stdin });
@@ -48,15 +53,19 @@ input.on("close", () => void end().then(() => process.exit(0)));
 async function carryOut(verb: string, value: unknown): Promise<unknown> {
   if (verb === "start") return start(value as Readonly<Record<string, unknown>>);
   if (verb === "stop") return end();
+  if (verb === "explore") return explore(value as SearchRequest);
   if (kept === undefined) throw new Error("The cluster has not been started.");
   const started = await kept.started;
-  if (verb === "watch") return watch(started);
+  if (verb === "watch") return watch(started, value as VerdictOptions);
   if (verb === "judge") return judge();
   const { cluster } = started;
   const fetchJson = createFetchJson(cluster.tls);
   const sources = { ...cluster, timeoutMs: actMs };
   const status = () => gatherStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
-  if (verb === "fault") return void done(await sendFault({ fetchJson, status }, sources, value));
+  if (verb === "fault") {
+    const fault = typeof value === "object" && value !== null ? (await watched)?.seeded(value as FaultWish) : undefined;
+    return void done(await sendFault({ fetchJson, status }, sources, fault ?? value));
+  }
   if (verb === "faults") return listAt(done(await listFaults({ fetchJson }, sources)), "faults");
   if (verb === "heal" && value === undefined) return void done(await endFaults({ fetchJson }, sources));
   const members = [...cluster.nodes, ...cluster.routers];
@@ -65,12 +74,21 @@ async function carryOut(verb: string, value: unknown): Promise<unknown> {
   return void done(await actOnProcesses(fetchJson, wish));
 }
 
+async function explore(request: SearchRequest): Promise<unknown> {
+  const send = (value: unknown): void => void process.stdout.write(`${JSON.stringify({ value })}\n`);
+  search = import("./explore/kept-search.ts").then(({ startSearch }) => startSearch(request, send));
+  return (await search).report;
+}
+
 /** Resolves when it watches. The code of drills is loaded only for tests that ask for a verdict. */
-async function watch(started: StartedCluster): Promise<void> {
+async function watch(started: StartedCluster, options: VerdictOptions): Promise<void> {
   if (watched !== undefined) throw new Error("One verdict is being prepared already.");
   const { watchTraffic } = await import("./drills/watch-traffic.ts");
-  watched = watchTraffic(createFetchJson(started.cluster.tls), started, started.credentials ?? anyKey);
-  await watched;
+  watched = watchTraffic(createFetchJson(started.cluster.tls), started, started.credentials ?? anyKey, options);
+  await watched.catch((error: unknown) => {
+    watched = undefined;
+    throw error;
+  });
 }
 
 async function judge(): Promise<unknown> {
@@ -124,6 +142,7 @@ function done({ status, body }: HttpReply): unknown {
 
 function end(): Promise<void> {
   ending ??= (async () => {
+    await (await search)?.stop();
     if (kept === undefined) return;
     const { directory, isTemporary, started } = kept;
     await started.catch(() => undefined);

@@ -8,6 +8,7 @@ import { runClusterCommand } from "./cluster-commands.ts";
 import { helpText, isClusterCommand, parseCommandLine, type Command } from "./command-line.ts";
 import { isCheckout, root } from "./installation.ts";
 import { isDrillCommand } from "./drills/drill-command-line.ts";
+import { exploreHelp } from "./explore/explore-command-line.ts";
 import { fetchJsonOf } from "./local-agent.ts";
 import { readLocalCluster } from "./local-files.ts";
 import { PortTakenError } from "./local-ports.ts";
@@ -32,6 +33,8 @@ const mistakeCode = surroundings.isNpmScript ? 1 : 2;
 const command = parseCommandLine(process.argv.slice(2));
 if (command.kind === "help") {
   print(helpText);
+} else if (command.kind === "explore-help") {
+  print(exploreHelp);
 } else if (command.kind === "mistake") {
   tell(command.message);
   process.exitCode = mistakeCode;
@@ -42,12 +45,18 @@ if (command.kind === "help") {
     const plainErrors = [CommandError, ClusterError, FlagError, PortTakenError, UnusableSystemError];
     const isPlain = plainErrors.some((kind) => error instanceof kind);
     tell(isPlain ? (error as Error).message : String((error as Error).stack ?? error));
-    // A drill that could not be run has no verdict, which differs from a failed one.
-    process.exitCode = command.kind === "run-drill" ? 2 : error instanceof UnusableDirectory ? mistakeCode : 1;
+    // A drill or a search that could not be run has no verdict, which differs from a failed one.
+    const hasNoVerdict = command.kind === "run-drill" || command.kind === "explore";
+    process.exitCode = hasNoVerdict ? 2 : error instanceof UnusableDirectory ? mistakeCode : 1;
   }
 }
 
-async function run(command: Exclude<Command, { kind: "mistake" | "help" }>): Promise<number> {
+async function run(command: Exclude<Command, { kind: "mistake" | "help" | "explore-help" }>): Promise<number> {
+  if (command.kind === "explore") {
+    const { runExploreCommand } = await import("./explore/explore-command.ts");
+    const columns = process.stdout.isTTY ? process.stdout.columns || 80 : undefined;
+    return runExploreCommand({ surroundings, print, tell, colour, columns, environment: process.env }, command);
+  }
   if (isDrillCommand(command)) {
     // What only drills need is loaded only for them.
     const { runDrillCommand } = await import("./drills/drill-commands.ts");

@@ -21,6 +21,7 @@ import { costText } from "./cost/cost-text.ts";
 import type { ClusterCommand, Command } from "./command-line.ts";
 import type { ReplicateCommand } from "./consumers/replicate-command-line.ts";
 import type { DrillCommand } from "./drills/drill-command-line.ts";
+import type { ExploreCommand } from "./explore/explore-command-line.ts";
 import { isFaultCommand } from "./faults/fault-command-line.ts";
 import { runFaultCommand, type FaultDesk } from "./faults/fault-commands.ts";
 import type { LocalCluster } from "./local-plan.ts";
@@ -80,7 +81,7 @@ const looksMax = 100;
 export async function runCommand(
   doors: CommandDoors,
   command: Exclude<Command,
-    ClusterCommand | DrillCommand | NodeCommand | TransferCommand | ReplicateCommand
+    ClusterCommand | DrillCommand | ExploreCommand | NodeCommand | TransferCommand | ReplicateCommand
     | { kind: "access" | "mistake" | "help" }>,
 ): Promise<void> {
   const { cluster } = findCluster(doors, command.where);

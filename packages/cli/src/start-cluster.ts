@@ -2,10 +2,8 @@
 // test's own process, so it is small and changes nothing there. Everything else happens in a separate keeper
 // process (keep-cluster.ts), which gets requests as lines of JSON and ends the cluster when the pipe to it
 // closes, however the test ended.
-import { spawn, type ChildProcess } from "node:child_process";
-import type { Socket } from "node:net";
 import type { CurrentFault, FaultWish } from "@azimuth/faults/fault.ts";
-import { compileCache, programWords } from "./installation.ts";
+import { startKeeper } from "./library/keeper.ts";
 
 export interface StartClusterOptions {
   /**
@@ -71,12 +69,38 @@ export interface ClusterCredentials {
   readonly secretAccessKey: string;
 }
 
+export interface Finding {
+  readonly kind:
+    | "applied twice" | "own refusal" | "stale read" | "lost update" | "left unprocessed" | "no back-off"
+    | "ignored page";
+  readonly table: string;
+  /** As JSON; empty when it is not about one item. */
+  readonly key: string;
+  readonly attributes: readonly string[];
+  readonly sentence: string;
+  /** The usual fix. */
+  readonly mend: string;
+}
+
+export interface VerdictOptions {
+  /** Seeds the faults that `work` injects with a `percent`; a random one by default. */
+  readonly seed?: number;
+  /** Leaves out the findings that match all fields of one of these rules. */
+  readonly ignore?: readonly {
+    readonly kind?: Finding["kind"];
+    readonly table?: string;
+    readonly attribute?: string;
+  }[];
+}
+
 /** What an application saw of the cluster, and what it and the cluster did wrong. */
 export interface Verdict {
-  /** "failed": there is a mistake or a broken promise; "none": there was nothing to judge. */
+  /** "failed": there is a mistake or a broken promise; "none": no request came, or a fault touched none. */
   readonly outcome: "passed" | "failed" | "none";
   /** Why there is no verdict. */
   readonly why: string | null;
+  /** The same seed repeats the choice of requests by faults. */
+  readonly seed: number;
   /** All attempts of an SDK count as one call. */
   readonly calls: number;
   /** After all their attempts. */
@@ -84,16 +108,12 @@ export interface Verdict {
   readonly retried: number;
   /** The longest time in which a table gave no answer although it was asked. */
   readonly longestOutageMs: number;
-  /** What the application probably got wrong. */
-  readonly mistakes: readonly {
-    readonly kind:
-      "applied twice" | "own refusal" | "stale read" | "lost update" | "left unprocessed" | "no back-off";
-    readonly table: string;
-    /** As JSON; empty when it is not about one item. */
-    readonly key: string;
-    readonly sentence: string;
-    readonly mend: string;
-  }[];
+  /** The faults that were active, each with the number of requests that it touched. */
+  readonly faults: readonly { readonly fault: string; readonly touched: number | null }[];
+  /** Findings that certainly happened and changed data. */
+  readonly mistakes: readonly Finding[];
+  /** Findings that only look suspicious. They do not fail the verdict. */
+  readonly warnings: readonly Finding[];
   /** What the cluster owes its applications. "unknown": too much happened at once to judge it. */
   readonly promises: readonly {
     readonly promise: string;
@@ -148,7 +168,7 @@ export interface Cluster {
    * Watches what applications see while `work` runs, heals everything, and judges it. What `work` throws is thrown on.
    * One at a time.
    */
-  verdict(work: () => unknown): Promise<Verdict>;
+  verdict(work: () => unknown, options?: VerdictOptions): Promise<Verdict>;
   /** Ends every process; a temporary directory is deleted. Twice is no error. */
   stop(): Promise<void>;
   /** `stop`, for `await using cluster = await startCluster()`. */
@@ -180,8 +200,8 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
     fault,
     faults: () => keeper.ask("faults", undefined) as Promise<readonly CurrentFault[]>,
     heal: act("heal"),
-    async verdict(work) {
-      await keeper.ask("watch", undefined);
+    async verdict(work, how = {}) {
+      await keeper.ask("watch", how);
       let verdict: Verdict;
       try {
         await work();
@@ -193,76 +213,4 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
     stop,
     [Symbol.asyncDispose]: stop,
   };
-}
-
-interface Keeper {
-  ask(verb: string, value: unknown): Promise<unknown>;
-  /** Resolves when the cluster has ended; then the keeper does. */
-  end(): Promise<void>;
-}
-
-interface Waiting {
-  resolve(value: unknown): void;
-  reject(error: Error): void;
-}
-
-const errorCharactersMax = 4_000;
-
-function startKeeper(): Keeper {
-  // What watches or instruments the test is not meant for the cluster.
-  const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...environment } = process.env;
-  const child = spawn(process.execPath, [...programWords("keep-cluster")], {
-    env: { ...environment, ...compileCache }, detached: true, stdio: ["pipe", "pipe", "pipe"],
-  });
-  const waiting = new Map<number, Waiting>();
-  let asked = 0;
-  let errors = "";
-  const fail = (reason: string): void => {
-    const error = new Error(`The cluster ended: ${reason}${errors === "" ? "" : `\n${errors}`}`);
-    for (const { reject } of waiting.values()) reject(error);
-    waiting.clear();
-  };
-  readLines(child.stdout, (line) => {
-    const { id, value, error } = JSON.parse(line) as { readonly id: number; value?: unknown; error?: string };
-    const waiter = waiting.get(id);
-    waiting.delete(id);
-    if (waiting.size === 0) hold(child, false);
-    if (error === undefined) waiter?.resolve(value);
-    else waiter?.reject(new Error(error));
-  });
-  child.stderr.on("data", (chunk) => (errors = `${errors}${chunk}`.slice(-errorCharactersMax)));
-  child.stdin.on("error", () => undefined);
-  child.once("error", (error) => fail(error.message));
-  child.once("close", (code, signal) => fail(signal ?? `code ${code}`));
-  const ask = (verb: string, value: unknown): Promise<unknown> => new Promise((resolve, reject) => {
-    if (!child.stdin.writable) return reject(new Error("The cluster has ended."));
-    const id = ++asked;
-    waiting.set(id, { resolve, reject });
-    hold(child, true);
-    child.stdin.write(`${JSON.stringify({ id, verb, value })}\n`);
-  });
-  return {
-    ask,
-    async end() {
-      await ask("stop", undefined);
-      child.stdin.end();
-    },
-  };
-}
-
-/** Whether the keeper keeps this process alive: only while something is asked of it. */
-function hold(child: ChildProcess, isHeld: boolean): void {
-  for (const one of [child, child.stdin, child.stdout, child.stderr] as (ChildProcess | Socket)[]) {
-    if (isHeld) one.ref();
-    else one.unref();
-  }
-}
-
-function readLines(stream: NodeJS.ReadableStream, each: (line: string) => void): void {
-  let rest = "";
-  stream.setEncoding("utf8").on("data", (text: string) => {
-    const lines = `${rest}${text}`.split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) each(line);
-  });
 }

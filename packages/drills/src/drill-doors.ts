@@ -3,6 +3,7 @@
 // tests bring their own.
 import type { CurrentFault, FaultWish } from "@azimuth/faults/fault.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
+import type { StartApplication } from "./application.ts";
 import type { Service, ServiceDoors } from "./load/service-client.ts";
 
 export interface Struck {
@@ -29,6 +30,8 @@ export interface DrillDoors extends ServiceDoors {
   keepRequests(forMs: number): Promise<readonly string[]>;
   /** What each router noted after the request with this number. */
   readRequests(after: Readonly<Record<string, number>>): Promise<readonly RecordedRequests[]>;
+  /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */
+  readonly startApplication?: StartApplication | undefined;
   /** For claims; undefined where no commands are run. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
 }

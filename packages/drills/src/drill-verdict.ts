@@ -1,11 +1,13 @@
 // The type of a drill's verdict: everything that was found out, with passed or failed. verdict/judge.ts makes it, the
 // files in report/ show it as text, HTML and JUnit's XML, and as JSON it is a report of its own.
+import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
 import type { Mistake } from "./mistakes/mistake.ts";
 import type { JudgedClaim } from "./verdict/claims.ts";
 import type { Debt } from "./owed/debt.ts";
-import type { DrillTimes, Sight } from "./verdict/what-it-saw.ts";
+import type { DrillTimes } from "./verdict/drill-times.ts";
+import type { Sight } from "./verdict/what-it-saw.ts";
 import type { Moment } from "./verdict/moments.ts";
 
 export interface StruckFault {
@@ -15,18 +17,27 @@ export interface StruckFault {
   /** Milliseconds since 1970. */
   readonly began: number;
   readonly ended: number;
+  /** How many requests it affected. With 0 the fault is untested; null if the drill was not judged. */
+  readonly touched: number | null;
 }
 
 export interface DrillVerdict {
   readonly version: 1;
   readonly drill: Drill;
-  /** "none": the drill was ended early, or there was nothing to judge; `why` says what. */
+  /** The same seed repeats the drill's random choices. */
+  readonly seed: number;
+  /** "none": the drill was ended early, or a fault or an assertion is untested; `why` says what. */
   readonly outcome: "passed" | "failed" | "none";
   readonly why: string | null;
   readonly times: DrillTimes;
   readonly faults: readonly StruckFault[];
   readonly sight: Sight;
+  /** Findings that certainly happened and changed data. */
   readonly mistakes: readonly Mistake[];
+  /** Findings that only look suspicious. */
+  readonly warnings: readonly Mistake[];
+  /** Null if the drill did not run the application. */
+  readonly application: ApplicationResult | null;
   readonly debts: readonly Debt[];
   readonly claims: readonly JudgedClaim[];
   readonly moments: readonly Moment[];

@@ -1,6 +1,8 @@
 // A drill: an experiment with a cluster that says beforehand what must hold, breaks something under load, and ends with
 // a verdict. Drill files (YAML) are read into this form, and the runner, the reports and the console all work from it.
 import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { CommandLine } from "@azimuth/operator/programs/program.ts";
+import type { IgnoreRule } from "./mistakes/group-mistakes.ts";
 
 export interface Drill {
   readonly name: string;
@@ -8,6 +10,15 @@ export interface Drill {
   readonly description: string;
   /** A built-in load; undefined: the traffic is the application's own. */
   readonly load: { readonly name: string; readonly perSecond: number } | undefined;
+  /** A shell command that runs before the load or the application. */
+  readonly setup?: string | undefined;
+  /** The application, which the drill starts and stops. A drill has either this or `load`. */
+  readonly run?: CommandLine | undefined;
+  /** The application is a job that may exit with 0 before the drill ends. */
+  readonly mayExit?: boolean | undefined;
+  /** Seeds the faults that choose requests by chance, and the built-in load; a random one if it is left out. */
+  readonly seed?: number | undefined;
+  readonly ignore?: readonly IgnoreRule[] | undefined;
   /** How long the traffic is watched before the first step, to know what is normal. */
   readonly steadyMs: number;
   readonly steps: readonly DrillStep[];
@@ -32,8 +43,8 @@ export type Claim =
   | { readonly kind: "outage"; readonly msMax: number }
   /** From the end of the last fault until calls succeed as before. */
   | { readonly kind: "recovery"; readonly msMax: number }
-  /** The verdict finds at most so many mistakes of the application. */
-  | { readonly kind: "mistakes"; readonly most: number }
+  /** The detectors report at most this many certain findings, or warnings. */
+  | { readonly kind: "mistakes" | "warnings"; readonly most: number }
   /** A PartiQL statement whose rows are these. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
   /** A command that ends with 0. */

@@ -1,60 +1,76 @@
-// Keeps the list of the faults that struck during a drill, and from when to when, for its verdict. The drill adds its
-// own faults. Those that somebody else began meanwhile, by a button or a command, are found by asking the cluster
-// again and again.
+// Keeps the list of the faults that were active during a drill, and from when to when, for its verdict. The drill adds
+// its own faults. Faults from a button, a command or a test are found by polling the cluster.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { DrillDoors } from "./drill-doors.ts";
-import type { StruckFault } from "./drill-verdict.ts";
 
-interface SeenFault {
-  readonly fault: CurrentFault;
+export interface LoggedFault {
+  /** In words: "az-2 is killed". */
+  readonly fault: string;
+  readonly spec: Fault;
+  readonly processes: readonly string[];
   /** Milliseconds since 1970, by this process's clock. */
   readonly began: number;
-  /** When it was last there. */
-  seen: number;
+  /** When it was last known to be active. */
+  readonly ended: number;
+  /** When it had certainly ended. */
+  readonly until: number;
 }
 
 export class FaultLog {
   readonly #doors: Pick<DrillDoors, "listFaults">;
   readonly #clock: Clock;
-  /** Told of each that somebody else began. */
+  /** Receives a sentence for each fault that the drill did not begin. */
   readonly #onOther: (sentence: string) => void;
   readonly #own = new Set<string>();
-  readonly #others = new Map<string, SeenFault>();
-  readonly #struck: StruckFault[] = [];
+  readonly #others = new Map<string, LoggedFault>();
+  readonly #added: LoggedFault[] = [];
+  #lookedAt: number;
 
   constructor(doors: Pick<DrillDoors, "listFaults">, clock: Clock, onOther: (sentence: string) => void) {
     this.#doors = doors;
     this.#clock = clock;
     this.#onOther = onOther;
+    this.#lookedAt = clock.wallNow();
   }
 
   /** In the order in which they began. */
-  get faults(): readonly StruckFault[] {
-    const others = [...this.#others.values()].map(({ fault, began, seen }): StruckFault =>
-      ({ fault: describeFault(fault.fault), processes: fault.processes, began, ended: seen }));
-    return [...this.#struck, ...others].toSorted((one, other) => one.began - other.began);
+  get faults(): readonly LoggedFault[] {
+    return [...this.#added, ...this.#others.values()].toSorted((one, other) => one.began - other.began);
   }
 
-  /** Leaves out the fault of this name, which the drill tells of itself. */
+  /** Leaves out the fault of this name, which the drill adds itself. */
   own(id: string): void {
     this.#own.add(id);
   }
 
-  add(fault: StruckFault): void {
-    this.#struck.push(fault);
+  add(fault: LoggedFault): void {
+    this.#added.push(fault);
   }
 
   async look(): Promise<void> {
-    const now = this.#clock.wallNow();
-    for (const fault of await this.#doors.listFaults()) {
-      if (this.#own.has(fault.id)) continue;
-      // The same fault may come again.
-      const key = `${fault.id} ${fault.since}`;
-      const seen = this.#others.get(key);
-      if (seen === undefined) this.#onOther(`${describeFault(fault.fault)}.`);
-      this.#others.set(key, { fault, began: seen?.began ?? now, seen: now });
+    const [before, now] = [this.#lookedAt, this.#clock.wallNow()];
+    this.#lookedAt = now;
+    const current = (await this.#doors.listFaults()).filter(({ id }) => !this.#own.has(id));
+    for (const [key, known] of this.#others) {
+      if (known.until > now && !current.some((fault) => keyOf(fault) === key)) {
+        this.#others.set(key, { ...known, until: now });
+      }
+    }
+    for (const each of current) {
+      const { fault: spec, processes, since } = each;
+      const known = this.#others.get(keyOf(each));
+      if (known === undefined) this.#onOther(`${describeFault(spec)}.`);
+      // The agent's clock may differ from this one, so its time counts only between the last two polls.
+      const began = known?.began ?? Math.min(now, Math.max(before, since));
+      this.#others.set(keyOf(each),
+        { fault: describeFault(spec), spec, processes, began, ended: now, until: Infinity });
     }
   }
+}
+
+/** The same fault may come again. */
+function keyOf({ id, since }: CurrentFault): string {
+  return `${id} ${since}`;
 }

@@ -4,7 +4,12 @@
 // Whatever happens, the faults are healed before it ends: at the end of the last fault, when it is stopped, and when
 // something goes wrong.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
-import { lastEndMs, type Drill, type DrillStep } from "./drill.ts";
+import type { FaultWish } from "@azimuth/faults/fault.ts";
+import { seedMax } from "@azimuth/faults/parse-fault.ts";
+import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { Application, runSetup } from "./application.ts";
+import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDoors } from "./drill-doors.ts";
 import type { DrillEvent, DrillPhase, TimedEvent } from "./drill-events.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
@@ -19,6 +24,7 @@ import { judge } from "./verdict/judge.ts";
 import { percentileOf } from "./verdict/percentile.ts";
 
 export interface RunningDrill {
+  readonly seed: number;
   /** So far. */
   readonly events: readonly TimedEvent[];
   /** Ends it early; the verdict is then none. Resolves when everything is healed. */
@@ -40,11 +46,22 @@ const keepingMsMax = 3_600_000;
 /** Between the end of a fault and the heal that makes sure of it. */
 const healAfterMs = 250;
 const tellEveryMs = 1_000;
+const firstRequestMsMax = 120_000;
+/** A random seed has at most six digits, so that it is easy to type. */
+const randomSeeds = 1_000_000;
+const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
+
+/** Gives a fault that chooses requests by chance a seed, unless it has one. `position` counts a drill's faults. */
+export function withSeed(fault: FaultWish, seed: number, position: number): FaultWish {
+  const isRandom = fault.kind === "answers" && fault.percent !== undefined && fault.seed === undefined;
+  return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;
+}
 
 export function startDrill(doors: DrillDoors, drill: Drill, options: DrillOptions = {}): RunningDrill {
   const run = new DrillRun(doors, drill, options);
   const verdict = run.run();
   return {
+    seed: run.seed,
     events: run.events,
     async stop() {
       run.ending.end();
@@ -65,11 +82,15 @@ class DrillRun {
   readonly ending = new Ending();
   /** Why a step struck nothing: a drill without its fault proves nothing. */
   #refusal: string | undefined;
+  #setup: RunningProgram | undefined;
+  #application: Application | undefined;
+  readonly seed: number;
 
   constructor(doors: DrillDoors, drill: Drill, options: DrillOptions) {
     this.#doors = doors;
     this.#drill = drill;
     this.#options = options;
+    this.seed = drill.seed ?? doors.random.integer(randomSeeds);
     this.#traffic = new TrafficReader(doors, doors.clock, () => void this.#keepRequests());
     this.#faults = new FaultLog(doors, doors.clock, (sentence) => this.#note(sentence));
   }
@@ -84,11 +105,12 @@ class DrillRun {
     try {
       load = await this.#prepare();
       followed = this.#follow(following);
-      times.began = clock.wallNow();
+      times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
       this.#enter("steady", `Watching for ${durationText(this.#drill.steadyMs)} what is normal.`);
       await sleep(clock, this.#drill.steadyMs, this.ending);
       times.faultsBegan = clock.wallNow();
       await this.#strikeAll();
+      await this.#faults.look();
       await this.#heal();
       times.faultsEnded = clock.wallNow();
       if (!this.ending.isOver) {
@@ -97,7 +119,8 @@ class DrillRun {
       await sleep(clock, this.#drill.recoveryMs, this.ending);
     } catch (error) {
       if (!(error instanceof LoadError)) throw error;
-      why = `The load could not be prepared: ${error.message}.`;
+      const subject = this.#drill.run === undefined ? "The load" : "The application";
+      why = `${subject} could not be prepared: ${error.message}${error.message.includes("\n") ? "" : "."}`;
     } finally {
       await this.#heal();
     }
@@ -105,11 +128,13 @@ class DrillRun {
     if (this.ending.isOver) why ??= this.#refusal ?? "It was ended early.";
     this.#enter("judging", "Waiting for the last answers, and judging.");
     await load?.stop();
+    const application = await this.#application?.stop() ?? null;
     following.end();
     await followed;
     const now = clock.wallNow();
     const verdict = await judge(this.#doors, {
-      drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why,
+      drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
+      isOpenEnded: this.#options.meanwhile !== undefined,
       events: this.events, remarks: this.#remarks,
       audit: why === undefined ? await load?.audit() : undefined,
       times: {
@@ -117,18 +142,35 @@ class DrillRun {
         faultsEnded: Math.min(times.faultsEnded, now), ended: Math.min(times.ended, now),
       },
     });
+    this.#setup?.signal("SIGKILL");
     this.#enter("done", `Verdict: ${verdict.outcome}.`);
     return verdict;
   }
 
   async #prepare(): Promise<RunningLoad | undefined> {
-    const { load } = this.#drill;
-    const sentence = load === undefined ? "The load is your application's." : `Starting the load ${load.name}.`;
-    this.#enter("preparing", sentence);
+    const { load, setup, run } = this.#drill;
+    const { clock, startApplication = refuseCommand } = this.#doors;
+    if (setup !== undefined) {
+      this.#enter("preparing", `Running the setup ${setup}.`);
+      await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
+    }
+    this.#enter("preparing", run !== undefined ? `Starting ${commandText(run)}, and waiting for its first request.`
+      : load === undefined ? "The load is your application's." : `Starting the load ${load.name}.`);
     for (const problem of await this.#keepRequests()) this.#remark(problem);
     await this.#traffic.begin();
-    if (load === undefined) return undefined;
-    return startLoad(this.#doors, this.#doors.service, load);
+    if (this.ending.isOver) return undefined;
+    if (run === undefined) return load && startLoad(this.#doors, this.#doors.service, load, this.seed);
+    this.#application = new Application(clock, startApplication, run, (sentence) => this.#note(sentence));
+    await this.#application.untilFirstRequest(async () => {
+      await this.#traffic.read();
+      return this.#firstItemRequest() !== undefined;
+    }, firstRequestMsMax, this.ending);
+    await this.#keepRequests();
+    return undefined;
+  }
+
+  #firstItemRequest(): RequestRecord | undefined {
+    return this.#traffic.requests.find(({ operation }) => itemOperation.test(operation));
   }
 
   /** Has the routers keep whole requests, as the judges need them. */
@@ -150,16 +192,17 @@ class DrillRun {
     const work = meanwhile?.().catch(() => undefined);
     const began = clock.now();
     let before: Promise<void> = Promise.resolve();
-    await Promise.all(steps.map((step) => {
+    await Promise.all(steps.map((step, position) => {
       const { atMs } = step;
       const turn = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
-      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#strike(step))));
+      const fault = withSeed(step.fault, this.seed, position);
+      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#strike(fault))));
     }));
     if (work !== undefined) await Promise.race([work, this.ending.over]);
   }
 
   /** Resolves when the fault has ended. */
-  async #strike({ fault: wish }: DrillStep): Promise<void> {
+  async #strike(wish: FaultWish): Promise<void> {
     const { clock } = this.#doors;
     const { forMs = 0, ...fault } = wish;
     const words = `${describeFault(fault)}${forMs === 0 ? "" : ` for ${durationText(forMs)}`}`;
@@ -177,7 +220,10 @@ class DrillRun {
     this.#note(`${words}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
     for (const problem of problems) this.#remark(problem);
     await sleep(clock, forMs - (clock.wallNow() - began), this.ending);
-    this.#faults.add({ fault: words, processes, began, ended: clock.wallNow() });
+    const ended = clock.wallNow();
+    // A sync fails at the next write, whenever that comes.
+    const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended;
+    this.#faults.add({ fault: words, spec: fault, processes, began, ended, until });
   }
 
   async #heal(): Promise<void> {
@@ -220,4 +266,8 @@ class DrillRun {
     this.events.push(timed);
     this.#options.watch?.(timed);
   }
+}
+
+function refuseCommand(): never {
+  throw new LoadError("commands are only run by `azimuth drill run`");
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDrillFile } from "../src/file/drill-file.ts";
+import { isIgnored } from "../src/mistakes/group-mistakes.ts";
 
 test("a file says what breaks when, under which load, and what must hold", () => {
   const file = `name: shop
@@ -65,3 +66,25 @@ for (const [text, line, sentence] of wrongFiles) {
     assert.equal(read.line, line);
   });
 }
+
+test("a drill names its application, its seed, targeted faults and findings to ignore", () => {
+  const read = readDrillFile([
+    "name: x", "setup: ./tables.sh", "run: [python, app.py, 3]", "seed: 7",
+    "steps: [{ fault: answers, disturbance: lost, operation: UpdateItem, nth: 3, for: 1s }]",
+    "ignore: [{ kind: retry failed its own condition, table: Locks }, { attribute: views }]", "claims: [warnings: 0]",
+  ].join("\n"));
+  assert.ok(read.kind === "drill");
+  const { setup, run, seed, ignore = [], claims } = read.drill;
+  assert.deepEqual([setup, run, seed, claims], ["./tables.sh", ["python", "app.py", "3"], 7, [{ kind: "warnings", most: 0 }]]);
+  const ignores = (kind: string, table: string, ...attributes: string[]) => isIgnored({ kind, table, attributes } as never, ignore);
+  assert.deepEqual(
+    [ignores("own refusal", "Locks"), ignores("own refusal", "Orders"), ignores("lost update", "Pages", "views")], [true, false, true]);
+  assert.equal(ignores("lost update", "Pages", "views", "likes"), false);
+  for (const [line, sentence] of [
+    ["ignore: [{ kind: typo }]", /no kind of finding "typo"/], ["ignore: [{ tabel: T }]", /has "kind", "table" or "attribute"/],
+    ["seed: 1.5", /seed must be a whole number/], ["run: app\nload: { shop: 1 }", /"load" or "run", not both/],
+  ] as const) {
+    const refused = readDrillFile(`name: x\n${line}`);
+    assert.match(refused.kind === "mistake" ? refused.sentence : "", sentence);
+  }
+});

@@ -5,13 +5,17 @@ import { test } from "node:test";
 import { findMistakes } from "../src/mistakes/find-mistakes.ts";
 import type { MistakeKind } from "../src/mistakes/mistake.ts";
 import type { Traffic } from "../src/traffic/traffic.ts";
-import { item, key, lostThenRepeated, put, request, traffic } from "./made-up.ts";
+import { item, key, lostThenRepeated, put, request, start, traffic } from "./made-up.ts";
 
-function convicted(of: Traffic, kind: MistakeKind, sentence: RegExp): void {
+function convicted(of: Traffic, kind: MistakeKind, sentence: RegExp, level = "error"): void {
   const mistakes = findMistakes(of);
-  assert.deepEqual(mistakes.map((mistake) => mistake.kind), [kind]);
+  assert.deepEqual(mistakes.map((mistake) => [mistake.kind, mistake.level]), [[kind, level]]);
   assert.match(mistakes[0]?.sentence ?? "", sentence);
 }
+
+const warned = (of: Traffic, kind: MistakeKind, sentence: RegExp): void => convicted(of, kind, sentence, "warning");
+const errorsIn = (of: Traffic) => findMistakes(of).filter(({ level }) => level === "error");
+const times = <Each>(count: number, each: (at: number) => Each): Each[] => Array.from({ length: count }, (_, at) => each(at));
 
 function acquitted(...all: readonly Traffic[]): void {
   for (const of of all) assert.deepEqual(findMistakes(of), []);
@@ -26,7 +30,7 @@ test("a write that adds, repeated after a lost answer, is applied twice", () => 
   const sum = { ...key(), UpdateExpression: "SET #n = #n + :one", ExpressionAttributeNames: { "#n": "n" }, ...one };
   convicted(traffic(lostThenRepeated(0, "UpdateItem", sum)), "applied twice", /counted twice/);
   const late = lostThenRepeated(0, "UpdateItem", add).map((each) => ({ ...each, status: 200, disturbance: null }));
-  convicted(traffic(late), "applied twice", /no answer reached the application/);
+  convicted(traffic(late), "applied twice", /no response reached the application/);
   const elsewhere = lostThenRepeated(0, "UpdateItem", add).map((each) => ({ ...each, client: `app by way ${each.attempt}` }));
   convicted(traffic(elsewhere), "applied twice", /counted twice/);
 });
@@ -44,9 +48,36 @@ test("a write that says what is to be, a transaction with a token, or a first at
   );
 });
 
-test("a put that is repeated over somebody else's later write is applied twice", () => {
-  const other = request(20, "PutItem", put(7), { client: "other" });
-  convicted(traffic(lostThenRepeated(0, "PutItem", put(1)), other), "applied twice", /over what another call had written/);
+test("a put that is repeated over somebody else's later write is certain only if that write built on the item", () => {
+  const retried = lostThenRepeated(0, "PutItem", put(1));
+  warned(traffic(retried, request(20, "PutItem", put(7), { client: "other" })), "applied twice", /last writer is meant to win/);
+  convicted(traffic(retried, request(20, "UpdateItem", add)), "applied twice", /over what another call had written/);
+});
+
+test("a repeated ADD to a set overwrites nothing", () => {
+  const join = (name: string) => ({ ...key(), UpdateExpression: "ADD workers :w", ExpressionAttributeValues: { ":w": { SS: [name] } } });
+  acquitted(traffic(lostThenRepeated(0, "UpdateItem", join("ann")), request(20, "UpdateItem", join("bob"))));
+});
+
+test("the application's own retry of a transaction is applied twice if it has a new token", () => {
+  const transfer = (at: number, cents: number, token: string, told = {}) => request(at, "TransactWriteItems", {
+    TransactItems: [{ Update: { ...add, ExpressionAttributeValues: { ":one": { N: String(cents) } } } }], ClientRequestToken: token,
+  }, told);
+  const lost = transfer(0, 17, "a", { status: 0, disturbance: "lost" });
+  convicted(traffic(lost, transfer(50, 17, "b")), "applied twice", /same request .* with a new ClientRequestToken. Both were applied/);
+  acquitted(traffic(lost, transfer(50, 17, "a")), traffic(lost, transfer(50, 18, "b")));
+  const equalAnyway = times(5, (at) => transfer(100 + at * 100, 17, `token-${at}`));
+  warned(traffic(lost, equalAnyway), "applied twice", /also repeats it without a failure/);
+});
+
+test("a version loop that takes its own write for a conflict applies its change twice", () => {
+  const cart = (version: number, lines: readonly string[]) => item(version, { lines: { L: lines.map((S) => ({ S })) } });
+  const read = (at: number, Item: object) => request(at, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item } });
+  const write = (Item: object) => ({ TableName: "Things", Item, ConditionExpression: "n = :one", ...one });
+  const first = [read(0, cart(1, [])), lostThenRepeated(10, "PutItem", write(cart(2, ["tea"])), failed), read(80, cart(2, ["tea"]))];
+  const [finding] = errorsIn(traffic(...first, request(90, "PutItem", write(cart(3, ["tea", "tea"])))));
+  assert.deepEqual([finding?.kind, finding?.attributes], ["applied twice", ["lines"]]);
+  assert.deepEqual(errorsIn(traffic(...first, request(90, "PutItem", write(cart(3, ["tea", "jam"]))))), []);
 });
 
 test("a repeated read undoes nothing", () => {
@@ -60,29 +91,38 @@ test("a repeated update undoes only what it sets itself", () => {
     ...key(), UpdateExpression: `SET ${name} = :v`, ExpressionAttributeValues: { ":v": { S: value } },
   });
   const other = (name: string, value: string) => request(20, "UpdateItem", set(name, value), { client: "other" });
-  convicted(traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "2")), "applied twice", /over what/);
+  warned(traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "2")), "applied twice", /over what/);
   acquitted(
     traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("y", "2")),
     traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "1")),
   );
 });
 
-test("a refusal that the call itself has caused is a mistake unless the application can find out", () => {
+test("a retry that fails its own condition is a warning, whatever the application could see", () => {
   const create = { ...put(1), ConditionExpression: "attribute_not_exists(id)" };
-  convicted(traffic(lostThenRepeated(0, "PutItem", create, failed)), "own refusal", /the call itself that had made/);
+  warned(traffic(lostThenRepeated(0, "PutItem", create, failed)), "own refusal", /the call itself .* cannot know/);
   const told = { ...create, ReturnValuesOnConditionCheckFailure: "ALL_OLD" };
   const look = request(200, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item: item(1) } });
-  acquitted(
-    traffic(lostThenRepeated(0, "PutItem", told, failed)), traffic(lostThenRepeated(0, "PutItem", create, failed), look),
-    traffic(request(0, "PutItem", create), request(50, "PutItem", create, failed)),
-  );
+  warned(traffic(lostThenRepeated(0, "PutItem", told, failed)), "own refusal", /check that it recognises/);
+  warned(traffic(lostThenRepeated(0, "PutItem", create, failed), look), "own refusal", /check that it recognises/);
+  acquitted(traffic(request(0, "PutItem", create), request(50, "PutItem", create, failed)));
+});
+
+test("a retry that fails its own condition is certain if the write that usually follows is missing", () => {
+  const claim = (id: string) => ({ TableName: "Things", Item: { id: { S: id } }, ConditionExpression: "attribute_not_exists(id)" });
+  const book = (at: number, id: string) => request(at, "PutItem", { TableName: "Things", Item: { id: { S: `booking#${id}` } } });
+  const payments = times(4, (at) => [request(at * 100, "PutItem", claim(`p${at}`)), book(at * 100 + 10, `p${at}`)]);
+  const [own, later] = [lostThenRepeated(500, "PutItem", claim("mine"), failed), request(9_000, "GetItem", key("z"))];
+  convicted(traffic(...payments, own, later), "own refusal", /The PutItem on Things that follows a successful call never came/);
+  acquitted(traffic(...payments, own, book(600, "mine"), later));
+  assert.deepEqual(errorsIn(traffic(...payments, own)), [], "the drill ended before the booking was due");
 });
 
 test("an eventual read that misses the client's own write is a stale read", () => {
   const read = (n: number, more: object = {}, told = {}) =>
     request(50, "GetItem", { ...key(), ...more }, { output: { Item: item(n) }, ...told });
   const [first, second] = [request(0, "PutItem", put(1)), request(20, "PutItem", put(2))];
-  convicted(traffic(first, second, read(1)), "stale read", /GetItem on Things did not show .* 25 ms later/);
+  warned(traffic(first, second, read(1)), "stale read", /GetItem on Things did not show .* 25 ms later/);
   acquitted(
     traffic(first, second, read(2)), traffic(first, second, read(1, {}, { client: "other" })),
     traffic(first, { ...second, ended: second.ended + 100 }, read(1)),
@@ -97,12 +137,17 @@ test("an index that does not yet have the client's own write is a stale read", (
   };
   const owned = put(1, { owner: { S: "me" } });
   const ask = (Items: readonly object[], more: object = {}) => request(50, "Query", query, { keys: [], output: { Items, ...more } });
-  convicted(traffic(request(0, "PutItem", owned), ask([])), "stale read", /the index by-owner of Things/);
+  warned(traffic(request(0, "PutItem", owned), ask([])), "stale read", /the index by-owner of Things/);
   acquitted(
     traffic(request(0, "PutItem", owned), ask([owned.Item])),
     traffic(request(0, "PutItem", put(1, { owner: { S: "you" } })), ask([])),
     traffic(request(0, "PutItem", owned), ask([], { LastEvaluatedKey: {} })),
   );
+  const second = (at: number, id: string) => request(at, "PutItem", { ...owned, Item: { ...owned.Item, id: { S: id } } });
+  const duplicated = [request(0, "PutItem", owned), ask([]), second(60, "b")];
+  convicted(traffic(duplicated), "stale read", /found no item with owner "me" .* then wrote a second one \(id b\)/);
+  assert.match(findMistakes(traffic(duplicated))[0]?.mend ?? "", /TransactWriteItems/);
+  assert.deepEqual(errorsIn(traffic(duplicated, second(9_000, "c"))), [], "an owner may have several things");
 });
 
 test("an unconditional write of what was read before somebody else's write loses an update", () => {
@@ -123,6 +168,40 @@ test("an unconditional write of what was read before somebody else's write loses
   );
 });
 
+test("replicas that look like one client lose each other's updates, and a cache does not", () => {
+  const read = (at: number, Item: object) => request(at, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item } });
+  const write = (at: number, Item: object) => request(at, "PutItem", { TableName: "Things", Item });
+  const race = (at: number, seen: object, first: object, second: object) =>
+    [read(at, seen), read(at + 10, seen), write(at + 20, first), write(at + 30, second)];
+  const cart = (...lines: string[]) => ({ id: { S: "a" }, lines: { L: lines.map((S) => ({ S })) } });
+  convicted(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye"))), "lost update", /written to "lines"/);
+  const next = [read(40, cart("tea", "rye")), write(50, cart("tea", "rye", "oat"))];
+  convicted(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye")), next), "lost update", /written to "lines"/);
+  const deposits = times(8, (at) => [read(at * 100, item(at * 50)), write(at * 100 + 10, item(at * 50 + 50))]);
+  convicted(traffic(...deposits, race(900, item(400), item(417), item(433))), "lost update", /written to "n"/);
+  warned(traffic(race(0, item(400), item(417), item(383))), "lost update", /may have been computed/);
+  const cached = (rate: string, expires: number) => ({ id: { S: "a" }, rate: { S: rate }, expires: { N: String(start + expires) } });
+  acquitted(
+    traffic(race(0, cached("1.1", 0), cached("1.2", 500), cached("1.3", 510))),
+    traffic(race(0, cart("tea"), cart("jam"), cart("rye"))),
+  );
+});
+
+test("a page that announces more must be continued, unless it has as many items as its Limit", () => {
+  const LastEvaluatedKey = { id: { S: "m" } };
+  const scan = (at: number, more: object, output: object, told = {}) =>
+    request(at, "Scan", { TableName: "Things", ...more }, { output, ...told });
+  const later = request(9_000, "GetItem", key("z"));
+  const first = scan(0, {}, { Count: 2, LastEvaluatedKey });
+  warned(traffic(first, later), "ignored page", /never asked for the next page/);
+  const { output: pageEnd = "", ...tooLong } = first;
+  warned(traffic({ ...tooLong, pageEnd }, later), "ignored page", /LastEvaluatedKey/);
+  acquitted(
+    traffic(first, scan(20, { ExclusiveStartKey: LastEvaluatedKey }, { Count: 1 }), later), traffic(first),
+    traffic(scan(0, { Limit: 2 }, { Count: 2, LastEvaluatedKey }), later),
+  );
+});
+
 test("parts of a batch that were handed back must be sent again", () => {
   const entries = ["a", "b"].map((id) => ({ PutRequest: { Item: { id: { S: id } } } }));
   const batch = request(0, "BatchWriteItem", { RequestItems: { Things: entries } }, {
@@ -140,7 +219,7 @@ test("repeating at once while the service refuses is a mistake, and pausing long
     let at = 0;
     return Array.from({ length: 12 }, (_, number) => request((at += 5 + pauseOf(number)), "PutItem", put(1), throttled));
   };
-  convicted(traffic(tries(() => 2)), "no back-off", /PutItem on Things \(id a\) was sent 12 times in a row/);
+  warned(traffic(tries(() => 2)), "no back-off", /PutItem on Things \(id a\) was sent 12 times in a row/);
   const workers = tries(() => 2).flatMap((each) => [each, { ...each, requestId: `${each.requestId}-b`, began: each.began + 1 }]);
   const unread = tries(() => 2).map((each) => ({ ...each, tables: [], keys: [] }));
   acquitted(traffic(tries((number) => 25 * 2 ** number)), traffic(workers), traffic(unread));

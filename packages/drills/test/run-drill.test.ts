@@ -7,10 +7,11 @@ import type { CurrentFault, FaultWish } from "@azimuth/faults/fault.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import type { ProgramExit } from "@azimuth/operator/programs/program.ts";
 import { doorsOfConsole } from "../src/cluster-doors.ts";
 import type { Drill } from "../src/drill.ts";
 import type { DrillDoors } from "../src/drill-doors.ts";
-import { startDrill, type DrillOptions } from "../src/run-drill.ts";
+import { startDrill, withSeed, type DrillOptions } from "../src/run-drill.ts";
 import { key, request, start } from "./made-up.ts";
 
 const kill = (target: string, forMs: number): FaultWish => ({ kind: "kill", target, forMs });
@@ -35,6 +36,9 @@ const replies: Readonly<Record<string, object>> = {
 
 interface Troubles {
   readonly isUsed?: boolean;
+  /** The application makes no call after this time. */
+  readonly diesAt?: number;
+  readonly startApplication?: DrillDoors["startApplication"];
   readonly error?: string | null;
   readonly refusal?: string;
   /** Whether the service fails to answer the judge at this time. */
@@ -49,7 +53,7 @@ interface Troubles {
 
 function cluster({
   isUsed = true, error = null, refusal = "", failsAt = () => false, isMuteAt = () => false,
-  isGoneAt = () => false, runAt = () => "1",
+  isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication,
 }: Troubles = {}) {
   const clock = new ManualClock();
   const deeds: string[] = [];
@@ -63,7 +67,7 @@ function cluster({
   };
   const doors: DrillDoors = {
     clock, fetchJson, random: createRealRandom(), runCommand: undefined,
-    service,
+    service, startApplication,
     async strike({ forMs: _for, ...fault }) {
       if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [refusal] };
       deeds.push(`${clock.now()} ${fault.kind} ${fault.target}`);
@@ -74,7 +78,7 @@ function cluster({
     keepRequests: async () => (asked.push(clock.now()), []),
     async readRequests({ "router-1": after = 0 }) {
       if (isMuteAt(clock.now()) || isGoneAt(clock.now())) return [];
-      const count = isUsed ? Math.floor(clock.now() / 100) : 0;
+      const count = isUsed ? Math.floor(Math.min(diesAt, clock.now()) / 100) : 0;
       const numbers = Array.from({ length: Math.max(0, count - after) }, (_, at) => after + at + 1)
         .filter((number) => !isGoneAt(number * 100));
       const requests = numbers.map((number) =>
@@ -212,4 +216,52 @@ test("a router that was started anew is asked again to keep whole requests", asy
 test("a router that is too busy to tell of its requests was not gone", async () => {
   const { remarks } = await cluster({ isMuteAt: (ms) => ms > 2_000 && ms < 8_000 }).run(drillOf());
   assert.deepEqual(remarks, []);
+});
+
+const timeLimits: Drill["claims"] = [{ kind: "outage", msMax: 5_000 }, { kind: "recovery", msMax: 5_000 }];
+
+test("an application that dies at the first fault fails outage and recovery", async () => {
+  const verdict = await cluster({ diesAt: 1_200 }).run({ ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }), claims: timeLimits });
+  assert.equal(verdict.outcome, "failed");
+  assert.deepEqual(verdict.claims.map(({ result }) => result), ["failed", "failed"]);
+  assert.match(verdict.claims[1]?.found ?? "", /traffic stopped; it was last heard from at .* after the first fault began/);
+});
+
+test("a fault that touched no request, and a recovery without a fault, are untested and do not pass", async () => {
+  const unused: FaultWish = { kind: "answers", disturbance: "lost", table: "Others", forMs: 1_000 };
+  const missed = await cluster().run(drillOf({ atMs: 0, fault: unused }, { atMs: 0, fault: kill("az-1", 1_000) }));
+  assert.deepEqual([missed.outcome, missed.faults.map(({ touched }) => touched === 0)], ["none", [true, false]]);
+  assert.match(missed.why ?? "", /^Untested: the fault ".* on Others .*" touched no request\.$/);
+  const calm = await cluster().run({ ...drillOf(), claims: timeLimits });
+  assert.deepEqual([calm.outcome, ...calm.claims.map(({ result }) => result)], ["none", "passed", "untested"]);
+});
+
+test("a drill gives its seed to the faults that choose by chance", () => {
+  const lost: FaultWish = { kind: "answers", disturbance: "lost", percent: 20 };
+  assert.deepEqual([withSeed(lost, 7, 0), withSeed(lost, 7, 1)], [{ ...lost, seed: 7 }, { ...lost, seed: 1_000_007 }]);
+  for (const fault of [{ ...lost, seed: 3 }, kill("az-1", 1)]) assert.equal(withSeed(fault, 7, 0), fault);
+});
+
+test("a drill runs the setup and the application, keeps its output, and fails if it exits", async () => {
+  const runWith = async (exits: { at: number; code: number } | undefined, more: Partial<Drill> = {}) => {
+    const started: unknown[] = [];
+    const { clock, run } = cluster({
+      startApplication(command) {
+        started.push(command);
+        const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
+        const end = (code: number | null) => resolve({ code, signal: null, stdout: "", output: "last words\n" });
+        if (command === "setup") end(0);
+        else if (exits !== undefined) clock.after(exits.at, () => end(exits.code));
+        return { exit, signal: () => end(null) };
+      },
+    });
+    const verdict = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }), setup: "setup", run: ["app"], ...more });
+    assert.deepEqual([started, verdict.application?.output], [["setup", ["app"]], "last words"]);
+    return verdict.outcome;
+  };
+  assert.equal(await runWith(undefined), "passed");
+  assert.equal(await runWith({ at: 2_000, code: 1 }, { mayExit: true }), "failed");
+  assert.equal(await runWith({ at: 2_000, code: 0 }), "failed");
+  assert.equal(await runWith({ at: 2_000, code: 0 }, { mayExit: true }), "passed");
+  assert.equal(await runWith({ at: 500, code: 0 }), "none");
 });

@@ -7,6 +7,7 @@ import type { DrillPhase, TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { loadNames } from "@azimuth/drills/load/load-names.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
+import { isSeed, seedMax } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
@@ -98,8 +99,9 @@ export class DrillDesk {
 
   /** `{ name }` starts a ready drill; `{ load, perSecond? }` one by hand, without a load for the user's application. */
   async start(body: unknown): Promise<HttpReply> {
-    const { name, load, perSecond = perSecondDefault } = (body ?? {}) as Readonly<Record<string, unknown>>;
+    const { name, load, seed, perSecond = perSecondDefault } = (body ?? {}) as Readonly<Record<string, unknown>>;
     if (this.#isRunning()) return failure(409, "A drill runs already: end it first.");
+    if (seed !== undefined && !isSeed(seed)) return failure(400, `"seed" is a whole number from 0 to ${seedMax}.`);
     this.#isStarting = true;
     try {
       const drill = name === undefined ? drillByHand(load, perSecond) : await this.#find(name);
@@ -111,7 +113,8 @@ export class DrillDesk {
       const { promise: untilJudged, resolve: judgeNow } = Promise.withResolvers<void>();
       const isByHand = name === undefined;
       const watch = ({ event }: TimedEvent): void => this.#watch(event);
-      const running = startDrill(doors, drill, isByHand ? { watch, meanwhile: () => untilJudged } : { watch });
+      const seeded = isSeed(seed) ? { ...drill, seed } : drill;
+      const running = startDrill(doors, seeded, isByHand ? { watch, meanwhile: () => untilJudged } : { watch });
       const run: Run = {
         drill, isByHand, running, judgeNow, began: this.#doors.clock.wallNow(), phase: "preparing",
         sentence: "Getting ready.", verdict: undefined,

@@ -1,5 +1,6 @@
 // Parses the words after `azimuth drill` (list, new NAME or run FILE) for command-line.ts, into a command for
 // drill-commands.ts or into one sentence that says what is wrong with them.
+import { isSeed, seedMax } from "@azimuth/faults/parse-fault.ts";
 import type { Where } from "../where.ts";
 
 export type DrillCommand =
@@ -11,8 +12,21 @@ export type DrillCommand =
     readonly file: string;
     /** Where the reports go; undefined: the default. */
     readonly reports: string | undefined;
+    /** The application to run, in place of the drill's own load. */
+    readonly run?: string | readonly string[];
+    /** These replace the fields of the same name in the file. */
+    readonly setup?: string;
+    readonly seed?: number;
+    readonly mayExit?: boolean;
     readonly where: Where;
   };
+
+/** The flags of `drill run`, apart from --seed, which faults have too. */
+export const drillFlags = {
+  reports: { type: "string" }, setup: { type: "string" }, "may-exit": { type: "boolean" },
+} as const;
+
+type Values = Readonly<Record<string, unknown>>;
 
 export function isDrillCommand(command: { readonly kind: string }): command is DrillCommand {
   return command.kind.endsWith("-drill") || command.kind === "list-drills";
@@ -20,10 +34,11 @@ export function isDrillCommand(command: { readonly kind: string }): command is D
 
 /** Or a sentence on what is wrong. */
 export function parseDrillCommand(
-  [verb, ...names]: readonly string[], reports: string | undefined, where: Where,
+  [verb, ...names]: readonly string[], values: Values, where: Where,
 ): DrillCommand | string {
   const [name, ...more] = names;
-  if (reports !== undefined && verb !== "run") return "--reports goes with drill run";
+  const flag = [...Object.keys(drillFlags), "seed"].find((each) => values[each] !== undefined);
+  if (flag !== undefined && verb !== "run") return `--${flag} goes with drill run`;
   switch (verb) {
     case "list":
       return name === undefined ? { kind: "list-drills" } : "drill list takes no name; it shows all";
@@ -34,8 +49,18 @@ export function parseDrillCommand(
       if (name === undefined || more.length > 0) {
         return "Say which drill to run: a file, or a name that drill list shows";
       }
-      return { kind: "run-drill", file: name, reports, where };
+      return runCommand(name, values, where);
     default:
       return "Say what to do: drill list, drill run FILE or drill new NAME (docs/drills.md)";
   }
+}
+
+function runCommand(file: string, values: Values, where: Where): DrillCommand | string {
+  const { reports, setup, seed, "may-exit": mayExit } = values as Readonly<Record<string, string | undefined>>;
+  if (seed !== undefined && !isSeed(Number(seed || "?"))) return `--seed takes a whole number from 0 to ${seedMax}`;
+  return {
+    kind: "run-drill", file, reports, where,
+    ...(setup === undefined ? {} : { setup }), ...(seed === undefined ? {} : { seed: Number(seed) }),
+    ...(mayExit === undefined ? {} : { mayExit: true }),
+  };
 }

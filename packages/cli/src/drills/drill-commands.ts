@@ -1,13 +1,12 @@
 // Carries out `azimuth drill`: lists the ready drills, begins a new file, or runs one, with its progress and verdict in
 // the terminal. Ctrl-C ends a drill and heals what it broke.
-import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { doorsOfCluster, doorsOfConsole, type OutsideDoors } from "@azimuth/drills/cluster-doors.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
-import type { CommandResult, DrillDoors } from "@azimuth/drills/drill-doors.ts";
+import type { DrillDoors } from "@azimuth/drills/drill-doors.ts";
 import type { TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
@@ -16,6 +15,8 @@ import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { startDrill } from "@azimuth/drills/run-drill.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
+import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
 import type { DrillCommand } from "./drill-command-line.ts";
 import { findDrill, readyDrills, writeNewDrill } from "./drill-files.ts";
 import { consoleOf, findService, serviceBehindConsole } from "../find-service.ts";
@@ -33,6 +34,8 @@ export interface DrillSurroundings {
   readonly isTerminal: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
+
+type RunDrill = Extract<DrillCommand, { kind: "run-drill" }>;
 
 const reportsDefault = "drill-reports";
 const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { passed: 0, failed: 1, none: 2 };
@@ -53,8 +56,8 @@ export async function runDrillCommand(outside: DrillSurroundings, command: Drill
       return 0;
     }
     case "run-drill": {
-      const drill = findDrill(surroundings.folder, command.file);
-      const doors = await openDoors(outside, command);
+      const drill = withFlags(findDrill(surroundings.folder, command.file), command);
+      const doors = withCommands(await openDoors(outside, command), drill, outside);
       const verdict = await watchDrill(outside, doors, drill);
       print(verdictText(verdict, outside));
       const folder = resolve(surroundings.folder, command.reports ?? reportsDefault);
@@ -71,12 +74,12 @@ function listText(): string {
 }
 
 async function openDoors(
-  { surroundings, environment }: DrillSurroundings, { where }: Extract<DrillCommand, { kind: "run-drill" }>,
+  { surroundings, environment }: DrillSurroundings, { where }: RunDrill,
 ): Promise<DrillDoors> {
   const directory = dataDirectory(surroundings, where.data);
   const own: OutsideDoors = {
     clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory),
-    runCommand: (command) => runShell(command, surroundings.folder, environment),
+    runCommand: undefined,
   };
   const console = consoleOf(where, environment);
   if (console !== undefined) {
@@ -129,18 +132,27 @@ function writeReports(folder: string, verdict: DrillVerdict): string {
   return page;
 }
 
-function runShell(
-  command: string, folder: string, environment: Readonly<Record<string, string | undefined>>,
-): Promise<CommandResult> {
-  return new Promise((done) => {
-    const child = spawn(command, {
-      shell: true, cwd: folder, env: { ...environment }, stdio: ["ignore", "pipe", "pipe"],
-    });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on("data", (chunk) => (output = `${output}${chunk}`.slice(-outputCharactersMax)));
-    }
-    child.once("error", (error) => done({ exitCode: 127, output: error.message }));
-    child.once("close", (code) => done({ exitCode: code ?? 1, output: output.trim() }));
-  });
+/** The command line's application replaces the load of the file. */
+function withFlags(drill: Drill, { run, setup, seed, mayExit }: RunDrill): Drill {
+  return {
+    ...drill, ...(run === undefined ? {} : { run, load: undefined }),
+    ...Object.fromEntries(Object.entries({ setup, seed, mayExit }).filter(([, value]) => value !== undefined)),
+  };
+}
+
+/** Lets the drill run the user's commands. If it runs the application, its assertions get the AWS variables too. */
+function withCommands(doors: DrillDoors, drill: Drill, { surroundings, environment }: DrillSurroundings): DrillDoors {
+  const { folder } = surroundings;
+  const forCluster = applicationEnvironment(environment, doors.service);
+  const startsCommands = drill.run !== undefined || drill.setup !== undefined;
+  return {
+    ...doors,
+    startApplication: (command) => startRealProgram({ command, folder, environment: forCluster }),
+    async runCommand(command) {
+      const program = startRealProgram({ command, folder, environment: startsCommands ? forCluster : environment });
+      const forget = onInterrupt(() => program.signal("SIGKILL"));
+      const { code, output } = await program.exit.finally(forget);
+      return { exitCode: code ?? 1, output: output.slice(-outputCharactersMax).trim() };
+    },
+  };
 }

@@ -48,9 +48,11 @@ const template = `# A drill: what runs, what breaks meanwhile, and what must hol
 name: NAME
 description: One of three zones loses its power, and customers notice next to nothing.
 
-# Requests come from a built-in load: shop, counter or bank, with its rate per second. Delete this line to watch the
-# requests of your own application, which must then run during the drill.
+# Requests come from a built-in load: shop, counter or bank, with its rate per second. To test your own
+# application, replace "load" by "run", and by "setup" if it needs tables.
 load: { shop: 20 }
+# setup: ./create-tables.sh
+# run: python app.py
 
 # The traffic is first watched so long, to know what is normal.
 steady: 5s
@@ -69,7 +71,7 @@ claims:
   - errors: 0%        # of all calls, after their retries
   - outage: 5s        # at most, of any table
   - recovery: 5s      # from the end of the last fault until calls succeed as before
-  - mistakes: 0       # that the verdict finds in the application
+  - mistakes: 0       # findings that certainly changed data; "warnings: 0" also forbids suspicious ones
   # - latency: p99 2s
   # - query: SELECT total FROM "Orders" WHERE id = 'today'
   #   rows: [{ total: 12 }]

@@ -6,13 +6,19 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { doorsOfCluster } from "@azimuth/drills/cluster-doors.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { parseIgnoreRule, type IgnoreRule } from "@azimuth/drills/mistakes/group-mistakes.ts";
+import type { Mistake } from "@azimuth/drills/mistakes/mistake.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
-import { startDrill } from "@azimuth/drills/run-drill.ts";
+import { startDrill, withSeed } from "@azimuth/drills/run-drill.ts";
+import type { FaultWish } from "@azimuth/faults/fault.ts";
+import { isSeed, seedMax } from "@azimuth/faults/parse-fault.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { StartedCluster } from "../local-cluster.ts";
-import type { Verdict } from "../start-cluster.ts";
+import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 
 export interface WatchedTraffic {
+  /** Gives the verdict's seed to a fault that chooses requests by chance. */
+  seeded(fault: FaultWish): FaultWish;
   /** Ends what is broken, and gives the verdict. */
   judge(): Promise<Verdict>;
 }
@@ -25,12 +31,15 @@ const drill: Drill = {
 /** Resolves when everything that comes will be noted. */
 export async function watchTraffic(
   fetchJson: FetchJson, { cluster }: StartedCluster, credentials: { accessKeyId: string; secretAccessKey: string },
+  options: VerdictOptions,
 ): Promise<WatchedTraffic> {
+  const chosen = { ...drill, ...readOptions(options) };
+  let faults = 0;
   const service = { endpoint: cluster.endpoint, region: cluster.region, credentials };
   const outside = { clock: createRealClock(), random: createRealRandom(), fetchJson, runCommand: undefined };
   const worked = Promise.withResolvers<void>();
   const running = await new Promise<ReturnType<typeof startDrill>>((ready) => {
-    const drilling = startDrill(doorsOfCluster(outside, cluster, service), drill, {
+    const drilling = startDrill(doorsOfCluster(outside, cluster, service), chosen, {
       meanwhile() {
         ready(drilling);
         return worked.promise;
@@ -38,6 +47,7 @@ export async function watchTraffic(
     });
   });
   return {
+    seeded: (fault) => withSeed(fault, running.seed, faults++),
     async judge() {
       worked.resolve();
       return summaryOf(await running.verdict);
@@ -45,12 +55,24 @@ export async function watchTraffic(
   };
 }
 
+/** Throws one sentence for an invalid option. */
+function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" | "ignore"> {
+  if (seed !== undefined && !isSeed(seed)) throw new Error(`"seed" is a whole number from 0 to ${seedMax}.`);
+  const rules = [ignore].flat().map(parseIgnoreRule);
+  const invalid = rules.find((rule) => typeof rule === "string");
+  if (invalid !== undefined) throw new Error(`In "ignore", ${invalid}.`);
+  return { seed, ignore: rules as readonly IgnoreRule[] };
+}
+
 function summaryOf(verdict: DrillVerdict): Verdict {
-  const { outcome, why, sight, mistakes, debts } = verdict;
+  const { outcome, why, seed, sight, faults, mistakes, warnings, debts } = verdict;
+  const finding = ({ kind, table, key, attributes, sentence, mend }: Mistake): Finding =>
+    ({ kind, table, key, attributes, sentence, mend });
   return {
-    outcome, why, calls: sight.calls, failed: sight.failed, retried: sight.retried,
+    outcome, why, seed, calls: sight.calls, failed: sight.failed, retried: sight.retried,
     longestOutageMs: sight.outages[0]?.ms ?? 0,
-    mistakes: mistakes.map(({ kind, table, key, sentence, mend }) => ({ kind, table, key, sentence, mend })),
+    faults: faults.map(({ fault, touched }) => ({ fault, touched })),
+    mistakes: mistakes.map(finding), warnings: warnings.map(finding),
     promises: debts.map(({ promise, verdict: kept, sentence }) => ({ promise, verdict: kept, sentence })),
     page: reportHtml(verdict),
   };

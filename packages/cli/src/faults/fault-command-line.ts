@@ -67,7 +67,7 @@ export function parseFaultCommand(
   const targets = joinLeaders(words);
   const isNew = given.some((flag) => flag !== "from") || targets.some((target) => target.startsWith("leader of "));
   if (!Object.hasOwn(faultShapes, verb)) {
-    const flag = given.find((name) => name !== "from");
+    const flag = given.find((name) => name !== "from" && !(name === "seed" && verb === "drill"));
     return flag === undefined ? undefined : `--${flag} goes with a fault, not with ${verb}`;
   }
   if (older.includes(verb) && !isNew) return undefined;

@@ -1,9 +1,10 @@
 // Reads a drill file (YAML) into a Drill, or says in one sentence, with its line, what is wrong with it. docs/drills.md
 // describes the form; the fields of a fault are those of packages/faults.
-import { parseFault } from "@azimuth/faults/parse-fault.ts";
+import { isSeed, parseFault, seedMax } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
 import { lastEndMs, type Claim, type Drill, type DrillStep } from "../drill.ts";
 import { loadNames } from "../load/load-names.ts";
+import { parseIgnoreRule, type IgnoreRule } from "../mistakes/group-mistakes.ts";
 import { parseDuration } from "./duration.ts";
 import { Fields, FileMistake, readAmount, readText } from "./yaml-fields.ts";
 import { excessOfYaml } from "./yaml-limits.ts";
@@ -42,16 +43,51 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
     name: fields.require("name", "a text", readText),
     description: fields.read("description", "a text", readText) ?? "",
     load: fields.node("load") === undefined ? undefined : readLoad(new Fields(fields.node("load"), "load", lines)),
+    ...readApplication(fields),
+    ...readChoices(fields, lines),
     steadyMs: fields.read("steady", durationExample, parseDuration) ?? steadyMsDefault,
     steps: fields.list("steps").map((node) => readStep(new Fields(node, "a step", lines, fields.line))),
     recoveryMs: fields.read("recovery", durationExample, parseDuration) ?? recoveryMsDefault,
     claims: fields.list("claims").map((node) => readClaim(new Fields(node, "a claim", lines, fields.line))),
   };
   fields.end();
+  if (drill.load !== undefined && drill.run !== undefined) {
+    throw fields.mistake("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
+  }
   if (drill.steadyMs + lastEndMs(drill.steps) + drill.recoveryMs > drillMsMax) {
     throw new FileMistake(fields.line, "a drill lasts an hour at most");
   }
   return drill;
+}
+
+function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit"> {
+  const readWords = (value: unknown): readonly string[] | undefined =>
+    (Array.isArray(value) && value.length > 0 && value.every((word) => typeof word !== "object")
+      ? value.map(String) : undefined);
+  return given({
+    setup: fields.read("setup", "a command for the shell", readText),
+    run: fields.read("run", "a command for the shell, or a list of words", (value) =>
+      readText(value) ?? readWords(value)),
+    mayExit: fields.read("mayExit", "true or false", (value) => (typeof value === "boolean" ? value : undefined)),
+  });
+}
+
+function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore"> {
+  const ignore = fields.list("ignore").map((node): IgnoreRule => {
+    const own = new Fields(node, "a rule to ignore", lines, fields.line);
+    const rule = parseIgnoreRule(Object.fromEntries(own.names().map((name) => [name, own.value(name)])));
+    if (typeof rule === "string") throw new FileMistake(own.line, rule);
+    return rule;
+  });
+  return given({
+    seed: fields.read("seed", `a whole number from 0 to ${seedMax}`, (value) => (isSeed(value) ? value : undefined)),
+    ignore: ignore.length === 0 ? undefined : ignore,
+  });
+}
+
+/** Leaves out the fields that the file does not have. */
+function given<Values extends object>(values: Values): Partial<Values> {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as Partial<Values>;
 }
 
 function readLoad(fields: Fields): Drill["load"] {
@@ -93,6 +129,7 @@ const claimReaders: Readonly<Record<string, (fields: Fields) => Claim>> = {
   outage: (fields) => ({ kind: "outage", msMax: fields.require("outage", durationExample, parseDuration) }),
   recovery: (fields) => ({ kind: "recovery", msMax: fields.require("recovery", durationExample, parseDuration) }),
   mistakes: (fields) => ({ kind: "mistakes", most: fields.require("mistakes", "a number, such as 0", readAmount) }),
+  warnings: (fields) => ({ kind: "warnings", most: fields.require("warnings", "a number, such as 0", readAmount) }),
   query: (fields) => {
     const statement = fields.require("query", "a PartiQL statement", readText);
     if (fields.node("rows") === undefined) throw fields.mistake("query", 'a query needs "rows": what it must find');

@@ -1,5 +1,6 @@
 // Runs a built-in load during a drill, as several clients. Its actions begin at a fixed rate, also while earlier ones
 // wait, as those of real customers do. Otherwise a pause of the database would look like one slow request.
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { Ending, sleep } from "../sleep.ts";
 import { createBankLoad } from "./bank.ts";
 import { createCounterLoad } from "./counter.ts";
@@ -24,8 +25,11 @@ const waitingMax = 500;
 
 export async function startLoad(
   doors: ServiceDoors, service: Service, options: { readonly name: string; readonly perSecond: number },
+  seed: number,
 ): Promise<RunningLoad> {
-  const load = createByName[options.name as LoadName](doors);
+  // The seed decides what the load does. Ids and idempotency tokens must be new in every drill.
+  const random = { ...createSeededRandom(seed), bytes: (length: number) => doors.random.bytes(length) };
+  const load = createByName[options.name as LoadName]({ ...doors, random });
   const clients = Array.from({ length: customers }, (_, at) =>
     new ServiceClient(doors, service, `${options.name}-${at + 1}`));
   const auditor = new ServiceClient(doors, service, `${options.name}-auditor`);

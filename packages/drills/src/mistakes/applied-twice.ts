@@ -3,18 +3,13 @@
 // request. That is harmless for a write that sets a value. It is wrong for one that adds to a value, and for one that
 // replaces an item which somebody else has written in between.
 import { equalValues } from "@azimuth/model/value-compare.ts";
-import { compileAnyUpdate } from "@azimuth/expression/update.ts";
-import type { Bindings } from "@azimuth/expression/bindings.ts";
-import { resolvePath, samePath } from "@azimuth/expression/document-path.ts";
-import { forEachOperand, type PathOperand, type UpdateAction } from "@azimuth/expression/syntax-tree.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "@azimuth/operations/request/expressions.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { identityOf } from "../traffic/repetitions.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, Understood } from "../traffic/understood.ts";
-import { wasDoneUnheard, type Call } from "../verdict/calls.ts";
-import { assignedBy, changedBy } from "../traffic/written-attributes.ts";
+import { wasApplied, type Call } from "../verdict/calls.ts";
+import { accumulatedBy, assignedBy, changedBy, replacedBy, writeShape } from "../traffic/written-attributes.ts";
 import type { Mistake } from "./mistake.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
 
@@ -23,97 +18,83 @@ export function findAppliedTwice(traffic: Traffic): readonly Mistake[] {
 }
 
 function judge({ attempts }: Call, traffic: Traffic): Mistake | undefined {
-  const done = attempts.filter((attempt, at) =>
-    wasDoneUnheard(attempt, attempts[at + 1]) || (at === attempts.length - 1 && isDone(attempt)));
+  const done = attempts.filter(wasApplied);
   const [first, second] = done;
   const understood = first && traffic.understood.get(first);
   if (first === undefined || second === undefined || understood === undefined || identityOf(understood) !== undefined) {
     return undefined;
   }
-  const added = understood.parts.find((part) => part.command.kind === "write" && addsUp(part.command as WriteCommand));
+  const added = understood.parts.find(({ command }) => accumulatedBy(command as WriteCommand).length > 0);
   if (added !== undefined) return addedTwice(added, done, attempts);
   return overwritten(understood, first, second, attempts, traffic);
 }
 
-function isDone({ status, error, disturbance }: RequestRecord): boolean {
-  return status === 200 || (disturbance === "lost" && error === null);
-}
-
 function addedTwice(
-  { table, key }: ItemPart, done: readonly RequestRecord[], attempts: readonly RequestRecord[],
+  { table, key, command }: ItemPart, done: readonly RequestRecord[], attempts: readonly RequestRecord[],
 ): Mistake {
   const [first, second] = done as [RequestRecord, RequestRecord];
   const [times, again] = done.length === 2 ? ["twice", "once more"] : [`${done.length} times`, "each time"];
   return {
-    kind: "applied twice", table: table.name, key,
+    kind: "applied twice", level: "error", table: table.name, key, attributes: accumulatedBy(command as WriteCommand),
     sentence: `${first.operation} on ${table.name} (${keyText(key)}) counted ${times}. The first attempt was ` +
-      `carried out at ${timeText(first.ended)}, but no answer reached the application, so its SDK sent it again ` +
+      `applied at ${timeText(first.ended)}, but no response reached the application, so its SDK retried ` +
       `${laterText(first.ended, second.began)}, and the service added ${again}.`,
-    mend: "Make the write say what the result is to be, not what to add: set a value that you have read, on " +
-      "condition that it is still the old one; or use TransactWriteItems with a ClientRequestToken, which is " +
-      "carried out once.",
+    mend: "Send the update in a TransactWriteItems, whose ClientRequestToken makes a retry harmless; or record an " +
+      "operation id in the item, and make the update conditional on its absence.",
     requests: attempts.map((attempt) => showRequest(attempt, attempts.length)),
   };
 }
 
-/** Whether doing it again changes the item again. */
-function addsUp(command: WriteCommand): boolean {
-  const text = command["update"];
-  if (command.operation !== "UpdateItem" || typeof text !== "string") return false;
-  const bindings = bindPlaceholders(command as Partial<CarriedPlaceholders>);
-  return compileAnyUpdate(text).actions.some((action) => addsToItself(action, bindings));
-}
-
-function addsToItself(action: UpdateAction, bindings: Bindings): boolean {
-  // An element that is added to a set again changes nothing.
-  if (action.kind === "ADD") return bindings.values.get(action.value.name)?.type === "N";
-  if (action.kind !== "SET") return false;
-  const { path, value } = action;
-  const isTarget = (other: PathOperand): boolean => samePath(resolvePath(path, bindings), resolvePath(other, bindings));
-  const operands = value.kind === "arithmetic" ? [value.left, value.right]
-    : value.kind === "function" && value.name === "list_append" ? value.operands : [];
-  let isFound = false;
-  for (const operand of operands) {
-    forEachOperand(operand, (part) => void (isFound ||= part.kind === "path" && isTarget(part)));
-  }
-  return isFound;
-}
-
-/** Whether something that `other` has written is lost when `command` comes after it. */
-function undoes(command: WriteCommand, other: WriteCommand): boolean {
+/** Returns the attributes that `other` has written and that are lost when `command` comes after it. */
+function undoneBy(command: WriteCommand, other: WriteCommand): readonly string[] | undefined {
   const isDeletion = [command, other].some(({ operation }) => operation === "DeleteItem");
-  if (isDeletion) return command.operation !== other.operation;
+  if (isDeletion) return command.operation === other.operation ? undefined : [];
   const [set, wasSet] = [assignedBy(command), assignedBy(other)];
-  const [mine, theirs] = [changedBy(command), changedBy(other) ?? new Set(wasSet.keys())];
+  const [mine, theirs] = [replacedBy(command), changedBy(other) ?? new Set(wasSet.keys())];
   const isLost = (name: string): boolean => {
     const [value, before] = [set.get(name), wasSet.get(name)];
     return value === undefined || before === undefined || !equalValues(value, before);
   };
-  return [...theirs].some((name) => (mine === undefined || mine.has(name)) && isLost(name));
+  const lost = [...theirs].filter((name) => (mine === undefined || mine.has(name)) && isLost(name));
+  return lost.length === 0 ? undefined : lost.sort();
+}
+
+/**
+ * Whether the overwritten write built on the item, or wrote other attributes. Otherwise both may be blind writes of the
+ * same kind, of which the application lets the last one win.
+ */
+function buildsOnItem(other: Understood, command: WriteCommand, retried: Understood): boolean {
+  if (command.operation === "DeleteItem") return false;
+  const isConditional = typeof command["condition"] === "string";
+  return isConditional || accumulatedBy(command).length > 0 ||
+    (command.operation === "UpdateItem" && writeShape(other) !== writeShape(retried));
 }
 
 /** A put or a plain update that is repeated over what another call has written since. */
 function overwritten(
-  { parts }: Understood, first: RequestRecord, second: RequestRecord, attempts: readonly RequestRecord[],
-  { items }: Traffic,
+  retried: Understood, first: RequestRecord, second: RequestRecord, attempts: readonly RequestRecord[],
+  { items, understood }: Traffic,
 ): Mistake | undefined {
-  for (const { item, table, key, command } of parts) {
+  for (const { item, table, key, command } of retried.parts) {
     if (command.kind !== "write") continue;
-    const lost = items.get(item)?.writes.find(({ request, isCertain, part }) =>
-      isCertain && !attempts.includes(request) && request.status === 200 &&
-      request.began > first.ended && request.ended < second.began &&
-      undoes(command as WriteCommand, part.command as WriteCommand));
-    if (lost === undefined) continue;
-    return {
-      kind: "applied twice", table: table.name, key,
-      sentence: `${first.operation} on ${table.name} (${keyText(key)}) was carried out at ` +
-        `${timeText(first.ended)} and, because no answer had reached the application, again ` +
-        `${laterText(first.ended, second.ended)}: over what another call had written in between, ` +
-        `at ${timeText(lost.request.ended)}.`,
-      mend: "Write on condition that the item is still as it was read, for example with a version number.",
-      requests: [...attempts, lost.request].toSorted((one, other) => one.began - other.began)
-        .map((request) => showRequest(request, request === lost.request ? 1 : attempts.length)),
-    };
+    for (const { request, isCertain, part } of items.get(item)?.writes ?? []) {
+      const isBetween = isCertain && request.status === 200 && request.began > first.ended &&
+        request.ended < second.began;
+      const other = understood.get(request);
+      const attributes = isBetween ? undoneBy(command as WriteCommand, part.command as WriteCommand) : undefined;
+      if (attributes === undefined || attempts.includes(request)) continue;
+      const isLoss = other !== undefined && buildsOnItem(other, part.command as WriteCommand, retried);
+      return {
+        kind: "applied twice", level: isLoss ? "error" : "warning", table: table.name, key, attributes,
+        sentence: `${first.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(first.ended)} ` +
+          `and, because no response had reached the application, again ${laterText(first.ended, second.ended)}: ` +
+          `over what another call had written in between, at ${timeText(request.ended)}.` +
+          (isLoss ? "" : " That is harmless if the last writer is meant to win."),
+        mend: "Write on condition that the item is still as it was read, for example with a version number.",
+        requests: [...attempts, request].toSorted((one, later) => one.began - later.began)
+          .map((each) => showRequest(each, each === request ? 1 : attempts.length)),
+      };
+    }
   }
   return undefined;
 }

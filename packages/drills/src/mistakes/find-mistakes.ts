@@ -2,15 +2,18 @@
 // one. There is one function for each kind of mistake, each in a file of this folder; this file calls them all.
 import type { Traffic } from "../traffic/traffic.ts";
 import { findAppliedTwice } from "./applied-twice.ts";
+import { findIgnoredPages } from "./ignored-page.ts";
 import { findLeftUnprocessed } from "./left-unprocessed.ts";
 import { findLostUpdates } from "./lost-update.ts";
 import type { Mistake } from "./mistake.ts";
 import { findMissingBackOff } from "./no-back-off.ts";
 import { findOwnRefusals } from "./own-refusal.ts";
+import { findRepeatedByApplication } from "./repeated-by-application.ts";
 import { findStaleReads } from "./stale-read.ts";
 
 const judges: readonly ((traffic: Traffic) => readonly Mistake[])[] = [
-  findAppliedTwice, findOwnRefusals, findStaleReads, findLostUpdates, findLeftUnprocessed, findMissingBackOff,
+  findAppliedTwice, findRepeatedByApplication, findOwnRefusals, findStaleReads, findLostUpdates, findLeftUnprocessed,
+  findMissingBackOff, findIgnoredPages,
 ];
 
 /** By kind, and within each in the order of time. `chapters`: parts of the drill that are judged each by itself. */

@@ -34,7 +34,8 @@ function judge(
   const isWrite = first.command.kind === "write";
   const field = isWrite ? "UnprocessedItems" : "UnprocessedKeys";
   return {
-    kind: "left unprocessed", table: first.table.name, key: first.key,
+    kind: "left unprocessed", level: isWrite ? "error" : "warning", table: first.table.name, key: first.key,
+    attributes: [],
     sentence: `${request.operation} at ${timeText(request.began)} handed back ${countText(dropped)} of ` +
       `${parts.length} as ${field}, and the application never sent ${dropped.length === 1 ? "it" : "them"} ` +
       `again: ${isWrite ? "what it meant to write is not there" : "it takes them for absent"} (${keyText(first.key)}).`,

@@ -1,10 +1,18 @@
-// The type of a mistake: something that the application under test probably got wrong during a drill, with a sentence
-// on how to mend it and the requests that show it. The files of this folder find mistakes; the reports print them.
+// The type of a finding ("mistake") about the application under test, with its fix and the requests that show it. The
+// files of this folder are the detectors; the reports print what they find.
 
-export const mistakeKinds = [
-  "applied twice", "own refusal", "stale read", "lost update", "left unprocessed", "no back-off",
-] as const;
-export type MistakeKind = (typeof mistakeKinds)[number];
+/** The names in JSON, and their titles in reports. */
+export const kindTitles = {
+  "applied twice": "applied twice",
+  "own refusal": "retry failed its own condition",
+  "stale read": "stale read",
+  "lost update": "lost update",
+  "left unprocessed": "left unprocessed",
+  "no back-off": "no back-off",
+  "ignored page": "ignored page",
+} as const;
+export type MistakeKind = keyof typeof kindTitles;
+export const mistakeKinds = Object.keys(kindTitles) as readonly MistakeKind[];
 
 /** A request as a report shows it. */
 export interface ShownRequest {
@@ -21,7 +29,11 @@ export interface ShownRequest {
 
 export interface Mistake {
   readonly kind: MistakeKind;
+  /** "error": it certainly happened and changed data. "warning": it only looks suspicious. */
+  readonly level: "error" | "warning";
   readonly table: string;
+  /** The attributes concerned; empty if the finding is about a whole item or request. */
+  readonly attributes: readonly string[];
   /** As in the record; empty when it is not about one item. */
   readonly key: string;
   /** What happened and why that is wrong, in a sentence or two. */

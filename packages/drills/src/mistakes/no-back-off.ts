@@ -41,7 +41,8 @@ function judge(same: readonly RequestRecord[]): Mistake | undefined {
   const [table = ""] = first.tables;
   const what = first.keys.length === 1 ? ` (${keyText(first.keys[0] as string)})` : "";
   return {
-    kind: "no back-off", table, key: first.keys.length === 1 ? (first.keys[0] as string) : "",
+    kind: "no back-off", level: "warning", attributes: [],
+    table, key: first.keys.length === 1 ? (first.keys[0] as string) : "",
     sentence: `${first.operation} on ${table}${what} was sent ${storm.length} times in a row from ` +
       `${timeText(first.began)} to ${timeText(last.ended)}, each time ${durationText(pauseMs)} after ` +
       `${first.error ?? "a failure"}: that keeps an overloaded service busy, and uses up ` +

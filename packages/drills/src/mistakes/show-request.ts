@@ -10,7 +10,7 @@ export function showRequest(request: RequestRecord, attempts = 1): ShownRequest 
 }
 
 function endOf({ status, error, disturbance }: RequestRecord): string {
-  if (disturbance === "lost") return error === null ? "done, its answer was lost" : `${error}, which was lost`;
+  if (disturbance === "lost") return error === null ? "applied, response lost" : `${error}, which was lost`;
   if (status === 0) return "its client was gone before the answer";
   return error ?? (status === 200 ? "done" : `HTTP ${status}`);
 }

@@ -1,6 +1,6 @@
-// Finds reads that did not show what the same client had written before, one of the mistakes that a drill reports.
-// Only eventually consistent reads and those of a global index can be so late. The service allows it, so it is a
-// mistake of the application to read its own writes in this way.
+// Finds reads that did not show what the same client had written before. Only eventually consistent reads and those of
+// a global index can be so late. DynamoDB allows it and many applications tolerate it, so it is a warning, unless the
+// read was a check for uniqueness and a duplicate was written because of it (unique-through-index.ts).
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { PointReadOperation, RangeReadCommand, RangeReadOperation } from "@azimuth/operations/operation.ts";
@@ -14,6 +14,7 @@ import type { ItemImage } from "../traffic/single-copy.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import type { Understood } from "../traffic/understood.ts";
 import type { Mistake } from "./mistake.ts";
+import { findDuplicate } from "./unique-through-index.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
 
 export function findStaleReads(traffic: Traffic): readonly Mistake[] {
@@ -37,14 +38,15 @@ function isEventual({ request, range, parts }: Understood): boolean {
   return request.operation === "GetItem" && parts[0]?.command["consistent"] === false;
 }
 
-function judge(read: Understood, own: ReadonlySet<string>, { items }: Traffic): Mistake | undefined {
+function judge(read: Understood, own: ReadonlySet<string>, traffic: Traffic): Mistake | undefined {
+  const { items } = traffic;
   const { range, parts } = read;
   const candidates = range === undefined ? parts.map(({ item }) => item).filter((item) => own.has(item)) : own;
   for (const item of candidates) {
     const history = items.get(item) as ItemHistory;
     if (range !== undefined && !isInIndex(history, range)) continue;
     const write = missedWrite(read, history);
-    if (write !== undefined) return convict(read, write);
+    if (write !== undefined) return findDuplicate(read, write, traffic) ?? convict(read, write);
   }
   return undefined;
 }
@@ -120,7 +122,7 @@ function convict({ request, range }: Understood, write: ItemWrite): Mistake {
   const index = table.indexes?.find(({ indexId }) => indexId === range?.indexId);
   const where = index === undefined ? table.name : `the index ${index.name} of ${table.name}`;
   return {
-    kind: "stale read", table: table.name, key,
+    kind: "stale read", level: "warning", table: table.name, key, attributes: [],
     sentence: `${request.operation} on ${where} did not show what the same client had written to ` +
       `${keyText(key)} at ${timeText(write.request.ended)}, ${laterText(write.request.ended, request.began)}: ` +
       (index === undefined ? "without ConsistentRead any replica answers, also one that lags."

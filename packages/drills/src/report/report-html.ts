@@ -2,18 +2,22 @@
 // it can be mailed, kept by continuous integration, and shown by the console.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
+import { groupMistakes } from "../mistakes/group-mistakes.ts";
 import type { Mistake } from "../mistakes/mistake.ts";
+import type { JudgedClaim } from "../verdict/claims.ts";
 import type { Latency } from "../verdict/what-it-saw.ts";
 import { escaped } from "./escape.ts";
 import { mistakeSvg } from "./mistake-svg.ts";
 import { reportStyle } from "./report-style.ts";
+import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { timelineSvg } from "./timeline-svg.ts";
 
-const mistakesOfKindMax = 10;
+const examplesMax = 3;
+const warningsHeading = "<h2>Warnings</h2>\n<p>These look suspicious, but the traffic does not prove any damage.</p>";
 const outcomes = { passed: "passed", failed: "failed", none: "no verdict" } as const;
 
 export function reportHtml(verdict: DrillVerdict): string {
-  const { drill, outcome, why, times, remarks } = verdict;
+  const { drill, seed, outcome, why, times, mistakes, warnings, remarks } = verdict;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -29,14 +33,17 @@ export function reportHtml(verdict: DrillVerdict): string {
 ${why === null ? "" : `<p class="why">${escaped(why)}</p>`}
 <p class="quiet">${new Date(times.began).toISOString().slice(0, 19).replace("T", " ")} UTC,
 ${durationText(times.ended - times.began)}${drill.load === undefined ? ", the application's own load"
-    : `, load ${escaped(drill.load.name)} at ${drill.load.perSecond} per second`}</p>
+    : `, load ${escaped(drill.load.name)} at ${drill.load.perSecond} per second`}, seed ${seed}</p>
 </header>
 <main>
-${sightPart(verdict)}
-${mistakesPart(verdict)}
-${debtsPart(verdict)}
 ${claimsPart(verdict)}
-${remarks.length === 0 ? "" : `<h2>To be known</h2>\n${listOf(remarks.map(escaped))}`}
+${sightPart(verdict)}
+${faultsPart(verdict)}
+${findingsPart("<h2>Findings</h2>", mistakes)}
+${findingsPart(warningsHeading, warnings)}
+${debtsPart(verdict)}
+${applicationPart(verdict)}
+${remarks.length === 0 ? "" : `<h2>Notes</h2>\n${listOf(remarks.map(escaped))}`}
 </main>
 </body>
 </html>
@@ -47,17 +54,18 @@ function sightPart(verdict: DrillVerdict): string {
   const { sight, times } = verdict;
   const { calls, failed, retried, outages, recoveryMs } = sight;
   const facts = [
-    [String(calls), "calls"], [String(failed), "failed for good"], [String(retried), "tried more than once"],
+    [String(calls), "calls"], [String(failed), "failed after retries"], [String(retried), "retried"],
     [outages[0] === undefined ? "none" : durationText(outages[0].ms), "longest outage"],
-    [recoveryMs === null ? "not yet" : durationText(recoveryMs), "to recover"],
+    [recoveryMs === null ? "–" : durationText(recoveryMs), "to recover"],
   ] as const;
   return `<h2>What your application saw</h2>
 <dl class="facts">${facts.map(([value, name]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`).join("")}</dl>
+${recoveryMs === null ? `<p class="bad">${escaped(recoveryText(verdict).join(" "))}</p>` : ""}
 <figure>${timelineSvg(verdict)}
-<figcaption><span class="key answered">answered</span> <span class="key retries">tried again</span>
-<span class="key failed">failed for good</span> <span class="key median">half of the calls within</span>
-<span class="key p99">99% within</span></figcaption></figure>
-<div class="scroll"><table><thead><tr><th></th><th>calls</th><th>median</th><th>99%</th><th>longest</th></tr></thead>
+<figcaption><span class="key answered">answered</span> <span class="key retries">retried</span>
+<span class="key failed">failed after retries</span> <span class="key median">p50</span>
+<span class="key p99">p99</span></figcaption></figure>
+<div class="scroll"><table><thead><tr><th></th><th>calls</th><th>p50</th><th>p99</th><th>longest</th></tr></thead>
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, sight[time])).join("")}</tbody>
 </table></div>
 ${outages.length === 0 ? "" : listOf(outages.map(({ table, ms, since }) =>
@@ -69,17 +77,32 @@ function latencyRow(name: string, { calls, medianMs, p99Ms, longestMs }: Latency
   return `<tr><th scope="row">${name}</th><td>${calls}</td>${cells}</tr>`;
 }
 
-function mistakesPart({ mistakes, outcome }: DrillVerdict): string {
-  if (outcome === "none") return "";
-  if (mistakes.length === 0) return "<h2>What it probably got wrong</h2>\n<p>Nothing was found.</p>";
-  const byKind = Map.groupBy(mistakes, ({ kind }) => kind);
-  return `<h2>What it probably got wrong</h2>\n${[...byKind].map(([kind, own]) => {
-    const more = own.length - mistakesOfKindMax;
-    return `<h3>${kind} <span class="quiet">${own.length === 1 ? "once" : `${own.length} times`}</span></h3>
-${[...Map.groupBy(own.slice(0, mistakesOfKindMax), ({ mend }) => mend)].map(([mend, alike]) =>
-    `<p><strong>Mend it:</strong> ${escaped(mend)}</p>\n${alike.map(mistakePart).join("\n")}`).join("\n")}
+function faultsPart({ faults }: DrillVerdict): string {
+  if (faults.length === 0) return "";
+  const lines = faults.map((each) =>
+    `${each.touched === 0 ? mark("untested") : ""}${escaped(each.fault)}: ${touchedText(each)}`);
+  return `<h2>Faults</h2>\n${listOf(lines, "judged")}`;
+}
+
+function findingsPart(heading: string, findings: readonly Mistake[]): string {
+  if (findings.length === 0) return "";
+  return `${heading}\n${groupMistakes(findings).map(({ title, members }) => {
+    const more = members.length - examplesMax;
+    return `<h3>${escaped(title)} <span class="quiet">${timesText(members.length)}</span></h3>
+<p><strong>Fix:</strong> ${escaped(members[0].mend)}</p>
+${members.slice(0, examplesMax).map(mistakePart).join("\n")}
 ${more > 0 ? `<p class="quiet">and ${more} more, in the JSON report</p>` : ""}`;
   }).join("\n")}`;
+}
+
+function applicationPart({ application }: DrillVerdict): string {
+  if (application === null) return "";
+  const output = application.output === "" ? "<p>It printed nothing.</p>" : `<pre>${escaped(application.output)}</pre>`;
+  return `<h2>Output of ${escaped(application.command)}</h2>\n${output}`;
+}
+
+function mark(result: JudgedClaim["result"]): string {
+  return `<span class="${{ passed: "good", failed: "bad", untested: "open" }[result]}">${result}</span> `;
 }
 
 function mistakePart(mistake: Mistake, at: number): string {
@@ -95,20 +118,18 @@ ${picture(mistakeSvg(mistake), mistake.sentence)}
 
 function debtsPart({ debts }: DrillVerdict): string {
   if (debts.length === 0) return "";
-  const marks = { kept: ["good", "kept"], broken: ["bad", "broken"], unknown: ["open", "open"] } as const;
+  const results = { kept: "passed", broken: "failed", unknown: "untested" } as const;
   const lines = debts.map(({ promise, verdict, sentence, pictures }) => {
-    const [kind, word] = marks[verdict];
     const proofs = pictures.map((svg) => picture(svg, sentence)).join("\n");
-    return `<span class="${kind}">${word}</span> ${escaped(promise)}: ${escaped(sentence)}${proofs}`;
+    return `${mark(results[verdict])}${escaped(promise)}: ${escaped(sentence)}${proofs}`;
   });
-  return `<h2>What the database owed</h2>\n${listOf(lines, "judged")}`;
+  return `<h2>Database guarantees</h2>\n${listOf(lines, "judged")}`;
 }
 
 function claimsPart({ claims }: DrillVerdict): string {
   if (claims.length === 0) return "";
-  const lines = claims.map(({ claim, holds, found }) =>
-    `<span class="${holds ? "good" : "bad"}">${holds ? "holds" : "fails"}</span> ${escaped(claim)}: ${escaped(found)}`);
-  return `<h2>What was claimed</h2>\n${listOf(lines, "judged")}`;
+  const lines = claims.map(({ claim, result, found }) => `${mark(result)}${escaped(claim)}: ${escaped(found)}`);
+  return `<h2>Assertions</h2>\n${listOf(lines, "judged")}`;
 }
 
 function listOf(lines: readonly string[], kind = "plain"): string {

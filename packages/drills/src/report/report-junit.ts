@@ -1,37 +1,24 @@
-// Writes the verdict of a drill in JUnit's XML, which continuous integration shows as tests: one for each claim of
-// the drill's author and one for each promise of the database.
+// Writes the verdict of a drill in JUnit's XML, which continuous integration shows as tests: one for each assertion of
+// the drill and each guarantee of the database. An untested assertion or fault is a skipped test.
 import type { DrillVerdict } from "../drill-verdict.ts";
-import { escaped } from "./escape.ts";
+import { junitXml, type JunitCase } from "./junit-xml.ts";
 
-interface Case {
-  readonly name: string;
-  /** Undefined: it passed. */
-  readonly failure?: string | undefined;
-  readonly skipped?: string | undefined;
-}
-
-export function reportJunit({ drill, claims, debts, outcome, why, times }: DrillVerdict): string {
-  const cases: readonly Case[] = outcome === "none" ? [{ name: "verdict", failure: why ?? "There is none." }] : [
-    ...claims.map(({ claim, holds, found }): Case => ({ name: claim, failure: holds ? undefined : found })),
-    ...debts.map(({ promise, verdict, sentence }): Case => ({
-      name: promise, failure: verdict === "broken" ? sentence : undefined,
-      skipped: verdict === "unknown" ? sentence : undefined,
+export function reportJunit(verdict: DrillVerdict): string {
+  const { drill, seed, claims, debts, faults, outcome, why, times, application } = verdict;
+  const cases: readonly JunitCase[] = [
+    ...(outcome === "none" ? [{ name: "verdict", failure: why ?? "There is none." }] : []),
+    ...claims.map(({ claim, result, found }): JunitCase => ({
+      name: claim, failure: result === "failed" ? found : undefined, skipped: result === "untested" ? found : undefined,
+    })),
+    ...faults.filter(({ touched }) => touched === 0)
+      .map(({ fault }) => ({ name: fault, skipped: "it touched no request" })),
+    ...debts.map(({ promise, verdict: result, sentence }): JunitCase => ({
+      name: promise, failure: result === "broken" ? sentence : undefined,
+      skipped: result === "unknown" ? sentence : undefined,
     })),
   ];
-  const failures = cases.filter(({ failure }) => failure !== undefined).length;
-  const skipped = cases.filter((each) => each.skipped !== undefined).length;
-  const name = escaped(drill.name);
-  const seconds = ((times.ended - times.began) / 1_000).toFixed(3);
-  const counts = `tests="${cases.length}" failures="${failures}" skipped="${skipped}" time="${seconds}"`;
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>', `<testsuites name="azimuth drills" ${counts}>`,
-    `<testsuite name="${name}" timestamp="${new Date(times.began).toISOString()}" ${counts}>`,
-    ...cases.map((each) => caseText(each, name)), "</testsuite>", "</testsuites>", "",
-  ].join("\n");
-}
-
-function caseText({ name, failure, skipped }: Case, drill: string): string {
-  const open = `<testcase classname="${drill}" name="${escaped(name)}"`;
-  if (failure !== undefined) return `${open}><failure message="${escaped(failure)}"/></testcase>`;
-  return skipped === undefined ? `${open}/>` : `${open}><skipped message="${escaped(skipped)}"/></testcase>`;
+  return junitXml({
+    title: "azimuth drills", name: drill.name, began: times.began, durationMs: times.ended - times.began,
+    properties: { seed }, cases, output: application?.output,
+  });
 }

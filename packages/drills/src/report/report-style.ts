@@ -64,7 +64,8 @@ export const reportStyle = `
   img { max-width: 100%; margin: .75rem 0; display: block; border-radius: .5rem; }
   .judged { list-style: none; padding: 0; }
   .judged li { padding: .35rem 0; overflow-wrap: anywhere; }
-  .judged span { display: inline-block; min-width: 4rem; font-weight: 650; }
+  .judged span { display: inline-block; min-width: 5rem; font-weight: 650; }
+  pre, .why { white-space: pre-wrap; overflow-wrap: anywhere; }
   .good { color: var(--green); }
   .bad { color: var(--red); }
   .open { color: var(--orange); }

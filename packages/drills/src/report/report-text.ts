@@ -1,58 +1,67 @@
 // Writes the verdict of a drill as lines for a terminal, in colour if it can show them.
+import { lastLines } from "@azimuth/operator/programs/program.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
+import { groupMistakes } from "../mistakes/group-mistakes.ts";
+import type { Mistake } from "../mistakes/mistake.ts";
 import type { Latency } from "../verdict/what-it-saw.ts";
+import { recoveryText, timesText, touchedText } from "./report-wording.ts";
+import { painter } from "./terminal-colours.ts";
 
 export interface TextOptions {
   readonly colour: boolean;
 }
 
-type Colour = "red" | "green" | "yellow" | "bold";
-
-const codes: Readonly<Record<Colour, number>> = { red: 31, green: 32, yellow: 33, bold: 1 };
-const mistakesShown = 10;
+const groupsShown = 10;
+const outputLines = 15;
 
 export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): string {
-  const paint = (text: string, how: Colour): string => (colour ? `\u001b[${codes[how]}m${text}\u001b[0m` : text);
-  const mark = (holds: boolean): string => (holds ? paint("ok    ", "green") : paint("FAILED", "red"));
-  const { sight, mistakes, debts, claims, remarks, outcome, why, drill } = verdict;
-  const head = (text: string): string => `\n${paint(text, "bold")}`;
+  const paint = painter(colour);
+  const marks = {
+    passed: paint("ok      ", "green"), failed: paint("FAILED  ", "red"), untested: paint("untested", "yellow"),
+  };
+  const { sight, faults, mistakes, warnings, debts, claims, remarks, application, outcome, why, drill, seed } = verdict;
+  const section = (title: string, lines: readonly string[]): readonly string[] =>
+    (lines.length === 0 ? [] : [`\n${paint(title, "bold")}`, ...lines.map((line) => `  ${line}`)]);
+  const findings = (all: readonly Mistake[], tone: "red" | "yellow"): readonly string[] => {
+    const groups = groupMistakes(all);
+    return [
+      ...groups.slice(0, groupsShown).flatMap(({ title, members: [first, ...more] }) =>
+        [`${paint(title, tone)}, ${timesText(more.length + 1)}`, `  ${first.sentence}`, `  Fix: ${first.mend}`]),
+      ...(groups.length > groupsShown ? [`and ${groups.length - groupsShown} more, in the report`] : []),
+    ];
+  };
+  const guarantees = { kept: marks.passed, broken: marks.failed, unknown: marks.untested };
+  const output = typeof application?.exitedAt === "number" ? lastLines(application.output, outputLines) : "";
   const lines = [
-    head("What your application saw"),
-    ...sightLines(verdict),
-    ...(mistakes.length === 0 ? [] : [
-      head("What it probably got wrong"),
-      ...[...Map.groupBy(mistakes.slice(0, mistakesShown), ({ mend }) => mend)].flatMap(([mend, alike]) =>
-        [...alike.map(({ kind, sentence }) => `  ${paint(kind, "red")}: ${sentence}`), `    Mend it: ${mend}`]),
-      ...(mistakes.length > mistakesShown ? [`  and ${mistakes.length - mistakesShown} more, in the report`] : []),
-    ]),
-    ...(debts.length === 0 ? [] : [
-      head("What the database owed"),
-      ...debts.map(({ promise, verdict: judged, sentence }) =>
-        `  ${judged === "unknown" ? paint("open  ", "yellow") : mark(judged === "kept")} ${promise}: ${sentence}`),
-    ]),
-    ...(claims.length === 0 ? [] : [
-      head("What was claimed"), ...claims.map(({ claim, holds, found }) => `  ${mark(holds)} ${claim}: ${found}`),
-    ]),
-    ...(remarks.length === 0 ? [] : [head("To be known"), ...remarks.map((remark) => `  ${remark}`)]),
+    ...section("What your application saw", sightLines(verdict)),
+    ...section("Its last output", output === "" ? [] : output.split("\n")),
+    ...section("Faults", faults.map((each) =>
+      `${each.touched === 0 ? `${marks.untested} ` : ""}${each.fault}: ${touchedText(each)}`)),
+    ...section("Findings", findings(mistakes, "red")),
+    ...section("Warnings (suspicious, but the traffic does not prove any damage)", findings(warnings, "yellow")),
+    ...section("Database guarantees",
+      debts.map((each) => `${guarantees[each.verdict]} ${each.promise}: ${each.sentence}`)),
+    ...section("Assertions", claims.map(({ claim, result, found }) => `${marks[result]} ${claim}: ${found}`)),
+    ...section("Notes", remarks),
   ];
   const ends = {
     passed: paint("passed", "green"), failed: paint("FAILED", "red"), none: paint("no verdict", "yellow"),
   };
   const seen = sight.calls === 0 ? [] : lines;
-  return `${[...seen, "", `${drill.name}: ${ends[outcome]}${why === null ? "" : `. ${why}`}`].join("\n")}\n`;
+  const end = `${drill.name}: ${ends[outcome]}${why === null ? "" : `. ${why}`}`;
+  return `${[...seen, "", `Seed: ${seed}`, end].join("\n")}\n`;
 }
 
-function sightLines({ sight }: DrillVerdict): readonly string[] {
-  const { calls, failed, retried, outages, recoveryMs, before, during, after } = sight;
+function sightLines(verdict: DrillVerdict): readonly string[] {
+  const { calls, failed, retried, outages, before, during, after } = verdict.sight;
   const table = (name: string, { calls: count, medianMs, p99Ms, longestMs }: Latency): string =>
-    `  ${name.padEnd(8)}${String(count).padStart(7)} ${[medianMs, p99Ms, longestMs].map(padded).join("")}`;
+    `${name.padEnd(8)}${String(count).padStart(7)} ${[medianMs, p99Ms, longestMs].map(padded).join("")}`;
   return [
-    `  ${calls} calls: ${failed} failed for good, ${retried} were tried more than once.`,
-    ...outages.map(({ table: name, ms }) => `  ${name} was out for ${durationText(ms)}.`),
-    recoveryMs === null ? "  It had not recovered when the drill ended."
-      : `  It recovered ${durationText(recoveryMs)} after the last fault had ended.`,
-    `  ${"".padEnd(8)}${"calls".padStart(7)} ${["median", "99%", "longest"].map((name) => name.padStart(9)).join("")}`,
+    `${calls} calls: ${failed} failed after retries, ${retried} were retried.`,
+    ...outages.map(({ table: name, ms }) => `${name} was out for ${durationText(ms)}.`),
+    ...recoveryText(verdict),
+    `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "longest"].map((name) => name.padStart(9)).join("")}`,
     table("before", before), table("during", during), table("after", after),
   ];
 }

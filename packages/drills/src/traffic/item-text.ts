@@ -29,7 +29,7 @@ function joined(members: readonly string[]): ItemText {
   return members.length === 0 ? "an empty item" : members.join(separator);
 }
 
-function valueText(value: AttributeValue): string {
+export function valueText(value: AttributeValue): string {
   switch (value.type) {
     case "N": return value.value;
     case "S": return JSON.stringify(value.value);

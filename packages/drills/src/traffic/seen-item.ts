@@ -5,9 +5,15 @@ import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ItemRead } from "./item-histories.ts";
 
 const nothing: Item = new Map();
+const itemByRead = new WeakMap<ItemRead, Item | undefined>();
 
 /** Undefined when the answer was not kept, or shows several items. */
-export function seenItem({ request, part }: ItemRead): Item | undefined {
+export function seenItem(read: ItemRead): Item | undefined {
+  if (!itemByRead.has(read)) itemByRead.set(read, parseSeen(read));
+  return itemByRead.get(read);
+}
+
+function parseSeen({ request, part }: ItemRead): Item | undefined {
   if (request.output === undefined) return undefined;
   const answer = JSON.parse(request.output) as {
     readonly Item?: JsonObject;

@@ -3,9 +3,13 @@
 // ever read what a write without an answer would have left.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
+import type { Bindings } from "@azimuth/expression/bindings.ts";
+import { resolvePath, samePath } from "@azimuth/expression/document-path.ts";
+import { forEachOperand, type PathOperand, type UpdateAction } from "@azimuth/expression/syntax-tree.ts";
 import { compileAnyUpdate } from "@azimuth/expression/update.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import { bindPlaceholders, type CarriedPlaceholders } from "@azimuth/operations/request/expressions.ts";
+import type { Understood } from "./understood.ts";
 
 const none: Item = new Map();
 
@@ -27,9 +31,48 @@ export function assignedBy(command: WriteCommand): Item {
 
 /** Names of top-level attributes; undefined: the whole item. */
 export function changedBy(command: WriteCommand): ReadonlySet<string> | undefined {
+  return attributesOf(command, () => true);
+}
+
+/** As `changedBy`, but without sets that only gain or lose given members, which overwrites nothing. */
+export function replacedBy(command: WriteCommand): ReadonlySet<string> | undefined {
+  return attributesOf(command, (action) => action.kind === "REMOVE" ||
+    (action.kind === "SET" && !(action.value.kind === "function" && action.value.name === "if_not_exists")));
+}
+
+/** Returns the top-level attributes that change again each time the write is repeated. */
+export function accumulatedBy(command: WriteCommand): readonly string[] {
+  return [...attributesOf(command, addsToItself) ?? []].sort();
+}
+
+/** Writes that the same line of a program makes have the same shape. */
+export function writeShape({ request, parts }: Understood): string {
+  const texts =
+    parts.map(({ table, command }) => [table.name, command.operation, command["update"], command["condition"]]);
+  return JSON.stringify([request.operation, ...new Set(texts.map((text) => text.join(" ")))]);
+}
+
+function attributesOf(
+  command: WriteCommand, isWanted: (action: UpdateAction, bindings: Bindings) => boolean,
+): ReadonlySet<string> | undefined {
   const text = command["update"];
   if (command.operation !== "UpdateItem" || typeof text !== "string") return undefined;
-  const { names } = bindPlaceholders(command as Partial<CarriedPlaceholders>);
-  return new Set(compileAnyUpdate(text).actions.map(({ path: { elements: [name = ""] } }) =>
-    names.get(String(name)) ?? String(name)));
+  const bindings = bindPlaceholders(command as Partial<CarriedPlaceholders>);
+  return new Set(compileAnyUpdate(text).actions.filter((action) => isWanted(action, bindings))
+    .map(({ path: { elements: [name = ""] } }) => bindings.names.get(String(name)) ?? String(name)));
+}
+
+function addsToItself(action: UpdateAction, bindings: Bindings): boolean {
+  // An element that is added to a set again changes nothing.
+  if (action.kind === "ADD") return bindings.values.get(action.value.name)?.type === "N";
+  if (action.kind !== "SET") return false;
+  const { path, value } = action;
+  const isTarget = (other: PathOperand): boolean => samePath(resolvePath(path, bindings), resolvePath(other, bindings));
+  const operands = value.kind === "arithmetic" ? [value.left, value.right]
+    : value.kind === "function" && value.name === "list_append" ? value.operands : [];
+  let isFound = false;
+  for (const operand of operands) {
+    forEachOperand(operand, (part) => void (isFound ||= part.kind === "path" && isTarget(part)));
+  }
+  return isFound;
 }

@@ -56,6 +56,10 @@ export function isThrottled(error: string | null): boolean {
  * the answer was lost, or came too late.
  */
 export function wasDoneUnheard(request: RequestRecord, next: RequestRecord | undefined): boolean {
-  if (next === undefined || request.error !== null) return false;
-  return request.status === 200 || request.disturbance === "lost";
+  return next !== undefined && wasApplied(request);
+}
+
+/** Whether the request succeeded in the router, also if its response was lost or its client had gone. */
+export function wasApplied({ status, error }: RequestRecord): boolean {
+  return error === null && (status === 200 || status === 0);
 }

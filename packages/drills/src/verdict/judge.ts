@@ -1,30 +1,38 @@
 // Makes the verdict of a drill from its traffic: what the application saw, what it probably got wrong, what the
 // database owed, and what was claimed.
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { ApplicationResult } from "../application.ts";
 import type { Drill } from "../drill.ts";
 import type { DrillDoors } from "../drill-doors.ts";
 import type { TimedEvent } from "../drill-events.ts";
 import type { DrillVerdict, StruckFault } from "../drill-verdict.ts";
+import type { LoggedFault } from "../fault-log.ts";
 import type { LoadAudit } from "../load/load.ts";
 import { ServiceClient } from "../load/service-client.ts";
 import { findMistakes } from "../mistakes/find-mistakes.ts";
-import type { Mistake } from "../mistakes/mistake.ts";
-import type { Debt } from "../owed/debt.ts";
+import { isIgnored } from "../mistakes/group-mistakes.ts";
 import { judgeDebts } from "../owed/judge-debts.ts";
 import { chaptersOf } from "../traffic/chapters.ts";
 import { readTraffic, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf } from "./calls.ts";
-import { judgeClaim, type JudgedClaim } from "./claims.ts";
+import { judgeClaim, judged, judgeExit, type Evidence, type JudgedClaim } from "./claims.ts";
+import { countTouched } from "./fault-effects.ts";
 import { describeTables, judgeName, readWrittenItems } from "./look-at-data.ts";
 import { describeMoments } from "./moments.ts";
 import { durationText } from "../file/duration.ts";
 import { describeOverload } from "./too-busy.ts";
-import { describeSight, type DrillTimes } from "./what-it-saw.ts";
+import type { DrillTimes } from "./drill-times.ts";
+import { describeSight } from "./what-it-saw.ts";
 
 export interface Trial {
   readonly drill: Drill;
   readonly traffic: TrafficReader;
-  readonly faults: readonly StruckFault[];
+  readonly seed: number;
+  readonly faults: readonly LoggedFault[];
+  readonly application: ApplicationResult | null;
+  /** A test or a person decides how long the faults last. */
+  readonly isOpenEnded: boolean;
   readonly events: readonly TimedEvent[];
   readonly remarks: readonly string[];
   readonly times: DrillTimes;
@@ -37,48 +45,84 @@ export interface Trial {
 const lookingMsMax = 30_000;
 
 export async function judge(doors: DrillDoors, trial: Trial): Promise<DrillVerdict> {
-  const { drill, traffic, faults, events, audit } = trial;
+  const { drill, traffic, events, application, seed } = trial;
   // Somebody may break things by hand long after the steady time.
-  const faultsBegan = faults.length === 0 ? trial.times.faultsBegan : Math.min(...faults.map(({ began }) => began));
+  const faultsBegan = trial.faults[0]?.began ?? trial.times.faultsBegan;
   const times = { ...trial.times, faultsBegan };
   await traffic.readToEnd();
   const records = [...traffic.requests];
   const calls = callsOf(records).filter(({ began }) => began >= times.began);
-  const sight = describeSight(calls, times, traffic.unserved);
-  const why = trial.why ?? nothingToJudge(traffic, sight.calls);
-  const claims: JudgedClaim[] = [];
-  let mistakes: readonly Mistake[] = [];
-  let debts: readonly Debt[] = [];
-  const gaps: string[] = [];
-  if (why === undefined) {
-    const client = new ServiceClient(doors, doors.service, judgeName);
-    const until = doors.clock.now() + lookingMsMax;
-    const { found: tables, gaps: undescribed } = await describeTables(client, records, until);
-    mistakes = findMistakes(
-      ...chaptersOf(records, traffic.gaps).map((chapter) => readTraffic(chapter, tables, times.ended)),
-    );
-    const { gaps: unread } = await readWrittenItems(client, records, tables, until);
-    gaps.push(...undescribed, ...unread);
-    await traffic.read();
-    const chapters = chaptersOf(traffic.requests, traffic.gaps).map((chapter) => readTraffic(chapter, tables));
-    debts = judgeDebts(chapters, traffic.clockErrorMs);
-    gaps.push(...describeBlindness(chapters));
-    for (const claim of drill.claims) {
-      claims.push(await judgeClaim(claim, { sight, calls, mistakes }, client, doors.runCommand));
-    }
-    if (audit !== undefined) {
-      const { holds, sentence } = audit;
-      claims.push({ claim: `the books of the load ${drill.load?.name} are right`, holds, found: sentence });
-    }
-  }
-  const hasPassed = claims.every(({ holds }) => holds) && debts.every(({ verdict }) => verdict !== "broken");
+  const hasFinished = application?.code === 0 && application.exitedAt !== null &&
+    (drill.mayExit === true || application.exitedAt < faultsBegan);
+  const expectsTraffic = trial.faults.length > 0 && !hasFinished && (!trial.isOpenEnded || drill.steadyMs > 0);
+  const sight = describeSight(calls, times, traffic.unserved, expectsTraffic);
+  const unjudged = trial.why ?? nothingToJudge(traffic, sight.calls);
+  const { mistakes, warnings, debts, claims, touched, remarks } = unjudged === undefined
+    ? await examine(doors, trial, { records, calls, sight, times }) : unexamined;
+  const faults = trial.faults.map(({ fault, processes, began, ended }, at): StruckFault =>
+    ({ fault, processes, began, ended, touched: touched[at] ?? null }));
+  const hasFailedClaim = claims.some(({ result }) => result === "failed");
+  const hasFailed = hasFailedClaim || debts.some(({ verdict }) => verdict === "broken");
+  const why = unjudged ?? (hasFailed ? undefined : untestedText(faults, claims));
   // A broken promise of the database is one on any machine.
-  const overload = claims.every(({ holds }) => holds) ? undefined : describeOverload(calls, faultsBegan);
+  const overload = hasFailedClaim ? describeOverload(calls, faultsBegan) : undefined;
   return {
-    version: 1, drill, outcome: why !== undefined ? "none" : hasPassed ? "passed" : "failed", why: why ?? null,
-    times, faults, sight, mistakes, debts, claims, moments: describeMoments(calls, times), events,
-    remarks: [...trial.remarks, ...limitsOf(traffic), ...gaps, ...(overload === undefined ? [] : [overload])],
+    version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
+    times, faults, sight, mistakes, warnings, debts, claims, application, events,
+    moments: describeMoments(calls, times),
+    remarks: [...trial.remarks, ...limitsOf(traffic), ...remarks, ...(overload === undefined ? [] : [overload])],
   };
+}
+
+interface Examination extends Pick<DrillVerdict, "mistakes" | "warnings" | "debts" | "claims" | "remarks"> {
+  /** For each fault, how many requests it touched. */
+  readonly touched: readonly number[];
+}
+
+const unexamined: Examination = { mistakes: [], warnings: [], debts: [], claims: [], touched: [], remarks: [] };
+
+async function examine(
+  doors: DrillDoors, { drill, traffic, faults, audit, application }: Trial,
+  { records, ...seen }: Pick<Evidence, "calls" | "sight" | "times"> & { readonly records: readonly RequestRecord[] },
+): Promise<Examination> {
+  const client = new ServiceClient(doors, doors.service, judgeName);
+  const until = doors.clock.now() + lookingMsMax;
+  const { found: tables, gaps: undescribed } = await describeTables(client, records, until);
+  const watched = chaptersOf(records, traffic.gaps).map((chapter) => readTraffic(chapter, tables, seen.times.ended));
+  const all = findMistakes(...watched);
+  const findings = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
+  const { gaps: unread } = await readWrittenItems(client, records, tables, until);
+  await traffic.read();
+  const chapters = chaptersOf(traffic.requests, traffic.gaps).map((chapter) => readTraffic(chapter, tables));
+  const evidence: Evidence = {
+    ...seen, hasFaults: faults.length > 0,
+    mistakes: findings.filter(({ level }) => level === "error"),
+    warnings: findings.filter(({ level }) => level === "warning"),
+    analysed: watched.flatMap(({ requests }) => requests)
+      .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
+  };
+  const claims = application === null ? [] : [judgeExit(application, drill.mayExit === true, seen.times)];
+  for (const claim of drill.claims) claims.push(await judgeClaim(claim, evidence, client, doors.runCommand));
+  if (audit !== undefined) {
+    claims.push(judged(`the books of the load ${drill.load?.name} are right`, audit.holds, audit.sentence));
+  }
+  const ignored = all.length - findings.length;
+  return {
+    mistakes: evidence.mistakes, warnings: evidence.warnings, claims, debts: judgeDebts(chapters, traffic.clockErrorMs),
+    touched: faults.map((fault) => countTouched(fault, { requests: records, tables })),
+    remarks: [
+      ...undescribed, ...unread, ...describeBlindness(chapters),
+      ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
+    ],
+  };
+}
+
+function untestedText(faults: readonly StruckFault[], claims: readonly JudgedClaim[]): string | undefined {
+  const untested = [
+    ...faults.filter(({ touched }) => touched === 0).map(({ fault }) => `the fault "${fault}" touched no request`),
+    ...claims.filter(({ result }) => result === "untested").map(({ claim, found }) => `"${claim}" (${found})`),
+  ];
+  return untested.length === 0 ? undefined : `Untested: ${untested.join("; ")}.`;
 }
 
 function nothingToJudge({ hasAnswered, requests }: TrafficReader, calls: number): string | undefined {

@@ -2,7 +2,7 @@
 // were repeated, and how long they took. The time line in the HTML report (report/timeline-svg.ts) shows this.
 import { isFailure, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
-import type { DrillTimes } from "./what-it-saw.ts";
+import type { DrillTimes } from "./drill-times.ts";
 
 export interface Moment {
   /** Milliseconds since 1970. */

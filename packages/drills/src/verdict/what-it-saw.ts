@@ -3,17 +3,9 @@
 // before.
 import { isFailure, type Call } from "./calls.ts";
 import type { Silence } from "../traffic-reader.ts";
+import type { DrillTimes } from "./drill-times.ts";
 import { percentileOf } from "./percentile.ts";
-
-/** Milliseconds since 1970. */
-export interface DrillTimes {
-  /** When the load was there and watching began. */
-  readonly began: number;
-  readonly faultsBegan: number;
-  /** When the last fault had ended. */
-  readonly faultsEnded: number;
-  readonly ended: number;
-}
+import { findReturn, findTrafficLosses, type TrafficLoss } from "./silence.ts";
 
 export interface Latency {
   readonly calls: number;
@@ -39,7 +31,9 @@ export interface Sight {
   readonly after: Latency;
   /** The longest of each table that had one, the longest first. */
   readonly outages: readonly Outage[];
-  /** From the end of the last fault; null when calls still failed or waited at the end. */
+  /** Traffic that stopped or collapsed, and did not return. */
+  readonly trafficLosses: readonly TrafficLoss[];
+  /** From the end of the last fault; null if calls still failed or waited at the end, or if no calls came. */
   readonly recoveryMs: number | null;
 }
 
@@ -51,15 +45,21 @@ const slowTimes = 5;
 /** So long without a bad call counts as recovered. */
 const quietMs = 1_000;
 
-/** `unserved`: when no router ran, so that requests reached nobody and are in no record. */
+/**
+ * `unserved`: when no router ran, so that requests reached nobody and are in no record. `expectsTraffic` is false if
+ * the application may end its work before the drill ends.
+ */
 export function describeSight(
-  calls: readonly Call[], times: DrillTimes, unserved: readonly Silence[] = [],
+  calls: readonly Call[], times: DrillTimes, unserved: readonly Silence[] = [], expectsTraffic = true,
 ): Sight {
   const seen = calls.filter(({ began }) => began >= times.began && began <= times.ended);
   // A call that was under way when the fault struck may have felt it.
   const before = seen.filter(({ ended }) => ended < times.faultsBegan);
   const after = seen.filter(({ began }) => began >= times.faultsEnded);
   const others = new Set([...before, ...after]);
+  const trafficLosses = expectsTraffic ? findTrafficLosses(seen, times) : [];
+  const silentMs = (expectsTraffic ? findReturn(seen, times) ?? 0 : 0) - times.faultsEnded;
+  const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times);
   return {
     calls: seen.length,
     failed: seen.filter(({ outcome }) => outcome === "failed").length,
@@ -68,7 +68,8 @@ export function describeSight(
     during: latencyOf(seen.filter((call) => !others.has(call))),
     after: latencyOf(after),
     outages: findOutages(seen, unserved),
-    recoveryMs: recoveryOf(seen, before, times),
+    trafficLosses,
+    recoveryMs: recoveryMs === null ? null : Math.max(recoveryMs, silentMs),
   };
 }
 

@@ -1,0 +1,119 @@
+// Runs `azimuth explore`: shows progress and findings as they come, prints the summary and writes the reports. Ctrl-C
+// ends the search, and what was found is still reported.
+import { join, resolve } from "node:path";
+import { durationText } from "@azimuth/drills/file/duration.ts";
+import { ExploreError } from "@azimuth/explore/explore-error.ts";
+import type { ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
+import { explore } from "@azimuth/explore/explore.ts";
+import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
+import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
+import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
+import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
+import { commandText, type Environment } from "@azimuth/operator/programs/program.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { onInterrupt } from "../terminal/on-interrupt.ts";
+import type { ExploreCommand } from "./explore-command-line.ts";
+import { realExploreDeps } from "./real-explore-deps.ts";
+
+export interface ExploreTerminal {
+  readonly surroundings: Surroundings;
+  readonly environment: Environment;
+  readonly print: (text: string) => void;
+  /** Writes one sentence to standard error. */
+  readonly tell: (sentence: string) => void;
+  readonly colour: boolean;
+  /** The width of the terminal; undefined if the output is not one. */
+  readonly columns: number | undefined;
+}
+
+type Search = Extract<ExploreCommand, { readonly kind: "explore" }>;
+
+const barWidth = 20;
+/** Without a terminal, progress is printed this often. */
+const progressEveryMs = 15_000;
+
+/** Returns the exit code. */
+export async function runExploreCommand(terminal: ExploreTerminal, command: Search): Promise<number> {
+  const { surroundings, environment, print, tell, colour } = terminal;
+  const { options } = command;
+  const textOptions: TextOptions = { colour, replayCommand: (id) => replayCommand(surroundings, options, id) };
+  const progress = progressLine(terminal);
+  const interrupt = new AbortController();
+  const forget = onInterrupt(() => interrupt.abort());
+  const deps = realExploreDeps(environment);
+  const report = await explore(deps, {
+    ...options, cwd: surroundings.folder, env: environment, signal: interrupt.signal, isInteractive: true,
+    onProgress(state) {
+      if (options.replay === undefined || state.phase !== "search") return progress.show(state);
+      progress.clear();
+      print(`Replaying ${options.replay}\n`);
+    },
+    onFinding(finding) {
+      progress.clear();
+      if (!finding.isAccepted) print(`\n${findingText(finding, textOptions)}`);
+    },
+  }).finally(forget);
+  progress.clear();
+  if (report.coverage.length > 0 || report.findings.length > 0) {
+    const shown = options.replay === undefined ? report : { ...report, masked: [], notes: [] };
+    print(`\n${summaryText(shown, textOptions)}`);
+  }
+  if (report.error !== null) tell(report.error);
+  if (options.accept === true && report.error === null) {
+    print(`The differences are recorded in ${options.acceptedFile ?? acceptedFileDefault}.\n`);
+  }
+  try {
+    const files = reportFiles(command, report, textOptions);
+    for (const [file, text] of files) deps.writeFile(resolve(surroundings.folder, file), text);
+    if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
+  } catch (error) {
+    if (!(error instanceof ExploreError)) throw error;
+    tell(error.message);
+    return report.exitCode === 0 ? 2 : report.exitCode;
+  }
+  return report.exitCode;
+}
+
+/** A replay, and a search that never ran its command, write only the files that were asked for. */
+function reportFiles({ options, reports, files }: Search, report: ExploreReport, text: TextOptions) {
+  const folder = reports ?? (options.replay === undefined && report.runs > 0 ? "explore-reports" : undefined);
+  const place = (given: string | undefined, name: string): string | undefined =>
+    given ?? (folder === undefined ? undefined : join(folder, name));
+  return [
+    [place(files.html, "explore.html"), exploreHtml(report, text)],
+    [place(files.json, "explore.json"), `${JSON.stringify(report, undefined, 2)}\n`],
+    [place(files.junit, "explore.xml"), exploreJunit(report, text)],
+  ].filter((entry): entry is [string, string] => entry[0] !== undefined);
+}
+
+function replayCommand({ line, defaultData }: Surroundings, options: Search["options"], id: string): string {
+  const { setup, check, setupEachRun, timeoutMs, command } = options;
+  const words = [
+    "--replay", id, ...(setup === undefined ? [] : ["--setup", setup]),
+    ...(check === undefined ? [] : ["--check", check]),
+    ...(setupEachRun === true ? ["--setup-each-run"] : []),
+    ...(timeoutMs === undefined ? [] : ["--timeout", `${timeoutMs}ms`]),
+    "--", ...(typeof command === "string" ? [command] : command),
+  ];
+  return line(`explore ${commandText(words)}`, defaultData);
+}
+
+function progressLine({ print, columns }: ExploreTerminal) {
+  const erase = columns === undefined ? "" : "\r\u001b[K";
+  let printedAt = -Infinity;
+  return {
+    clear: (): void => print(erase),
+    show({ phase, activity, done, total, remainingMs }: ExploreProgress): void {
+      const filled = Math.round((barWidth * done) / Math.max(1, total));
+      const left = remainingMs === null ? ""
+        : `, about ${durationText(Math.max(1_000, Math.round(remainingMs / 1_000) * 1_000))} left`;
+      const line = phase === "search"
+        ? `[${"#".repeat(filled)}${"-".repeat(barWidth - filled)}] ${done}/${total}${left}: ${activity}`
+        : `Preparing: ${activity}`;
+      if (columns !== undefined) return print(`${erase}${line.slice(0, columns - 1)}`);
+      if (phase !== "search" || performance.now() - printedAt < progressEveryMs) return;
+      printedAt = performance.now();
+      print(`${line}\n`);
+    },
+  };
+}

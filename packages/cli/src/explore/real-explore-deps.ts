@@ -1,0 +1,38 @@
+// The real dependencies of fault search, for the command line and the library.
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
+import { ExploreError } from "@azimuth/explore/explore-error.ts";
+import { startRealProxy } from "@azimuth/explore/real-proxy.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import type { Environment } from "@azimuth/operator/programs/program.ts";
+import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
+import { startCluster } from "../start-cluster.ts";
+
+const dayMs = 86_400_000;
+
+export function realExploreDeps(environment: Environment): ExploreDeps {
+  const region = environment["AWS_REGION"] || environment["AWS_DEFAULT_REGION"] || "us-east-1";
+  return {
+    clock: createRealClock(),
+    startProgram: startRealProgram,
+    startProxy: startRealProxy,
+    startCluster: () => startCluster({ auth: false, record: false, reads: "kind", ttlSweepMs: dayMs, region })
+      .catch((error: Error) => {
+        throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
+      }),
+    readFile: (path) => withPath(path, () => (existsSync(path) ? readFileSync(path, "utf8") : undefined)),
+    writeFile: (path, text) => withPath(path, () => {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+    }),
+  };
+}
+
+function withPath<Result>(path: string, access: () => Result): Result {
+  try {
+    return access();
+  } catch (error) {
+    throw new ExploreError(`${path} cannot be used: ${(error as Error).message}.`);
+  }
+}

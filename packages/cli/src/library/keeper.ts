@@ -1,0 +1,79 @@
+// The library's side of a keeper process (keep-cluster.ts). The keeper gets requests as lines of JSON, and ends its
+// cluster or its search when the pipe to it closes, however the caller ended.
+import { spawn, type ChildProcess } from "node:child_process";
+import type { Socket } from "node:net";
+import { compileCache, programWords } from "../installation.ts";
+
+export interface Keeper {
+  ask(verb: string, value: unknown): Promise<unknown>;
+  /** Resolves when the cluster has ended; then the keeper does. */
+  end(): Promise<void>;
+}
+
+interface Waiting {
+  resolve(value: unknown): void;
+  reject(error: Error): void;
+}
+
+const errorCharactersMax = 4_000;
+
+/** `onEvent` receives what the keeper sends without being asked. */
+export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
+  // What watches or instruments the test is not meant for the cluster.
+  const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...environment } = process.env;
+  const child = spawn(process.execPath, [...programWords("keep-cluster")], {
+    env: { ...environment, ...compileCache }, detached: true, stdio: ["pipe", "pipe", "pipe"],
+  });
+  const waiting = new Map<number, Waiting>();
+  let asked = 0;
+  let errors = "";
+  const fail = (reason: string): void => {
+    const error = new Error(`The cluster ended: ${reason}${errors === "" ? "" : `\n${errors}`}`);
+    for (const { reject } of waiting.values()) reject(error);
+    waiting.clear();
+  };
+  readLines(child.stdout, (line) => {
+    const { id, value, error } = JSON.parse(line) as { readonly id?: number; value?: unknown; error?: string };
+    if (id === undefined) return onEvent?.(value);
+    const waiter = waiting.get(id);
+    waiting.delete(id);
+    if (waiting.size === 0) hold(child, false);
+    if (error === undefined) waiter?.resolve(value);
+    else waiter?.reject(new Error(error));
+  });
+  child.stderr.on("data", (chunk) => (errors = `${errors}${chunk}`.slice(-errorCharactersMax)));
+  child.stdin.on("error", () => undefined);
+  child.once("error", (error) => fail(error.message));
+  child.once("close", (code, signal) => fail(signal ?? `code ${code}`));
+  const ask = (verb: string, value: unknown): Promise<unknown> => new Promise((resolve, reject) => {
+    if (!child.stdin.writable) return reject(new Error("The cluster has ended."));
+    const id = ++asked;
+    waiting.set(id, { resolve, reject });
+    hold(child, true);
+    child.stdin.write(`${JSON.stringify({ id, verb, value })}\n`);
+  });
+  return {
+    ask,
+    async end() {
+      await ask("stop", undefined);
+      child.stdin.end();
+    },
+  };
+}
+
+/** Whether the keeper keeps this process alive: only while something is asked of it. */
+function hold(child: ChildProcess, isHeld: boolean): void {
+  for (const one of [child, child.stdin, child.stdout, child.stderr] as (ChildProcess | Socket)[]) {
+    if (isHeld) one.ref();
+    else one.unref();
+  }
+}
+
+function readLines(stream: NodeJS.ReadableStream, each: (line: string) => void): void {
+  let rest = "";
+  stream.setEncoding("utf8").on("data", (text: string) => {
+    const lines = `${rest}${text}`.split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) each(line);
+  });
+}

@@ -1,0 +1,88 @@
+// Runs the user's application for a drill: its setup, the application itself until the drill ends, and a shutdown that
+// is graceful first. It keeps the output for the report.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import {
+  commandText, exitText, lastLines, type CommandLine, type ProgramExit, type RunningProgram,
+} from "@azimuth/operator/programs/program.ts";
+import { LoadError } from "./load/load.ts";
+import { Ending, sleep } from "./sleep.ts";
+
+export type StartApplication = (command: CommandLine) => RunningProgram;
+
+export interface ApplicationResult {
+  readonly command: string;
+  /** When it exited by itself, in milliseconds since 1970; null if it ran until the drill stopped it. */
+  readonly exitedAt: number | null;
+  readonly code: number | null;
+  readonly signal: string | null;
+  /** The last lines of its standard output and standard error. */
+  readonly output: string;
+}
+
+const outputLines = 200;
+const errorLines = 20;
+/** The application has this long to exit after SIGTERM. */
+const shutdownMs = 10_000;
+
+/** Throws a LoadError if the setup fails. The caller kills what the setup left running when the drill ends. */
+export async function runSetup(program: RunningProgram, command: string, ending: Ending): Promise<void> {
+  const forget = ending.onEnd(() => program.signal("SIGKILL"));
+  const exit = await program.exit;
+  forget();
+  if (exit.code !== 0 && !ending.isOver) throw failure(`the setup \`${command}\` ${exitText(exit)}`, exit.output);
+}
+
+export class Application {
+  readonly #clock: Clock;
+  readonly #command: string;
+  readonly #program: RunningProgram;
+  #exited: { readonly at: number; readonly exit: ProgramExit } | undefined;
+  #isStopping = false;
+
+  /** `onExit` is told in a sentence if the application exits by itself. */
+  constructor(clock: Clock, start: StartApplication, command: CommandLine, onExit: (sentence: string) => void) {
+    this.#clock = clock;
+    this.#command = commandText(command);
+    this.#program = start(command);
+    void this.#program.exit.then((exit) => {
+      if (this.#isStopping) return;
+      this.#exited = { at: clock.wallNow(), exit };
+      onExit(`The application ${exitText(exit)}.`);
+    });
+  }
+
+  /** Resolves when `hasRequest` says so. Throws a LoadError if the application exits first, or stays silent. */
+  async untilFirstRequest(hasRequest: () => Promise<boolean>, waitMsMax: number, ending: Ending): Promise<void> {
+    const giveUpAt = this.#clock.now() + waitMsMax;
+    while (!ending.isOver) {
+      const exit = this.#exited?.exit;
+      if (await hasRequest()) return;
+      if (exit !== undefined) {
+        throw failure(`\`${this.#command}\` ${exitText(exit)} before it read or wrote an item`, exit.output);
+      }
+      if (this.#clock.now() > giveUpAt) {
+        throw new LoadError(`\`${this.#command}\` read and wrote no item within ${waitMsMax / 1_000} s; its AWS SDK ` +
+          "must take the endpoint from AWS_ENDPOINT_URL_DYNAMODB");
+      }
+      await sleep(this.#clock, 100, ending);
+    }
+  }
+
+  async stop(): Promise<ApplicationResult> {
+    this.#isStopping = true;
+    const exited = new Ending();
+    void this.#program.exit.then(() => exited.end());
+    this.#program.signal("SIGTERM");
+    await sleep(this.#clock, shutdownMs, exited);
+    this.#program.signal("SIGKILL");
+    const { code, signal, output } = await this.#program.exit;
+    return {
+      command: this.#command, exitedAt: this.#exited?.at ?? null, code, signal, output: lastLines(output, outputLines),
+    };
+  }
+}
+
+function failure(sentence: string, output: string): LoadError {
+  const lines = lastLines(output, errorLines);
+  return new LoadError(lines === "" ? sentence : `${sentence}:\n${lines}`);
+}

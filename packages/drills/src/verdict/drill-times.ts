@@ -1,0 +1,10 @@
+// The phases of a drill, in milliseconds since 1970.
+
+export interface DrillTimes {
+  /** When the load was there and watching began. */
+  readonly began: number;
+  readonly faultsBegan: number;
+  /** When the last fault had ended. */
+  readonly faultsEnded: number;
+  readonly ended: number;
+}

@@ -1,0 +1,43 @@
+// Counts the requests that each fault of a drill touched. A fault that touched none has tested nothing.
+import type { Fault } from "@azimuth/faults/fault.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { LoggedFault } from "../fault-log.ts";
+
+export interface EffectEvidence {
+  readonly requests: readonly RequestRecord[];
+  readonly tables: ReadonlyMap<string, TableDefinition>;
+}
+
+/** A fault is noted as ended a little before its effect is gone. */
+const slackMs = 250;
+/** A router that is down records nothing, so the traffic of this time before the fault stands in for its own. */
+const beforeRouterMs = 2_000;
+const writing = /^(PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Execute\w+|BatchExecuteStatement)$/;
+const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
+
+export function countTouched({ spec, processes, began, until }: LoggedFault, evidence: EffectEvidence): number {
+  const stopsRouter = /^(kill|stop|restart|pause)$/.test(spec.kind) &&
+    processes.some((name) => name.startsWith("router"));
+  const from = stopsRouter ? began - beforeRouterMs : began;
+  return evidence.requests.filter((request) =>
+    request.ended >= from && request.began <= until + slackMs && touches(spec, request, evidence)).length;
+}
+
+function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidence): boolean {
+  const { operation, input = "" } = request;
+  switch (fault.kind) {
+    case "answers":
+      return request.disturbance === fault.disturbance && (fault.operation ?? operation) === operation &&
+        (fault.table === undefined || request.tables.includes(fault.table));
+    case "stale-reads":
+      return reading.test(operation) && !/"ConsistentRead":\s*true/.test(input);
+    case "index-lag":
+      return writing.test(operation) &&
+        request.tables.some((name) => tables.get(name)?.indexes?.some(({ kind }) => kind === "global") ?? true);
+    case "slow-disk": case "full-disk": case "failed-sync":
+      return writing.test(operation);
+    default:
+      return true;
+  }
+}

@@ -1,0 +1,89 @@
+// Detects traffic that stopped or collapsed and did not return. An application that has died makes no failing calls, so
+// only its missing calls show that it has not recovered. The yardstick is its own traffic before the faults.
+import type { Call } from "./calls.ts";
+import type { DrillTimes } from "./drill-times.ts";
+
+export interface TrafficLoss {
+  /** "collapsed": calls still come, at less than a third of their rate before the faults. */
+  readonly kind: "stopped" | "collapsed";
+  /** Null if it concerns all of the application's traffic. */
+  readonly table: string | null;
+  /** When the loss began, in milliseconds since 1970. */
+  readonly since: number;
+  /** When the last call ended. */
+  readonly lastHeard: number;
+  /** Calls per second before the faults, and at the end. */
+  readonly rateBefore: number;
+  readonly rateAfter: number;
+}
+
+/** A pause is silence if it is this long, and several times the longest pause before the faults. */
+const silenceMsMin = 1_500;
+const silenceTimes = 3;
+const collapsedShare = 1 / 3;
+/** A lower rate says nothing unless at least this many calls were expected. */
+const expectedCallsMin = 10;
+/** A table with fewer calls before the faults has no regular traffic of its own. */
+const tableCallsMin = 6;
+
+/** `calls` are in the order in which they began. */
+export function findTrafficLosses(calls: readonly Call[], times: DrillTimes): readonly TrafficLoss[] {
+  const whole = lossOf(calls, times, null);
+  if (whole !== undefined) return [whole];
+  return [...new Set(calls.flatMap(({ tables }) => tables))].flatMap((table) => {
+    const own = calls.filter(({ tables }) => tables.includes(table));
+    const before = own.filter(({ began }) => began < times.faultsBegan);
+    // A table that was only used at the start has not gone silent because of a fault.
+    const isRegular = before.length >= tableCallsMin &&
+      (before.at(-1) as Call).began > (times.began + times.faultsBegan) / 2;
+    return (isRegular ? lossOf(own, times, table) : undefined) ?? [];
+  });
+}
+
+/** Returns when traffic came back after a silence that reached past the faults; undefined if there was none. */
+export function findReturn(calls: readonly Call[], times: DrillTimes): number | undefined {
+  const limitMs = silenceMsOf(calls, times);
+  return pausesOf(calls).find(({ from, until }) =>
+    until > times.faultsEnded && from < times.faultsEnded && until - from > limitMs)?.until;
+}
+
+function lossOf(calls: readonly Call[], times: DrillTimes, table: string | null): TrafficLoss | undefined {
+  const { began, faultsBegan, faultsEnded, ended } = times;
+  if (calls.length === 0) return undefined;
+  const lastHeard = calls.reduce((latest, call) => Math.max(latest, call.ended), -Infinity);
+  const rateIn = (from: number, until: number): number =>
+    (1_000 * calls.filter((call) => call.began >= from && call.began < until).length) / Math.max(1, until - from);
+  // The lower half counts, because an application may begin with a burst, or begin late.
+  const middle = (began + faultsBegan) / 2;
+  const rateBefore = Math.min(rateIn(began, middle) || Infinity, rateIn(middle, faultsBegan));
+  if (ended - lastHeard > silenceMsOf(calls, times)) {
+    return { kind: "stopped", table, since: lastHeard, lastHeard, rateBefore, rateAfter: 0 };
+  }
+  const tail = (faultsEnded + ended) / 2;
+  const rateAfter = rateIn(tail, ended);
+  const spanMs = ended - tail;
+  // Traffic that comes in bursts may have none in a short span.
+  const isMeasurable = (rateBefore * spanMs) / 1_000 >= expectedCallsMin && spanMs >= silenceMsOf(calls, times) / 2;
+  if (!isMeasurable || rateAfter >= collapsedShare * rateBefore) return undefined;
+  let since = tail;
+  while (since - spanMs >= faultsBegan && rateIn(since - spanMs, since) < collapsedShare * rateBefore) since -= spanMs;
+  return { kind: "collapsed", table, since, lastHeard, rateBefore, rateAfter };
+}
+
+function silenceMsOf(calls: readonly Call[], { began, faultsBegan }: DrillTimes): number {
+  const before = calls.filter((call) => call.began < faultsBegan);
+  // With a single call before the faults, the application's period is at least as long as that time.
+  const pauses = before.length === 1 ? [{ from: began, until: faultsBegan }]
+    : pausesOf(before.length > 1 ? before : calls);
+  return pauses.reduce((ms, { from, until }) => Math.max(ms, silenceTimes * (until - from)), silenceMsMin);
+}
+
+/** Returns the times between calls in which none was under way. */
+function pausesOf(calls: readonly Call[]): readonly { readonly from: number; readonly until: number }[] {
+  let from = Infinity;
+  return calls.flatMap(({ began, ended }, at) => {
+    const pause = began > from ? [{ from, until: began }] : [];
+    from = at === 0 ? ended : Math.max(from, ended);
+    return pause;
+  });
+}

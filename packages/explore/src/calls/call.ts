@@ -1,0 +1,63 @@
+// A call of the program under test: one SDK invocation with all its attempts, as the proxy saw it.
+import type { Table } from "../data/database.ts";
+import { canonical, type Item, type Json } from "../data/item.ts";
+
+/** "definition" creates, alters or deletes a table. "other" neither reads nor writes items. */
+export type Access = "read" | "write" | "definition" | "other";
+
+/**
+ * Identifies a call across runs. The shape is a digest of the operation, the tables and the expressions, without any
+ * value. The occurrence counts the calls of that shape in one run, from 1.
+ */
+export interface CallName {
+  readonly operation: string;
+  readonly shape: string;
+  readonly occurrence: number;
+}
+
+/** Whether a shape identifies tables by name, or by key schema because their names are random. */
+export type TableNaming = "name" | "schema";
+
+export interface Call {
+  /** The position in its run, from 0. */
+  readonly index: number;
+  readonly operation: string;
+  readonly access: Access;
+  readonly request: Json;
+  readonly names: Readonly<Record<TableNaming, CallName>>;
+  readonly tableNames: readonly string[];
+  /** The tables among `tableNames` that exist. */
+  readonly tables: readonly Table[];
+  /** Undefined if the request does not name its items by key. */
+  readonly items: readonly { readonly table: string; readonly key: Item }[] | undefined;
+  /** Times are by the monotonic clock. */
+  readonly began: number;
+  ended: number;
+  /** Another call was waiting for its response when this one arrived. */
+  readonly overlaps: Call | undefined;
+  /** What happened to each attempt, in words. */
+  readonly attempts: string[];
+  /** The last successful response of the cluster. */
+  response: Json | undefined;
+  /** Whether the program received a response other than an injected error. */
+  isAnswered: boolean;
+  /** Expired items were removed from one of its tables just before it. */
+  followsExpiry: boolean;
+}
+
+export function nameText({ operation, shape, occurrence }: CallName): string {
+  return `${operation}.${shape}.${occurrence}`;
+}
+
+export function isItemCall({ access }: Call): boolean {
+  return access === "read" || access === "write";
+}
+
+/** Whether the two calls may concern the same item. */
+export function mayShareItem(one: Call, other: Call): boolean {
+  if (one.items === undefined || other.items === undefined) {
+    return one.tableNames.some((name) => other.tableNames.includes(name));
+  }
+  const own = new Set(one.items.map(({ table, key }) => `${table} ${canonical(key)}`));
+  return other.items.some(({ table, key }) => own.has(`${table} ${canonical(key)}`));
+}

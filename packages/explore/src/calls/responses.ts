@@ -1,0 +1,45 @@
+// Reads and builds HTTP responses in DynamoDB's form, for the faults that the proxy injects.
+import { isJson, type Json } from "../data/item.ts";
+import type { HttpResponse } from "../explore-deps.ts";
+import { objectsIn } from "./request-parts.ts";
+
+export function parseJson(body: Buffer): Json | undefined {
+  try {
+    const value: unknown = JSON.parse(body.toString());
+    return isJson(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the document of a successful response. */
+export function resultOf({ status, body }: HttpResponse): Json | undefined {
+  return status === 200 ? parseJson(body) : undefined;
+}
+
+export function jsonResponse(document: Json, status = 200): HttpResponse {
+  const headers = { "content-type": "application/x-amz-json-1.0", "x-amzn-requestid": "INJECTED" };
+  return { status, headers, body: Buffer.from(JSON.stringify(document)) };
+}
+
+export function errorResponse(status: number, type: string, members: Json): HttpResponse {
+  return jsonResponse({ __type: `com.amazonaws.dynamodb.v20120810#${type}`, ...members }, status);
+}
+
+/** For example "ok", "3 items, more to come" or "TransactionCanceledException [None, ConditionalCheckFailed]". */
+export function responseText(operation: string, status: number, document: Json = {}): string {
+  if (status !== 200) {
+    const reasons = objectsIn(document["CancellationReasons"]).map(({ Code }) => Code);
+    const type = String(document["__type"] ?? `HTTP ${status}`).split("#").at(-1) as string;
+    return reasons.length === 0 ? type : `${type} [${reasons.join(", ")}]`;
+  }
+  if (operation === "GetItem") return document["Item"] === undefined ? "no item" : "1 item";
+  const list = document["Items"] ?? document["Records"];
+  if (Array.isArray(list) && (list.length > 0 || operation !== "ExecuteStatement")) {
+    const more = (document["LastEvaluatedKey"] ?? document["NextToken"]) === undefined ? "" : ", more to come";
+    return `${list.length} ${operation === "GetRecords" ? "record" : "item"}${list.length === 1 ? "" : "s"}${more}`;
+  }
+  const unprocessed = ["UnprocessedItems", "UnprocessedKeys"].find((name) =>
+    isJson(document[name]) && Object.keys(document[name]).length > 0);
+  return unprocessed === undefined ? "ok" : `ok, with ${unprocessed}`;
+}

@@ -1,0 +1,31 @@
+// Validates the options of a search, for the command line and the library alike.
+import { ExploreError } from "./explore-error.ts";
+import type { ExploreOptions } from "./explore-types.ts";
+import { faultKinds, parsePlanId } from "./faults/fault-catalog.ts";
+
+/** Each job has its own cluster of about 260 MB. */
+const jobsMax = 32;
+const timerMsMax = 2 ** 31 - 1;
+
+/** Throws an ExploreError of one sentence. */
+export function checkOptions({ command, jobs = 1, budgetMs, timeoutMs, faults = faultKinds, replay }: ExploreOptions) {
+  const words: readonly unknown[] = Array.isArray(command) ? command : [command];
+  if (words.length === 0 || words[0] === "" || words.some((word) => typeof word !== "string")) {
+    throw new ExploreError("The command must be a string or a list of strings, and must not be empty.");
+  }
+  if (!Number.isInteger(jobs) || jobs < 1 || jobs > jobsMax) {
+    throw new ExploreError(`The number of jobs must be a whole number from 1 to ${jobsMax}.`);
+  }
+  for (const [name, ms] of [["budget", budgetMs], ["timeout", timeoutMs]] as const) {
+    if (ms !== undefined && !(ms > 0 && ms <= timerMsMax)) {
+      throw new ExploreError(`The ${name} must be longer than 0 and at most 24 days.`);
+    }
+  }
+  const unknown = faults.find((kind) => !faultKinds.includes(kind));
+  if (unknown !== undefined) {
+    throw new ExploreError(`There is no fault "${unknown}"; there are ${faultKinds.join(", ")}.`);
+  }
+  if (replay !== undefined && parsePlanId(replay) === undefined) {
+    throw new ExploreError(`"${replay}" is not the id of a finding; an id looks like lost-response.PutItem.3f2a9c.1.`);
+  }
+}

@@ -1,0 +1,142 @@
+// Decides whether the data after a run differs from the data after the reference runs.
+//
+// The changes of a run are reduced to features: how often each masked item occurs, how many items each table gained,
+// how often each value occurs, and how much each numeric attribute changed in total. A feature that has the same value
+// in all reference runs must have that value in every run. For a deterministic program this is plain equality. For a
+// concurrent one it accepts any winner, but not two winners or a lost increment.
+import type { Change } from "../data/change-tracker.ts";
+import { canonical, itemText, type Item } from "../data/item.ts";
+import type { ExploreItemChange } from "../explore-types.ts";
+import { Masks, wildcard, type MaskOptions } from "./masks.ts";
+
+export interface DataComparison {
+  /** The features that differ. The list is empty if the data is as expected. */
+  readonly anomalies: readonly string[];
+  /** Version numbers and similar counters that are higher than expected. They are not anomalies. */
+  readonly higherCounters: readonly string[];
+}
+
+export interface ItemDifference extends ExploreItemChange {
+  /** The top-level attributes that differ, as "Table.attribute", or "Table" for a whole item. */
+  readonly attributes: readonly string[];
+}
+
+type Features = ReadonlyMap<string, number>;
+
+/** Sums are compared to this many digits, because their terms are added in varying order. */
+const sumDigits = 13;
+
+export class DataModel {
+  readonly masks: Masks;
+  readonly options: MaskOptions;
+  readonly references: readonly (readonly Change[])[];
+  readonly #features: readonly Features[];
+  /** Whether an item that no reference run has is an anomaly. It is not if a program's items vary at random. */
+  readonly #isClosed: boolean;
+
+  constructor(references: readonly (readonly Change[])[], options: MaskOptions) {
+    this.references = references;
+    this.options = options;
+    this.masks = new Masks(references, options);
+    this.#features = references.map((changes) => this.#featuresOf(changes));
+    const items = this.#features.map((features) => [...features].filter(([name]) => name.startsWith("item")).sort());
+    this.#isClosed = options.workers > 1 || new Set(items.map((each) => each.join())).size === 1;
+  }
+
+  /** False if the reference runs differ in more than masked values, so that only some features can be compared. */
+  get isExact(): boolean {
+    return this.#isClosed;
+  }
+
+  compare(changes: readonly Change[]): DataComparison {
+    const found = this.#featuresOf(changes);
+    const [anomalies, higherCounters]: [string[], string[]] = [[], []];
+    for (const name of new Set([found, ...this.#features].flatMap((features) => [...features.keys()]))) {
+      const value = found.get(name) ?? 0;
+      const expected = this.#features.map((features) => features.get(name) ?? 0);
+      if (expected.some((each) => each !== expected[0]) || value === expected[0]) continue;
+      if (name.startsWith("counter ") && value > (expected[0] as number)) {
+        higherCounters.push(this.masks.pathText(name.slice("counter ".length)));
+      } else if (this.#isClosed || this.#features[0]?.has(name) === true || /^(count|sum)/.test(name)) {
+        anomalies.push(name);
+      }
+    }
+    return { anomalies, higherCounters };
+  }
+
+  /** Lists the items that differ from those of the most similar reference run. */
+  differences(changes: readonly Change[]): readonly ItemDifference[] {
+    const all = this.references.map((reference) => this.#differences(reference, changes));
+    return all.toSorted((one, other) => one.length - other.length)[0] ?? [];
+  }
+
+  /** Returns the changes whose masked item occurs in no reference run. */
+  unexpected(changes: readonly Change[]): readonly Change[] {
+    return changes.filter((change) => !this.#features.some((features) => features.has(this.#itemFeature(change))));
+  }
+
+  #itemFeature(change: Change): string {
+    const pattern = canonical(this.masks.pattern(change, change.after ?? change.key));
+    return `item ${this.masks.tableId(change)} ${change.after === undefined ? "deleted" : "written"} ${pattern}`;
+  }
+
+  #featuresOf(changes: readonly Change[]): Features {
+    const { masks } = this;
+    const features = new Map<string, number>();
+    const add = (name: string, amount: number): void => void features.set(name, (features.get(name) ?? 0) + amount);
+    for (const change of changes) {
+      const { before, after } = change;
+      add(this.#itemFeature(change), 1);
+      add(`count ${masks.tableId(change)}`, Number(after !== undefined) - Number(before !== undefined));
+      for (const [item, sign] of [[after, 1], [before, -1]] as const) {
+        for (const leaf of masks.leaves(change, item)) {
+          const isCounter = masks.isCounter(leaf);
+          // The clock can make a sum of timestamps equal in the reference runs by chance.
+          const isAmount = leaf.type === "N" && Math.abs(Number(leaf.text)) < 1e9;
+          if (isAmount) add(`${isCounter ? "counter" : "sum"} ${leaf.path}`, sign * Number(leaf.text));
+          if (sign === 1 && !isCounter) add(`value ${leaf.path} ${masks.masked(leaf)}`, 1);
+        }
+      }
+    }
+    return new Map([...features].map(([name, value]) => [name, Number(value.toPrecision(sumDigits))]));
+  }
+
+  #differences(reference: readonly Change[], changes: readonly Change[]): readonly ItemDifference[] {
+    const { masks } = this;
+    const show = (change: Change, item: Item | undefined): Item | undefined => item && masks.shown(change, item);
+    const keyText = (change: Change): string => `${masks.tableId(change)} ${canonical(show(change, change.key))}`;
+    const text = (change: Change): string => `${keyText(change)} ${canonical(show(change, change.after))}`;
+    const [missing, extra] = [without(reference, changes, text), without(changes, reference, text)];
+    const extraByKey = Map.groupBy(extra, keyText);
+    const pairs = missing.map((change) => [change, extraByKey.get(keyText(change))?.shift()] as const);
+    return [...pairs, ...[...extraByKey.values()].flat().map((change) => [undefined, change] as const)]
+      .map(([one, other]) => {
+        const change = (other ?? one) as Change;
+        // An item that one of the runs did not change is as the setup left it.
+        const expected = show(change, one === undefined ? change.before : one.after);
+        const found = show(change, other === undefined ? change.before : other.after);
+        const table = masks.pathText(masks.tableId(change));
+        const names = expected === undefined || found === undefined ? [] : Object.keys({ ...expected, ...found })
+          .filter((name) => canonical({ name: expected[name] ?? {} }) !== canonical({ name: found[name] ?? {} }));
+        const shown = (item: Item | undefined) => (item === undefined ? null : itemText(item, change.table.keyNames));
+        const owner = change.table.name === table ? table : wildcard;
+        return {
+          table: change.table.name, expected: shown(expected), found: shown(found),
+          attributes: names.length === 0 ? [owner] : names.map((name) => `${owner}.${name}`),
+        };
+      });
+  }
+}
+
+/** The multiset difference of two lists. */
+export function without<Entry>(
+  all: readonly Entry[], others: readonly Entry[], text: (entry: Entry) => string,
+): readonly Entry[] {
+  const left = new Map([...Map.groupBy(others, text)].map(([key, { length }]) => [key, length]));
+  return all.filter((entry) => {
+    const key = text(entry);
+    const count = left.get(key) ?? 0;
+    left.set(key, count - 1);
+    return count <= 0;
+  });
+}

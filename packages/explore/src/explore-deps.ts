@@ -1,0 +1,52 @@
+// The dependencies of fault search: a clock, child processes, HTTP and temporary clusters. The command line supplies
+// the real ones.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { StartProgram } from "@azimuth/operator/programs/program.ts";
+
+export type Headers = Readonly<Record<string, string | string[] | undefined>>;
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly headers: Headers;
+  readonly body: Buffer;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly body: Buffer;
+}
+
+/** "reset" closes the connection without a response. */
+export type Reply = HttpResponse | "reset";
+
+export type SendRequest = (request: HttpRequest) => Promise<HttpResponse>;
+
+export interface Proxy {
+  /** The address that the program is given. */
+  readonly endpoint: string;
+  /** Sends a request to the cluster behind the proxy. */
+  readonly send: SendRequest;
+  close(): Promise<void>;
+}
+
+/** A cluster that accepts unsigned requests, has no stale reads and removes no expired items by itself. */
+export interface TemporaryCluster {
+  readonly endpoint: string;
+  readonly region: string;
+  delay(target: string, ms: number): Promise<void>;
+  kill(target: string): Promise<void>;
+  heal(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export interface ExploreDeps {
+  readonly clock: Clock;
+  readonly startProgram: StartProgram;
+  startCluster(): Promise<TemporaryCluster>;
+  startProxy(upstream: string, handle: (request: HttpRequest) => Promise<Reply>): Promise<Proxy>;
+  /** Returns undefined if there is no such file. */
+  readFile(path: string): string | undefined;
+  writeFile(path: string, text: string): void;
+}

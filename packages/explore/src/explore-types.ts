@@ -1,0 +1,136 @@
+// The public types of fault search: its options, its progress and its report. The JSON report is an ExploreReport. This
+// file imports nothing, because it is copied into the declarations of the npm package.
+
+export type ExploreFaultKind =
+  | "lost-response" | "lost-responses" | "errors" | "throttling" | "kill" | "partial-batch" | "partial-batches"
+  | "short-page" | "empty-page" | "stale-read" | "conflict" | "hold" | "duplicate-records" | "expired-item"
+  | "early-expiry" | "failover";
+
+export interface ExploreOptions {
+  /** The program under test: an executable with its arguments, or a command line for the shell. */
+  readonly command: string | readonly string[];
+  /** A shell command that creates the tables and their first items. */
+  readonly setup?: string | undefined;
+  /** A shell command that exits with 0 if the data is correct. */
+  readonly check?: string | undefined;
+  /** Runs `setup` before every run instead of restoring its result, for programs that keep state in files. */
+  readonly setupEachRun?: boolean | undefined;
+  /** The working directory of the three commands; the current one by default. */
+  readonly cwd?: string | undefined;
+  /** The environment of the three commands, before the AWS variables are set; that of this process by default. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Stops the search after this time, and reports the remaining faults as untested. */
+  readonly budgetMs?: number | undefined;
+  /** How many runs happen at the same time, each on its own cluster; 1 by default. */
+  readonly jobs?: number | undefined;
+  /** A run hangs if it has not exited this long after its fault; 30 s plus five clean runs by default. */
+  readonly timeoutMs?: number | undefined;
+  /** Tries only these kinds of fault; all by default. */
+  readonly faults?: readonly ExploreFaultKind[] | undefined;
+  /** Repeats only the run of the finding with this id. */
+  readonly replay?: string | undefined;
+  /** Records the differences that are found in `acceptedFile`. */
+  readonly accept?: boolean | undefined;
+  /** The file of accepted differences, relative to `cwd`; azimuth-accepted.json by default. */
+  readonly acceptedFile?: string | undefined;
+  /** Receives each finding as soon as a second run has confirmed it. */
+  readonly onFinding?: ((finding: ExploreFinding) => void) | undefined;
+  readonly onProgress?: ((progress: ExploreProgress) => void) | undefined;
+  /** Stops the search. The report then has what was found so far. */
+  readonly signal?: { readonly aborted: boolean; addEventListener(type: "abort", listener: () => void): void };
+}
+
+export interface ExploreProgress {
+  readonly phase: "starting" | "baseline" | "search";
+  /** What happens now, for example "lost-response at UpdateItem on Orders". */
+  readonly activity: string;
+  readonly done: number;
+  /** This number grows when error handling makes new calls. */
+  readonly total: number;
+  readonly remainingMs: number | null;
+}
+
+export interface ExploreCall {
+  /** The position in its run, from 1. */
+  readonly number: number;
+  /** For example "UpdateItem on Accounts". */
+  readonly title: string;
+  /** Keys and expressions, with the placeholders replaced by their values. */
+  readonly details: readonly string[];
+  /** What happened to each attempt, for example "applied, response lost". */
+  readonly attempts: readonly string[];
+}
+
+export interface ExploreItemChange {
+  readonly table: string;
+  /** The item after a clean run; null if there is none. `*` stands for a value that differs between clean runs. */
+  readonly expected: string | null;
+  readonly found: string | null;
+}
+
+export type ExploreSymptom =
+  | "check-failed" | "hang" | "data-differs" | "output-differs" | "command-failed" | "not-recoverable";
+
+export interface ExploreFinding {
+  /** The argument of `--replay`. */
+  readonly id: string;
+  readonly level: "violation" | "difference";
+  readonly symptom: ExploreSymptom;
+  /** One sentence that says what went wrong. */
+  readonly summary: string;
+  /** This list is empty if the finding needs no fault. */
+  readonly faults: readonly {
+    readonly kind: ExploreFaultKind;
+    readonly description: string;
+    readonly call: ExploreCall;
+  }[];
+  /** The first calls after the first fault. */
+  readonly following: readonly ExploreCall[];
+  readonly followingCount: number;
+  readonly items: readonly ExploreItemChange[];
+  readonly itemCount: number;
+  /** Lines of standard output that only the clean runs printed, and lines that only this run printed. */
+  readonly lines: { readonly expected: readonly string[]; readonly found: readonly string[] };
+  /** The end of the command's output. */
+  readonly output: string;
+  /** The end of the check's output, if the check failed. */
+  readonly checkOutput: string | null;
+  readonly fix: string;
+  /** The ids of other runs in which a fault at such a call had the same effect. */
+  readonly sameEffect: readonly string[];
+  /** Identifies the finding in the file of accepted differences. */
+  readonly key: string;
+  readonly isAccepted: boolean;
+}
+
+export interface ExploreAttempt {
+  readonly id: string;
+  readonly faults: readonly ExploreFaultKind[];
+  readonly result: "passed" | "clean-failure" | "set-aside" | "violation" | "difference" | "untested";
+  /** Why the fault is untested, or what was set aside. */
+  readonly reason: string | null;
+}
+
+export interface ExploreReport {
+  readonly version: 1;
+  readonly command: string;
+  /** "error": the search could not run, or it ended before it had tested anything. */
+  readonly outcome: "passed" | "violations" | "differences" | "error";
+  readonly exitCode: 0 | 1 | 2 | 3;
+  readonly error: string | null;
+  readonly stopped: "budget" | "interrupt" | null;
+  readonly findings: readonly ExploreFinding[];
+  /** Each call of a clean run, with the faults that were planned for it. */
+  readonly coverage: readonly { readonly call: ExploreCall; readonly attempts: readonly ExploreAttempt[] }[];
+  /** Values that were left out of the comparison, because they differ between clean runs. */
+  readonly masked: readonly string[];
+  /** How the search was adapted to the program, and what it could not judge. */
+  readonly notes: readonly string[];
+  /** How often the command was started. */
+  readonly runs: number;
+  readonly durationMs: number;
+  /** The time spent in the user's three commands, summed over all jobs. */
+  readonly commandMs: number;
+  /** The time spent on resets, snapshots and comparisons, summed over all jobs. */
+  readonly overheadMs: number;
+}

@@ -1,0 +1,228 @@
+// Fault search: runs a user's command again and again on a temporary cluster, each time with one fault at one call, and
+// compares the outcomes with those of clean runs.
+//
+//   sandbox/  a cluster, a proxy that names each call, and the reset between runs
+//   faults/   what the proxy can do to a call
+//   compare/  whether data and output differ from the reference runs
+//   search/   the baseline, the plan of runs, their judgement and confirmation
+//   report/   the result as text, HTML and JUnit XML
+import { resolve } from "node:path";
+import { Ending } from "@azimuth/drills/sleep.ts";
+import { commandText, type Environment } from "@azimuth/operator/programs/program.ts";
+import { describeCall } from "./calls/describe-call.ts";
+import { checkOptions } from "./check-options.ts";
+import type { ExploreDeps } from "./explore-deps.ts";
+import { ExploreError, SearchStopped } from "./explore-error.ts";
+import type { ExploreFinding, ExploreOptions, ExploreProgress, ExploreReport } from "./explore-types.ts";
+import { faultKinds, parsePlanId, type RunPlan } from "./faults/fault-catalog.ts";
+import { coverageOf, maskedOf, notesOf, outcomeOf } from "./report/build-report.ts";
+import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
+import { acceptedFileDefault, acceptedText, parseAccepted, type AcceptedEntry } from "./search/accepted-file.ts";
+import type { Baseline } from "./search/baseline.ts";
+import { describeFinding } from "./search/finding.ts";
+import { measureBaseline } from "./search/measure-baseline.ts";
+import { replay, replayOnce, usesDebugger } from "./search/replay.ts";
+import { Runner, type Mode } from "./search/runner.ts";
+import { BaselineOutdated, Search } from "./search/search.ts";
+
+export interface ExploreRequest extends ExploreOptions {
+  readonly cwd: string;
+  readonly env: Environment;
+  /** A replay shows the command's output and gives it the terminal's input. */
+  readonly isInteractive?: boolean;
+  /** A replay starts the command only once and without a time limit, as for a debugger. */
+  readonly debug?: boolean;
+}
+
+/** Resolves when the clusters and all processes of the command have ended. A search that cannot run has an `error`. */
+export function explore(deps: ExploreDeps, request: ExploreRequest): Promise<ExploreReport> {
+  return new Exploration(deps, request).run();
+}
+
+class Exploration {
+  readonly #deps: ExploreDeps;
+  readonly #request: ExploreRequest;
+  readonly #stopping = new Ending();
+  readonly #sandboxes: Promise<Sandbox>[] = [];
+  readonly #times = { commandMs: 0, overheadMs: 0 };
+  readonly #counts = { runs: 0 };
+  readonly #notes: string[] = [];
+  /** Findings that do not belong to the current search. */
+  readonly #findings: ExploreFinding[] = [];
+  #coverage: ExploreReport["coverage"] = [];
+  #accepted: readonly AcceptedEntry[] = [];
+  #baseline: Baseline | undefined;
+  #search: Search | undefined;
+  #stopped: ExploreReport["stopped"] = null;
+
+  constructor(deps: ExploreDeps, request: ExploreRequest) {
+    this.#deps = deps;
+    this.#request = request;
+  }
+
+  async run(): Promise<ExploreReport> {
+    const { clock } = this.#deps;
+    const { budgetMs, signal } = this.#request;
+    const began = clock.now();
+    let [error, budget]: [string | null, { cancel(): void } | undefined] = [null, undefined];
+    signal?.addEventListener("abort", () => this.#stop("interrupt"));
+    if (signal?.aborted === true) this.#stop("interrupt");
+    try {
+      checkOptions(this.#request);
+      if (budgetMs !== undefined) budget = clock.after(budgetMs, () => this.#stop("budget"));
+      await this.#explore();
+    } catch (thrown) {
+      if (thrown instanceof ExploreError) error = thrown.message;
+      else if (!(thrown instanceof SearchStopped)) error = `The search failed: ${(thrown as Error).stack ?? thrown}`;
+    } finally {
+      budget?.cancel();
+      this.#stopping.end();
+      await Promise.allSettled(this.#sandboxes.map(async (sandbox) => (await sandbox).close()));
+    }
+    return this.#report(error, clock.now() - began);
+  }
+
+  async #explore(): Promise<void> {
+    const { replay: id, setupEachRun = false, acceptedFile = acceptedFileDefault } = this.#request;
+    this.#accepted = parseAccepted(this.#deps.readFile(this.#acceptedPath), acceptedFile);
+    this.#progress("starting", "starting a temporary cluster");
+    const runner = await this.#openRunner();
+    const mode: Mode = { runsSetup: setupEachRun, removesExpired: true };
+    if (id !== undefined) return this.#replay(runner, mode, parsePlanId(id) as RunPlan);
+    try {
+      await this.#searchWith(runner, mode);
+    } catch (error) {
+      if (!(error instanceof BaselineOutdated)) throw error;
+      // The setup may have written timestamps, such as a lease, that have grown old during the search.
+      if (this.#request.setup === undefined || this.#baseline?.profile.mode.runsSetup === true) throw unstable();
+      await this.#searchWith(runner, { ...mode, runsSetup: true }).catch((again: unknown) => {
+        throw again instanceof BaselineOutdated ? unstable() : again;
+      });
+    }
+  }
+
+  async #measure(runner: Runner, mode: Mode): Promise<Baseline | undefined> {
+    const measured = await measureBaseline(runner, mode, (activity) => this.#progress("baseline", activity));
+    if (measured.kind === "baseline") return (this.#baseline = measured.baseline);
+    const { execution, check } = measured.outcome;
+    const finding = describeFinding({ faults: [], isSerial: false }, { execution, faults: [], untested: undefined }, {
+      result: "violation", symptom: "check-failed", items: [], ...(check === undefined ? {} : { check }),
+      summary: "The check passes before the command and fails after it, without any fault.",
+    }, "name");
+    this.#add({ ...finding, fix: "Fix the command or the check first. Faults are tried once a clean run passes." });
+    return undefined;
+  }
+
+  async #searchWith(runner: Runner, mode: Mode): Promise<void> {
+    const { clock } = this.#deps;
+    const { faults = faultKinds, jobs = 1, onFinding } = this.#request;
+    const baseline = await this.#measure(runner, mode);
+    if (baseline === undefined) return;
+    const earlier = this.#search?.findings ?? [];
+    this.#findings.push(...earlier);
+    const began = clock.now();
+    const search: Search = new Search(baseline, faults, {
+      isAccepted: (key) => this.#accepted.some((entry) => entry.key === key),
+      onFinding: (finding) => (earlier.some(({ key }) => key === finding.key) ? undefined : onFinding?.(finding)),
+      onRun: (activity) => {
+        const [done, { total }] = [search.attempts.size, search];
+        const runMs = done < 2 * jobs ? (1.5 * baseline.cleanMs) / jobs : (clock.now() - began) / done;
+        this.#progress("search", activity, { done, total, remainingMs: Math.round((total - done) * runMs) });
+      },
+    });
+    this.#search = search;
+    const helpers = Array.from({ length: Math.min(jobs, search.total) - 1 }, () => this.#addJob(search, runner));
+    const results = await Promise.allSettled([search.work(runner), ...helpers].map((job) =>
+      job.catch((error: unknown) => {
+        search.abandon();
+        throw error;
+      })));
+    for (const result of results) if (result.status === "rejected") throw result.reason;
+  }
+
+  async #addJob(search: Search, first: Runner): Promise<void> {
+    const runner = await this.#openRunner();
+    runner.sandbox.adopt(first.sandbox);
+    await search.control(runner).catch((error: unknown) => {
+      throw error instanceof BaselineOutdated ? new ExploreError("The command fails or changes its outcome when " +
+        "several copies run at once, probably because they share a file or a port. Run it without --jobs.") : error;
+    });
+    await search.work(runner);
+  }
+
+  async #replay(runner: Runner, mode: Mode, plan: RunPlan): Promise<void> {
+    const { env, debug = false, isInteractive = false, replay: id = "" } = this.#request;
+    const isDebugging = debug || usesDebugger(runner, env);
+    const baseline = isDebugging ? undefined : await this.#measure(runner, mode);
+    if (baseline === undefined && !isDebugging) return;
+    this.#progress("search", `replaying ${id}`, { done: 0, total: 1, remainingMs: null });
+    const { finding, trial: { injection, judgement } } = await (baseline === undefined
+      ? replayOnce(runner, mode, plan, isInteractive) : replay(runner, baseline, plan, isInteractive));
+    const reason = "reason" in judgement ? judgement.reason : null;
+    const attempts = [{ id, faults: plan.faults.map(({ kind }) => kind), result: judgement.result, reason }];
+    const [call = injection.execution.calls[0]] = injection.faults.map((fault) => fault.call);
+    this.#coverage = call === undefined ? [] : [{ call: describeCall(call), attempts }];
+    if (finding !== undefined) this.#add(finding);
+  }
+
+  async #openRunner(): Promise<Runner> {
+    const { command, setup, check, cwd: folder, env: environment, timeoutMs } = this.#request;
+    const opening =
+      Sandbox.open(this.#deps, { folder, environment, setup, stopping: this.#stopping, times: this.#times });
+    this.#sandboxes.push(opening);
+    const settings = { command, check, hasSetup: setup !== undefined, timeoutMs, counts: this.#counts };
+    return new Runner(this.#deps.clock, await opening, settings);
+  }
+
+  #report(failure: string | null, durationMs: number): ExploreReport {
+    const { command, accept = false, faults, replay: id, check, env } = this.#request;
+    const [search, baseline, stopped] = [this.#search, this.#baseline, this.#stopped];
+    const pending = stopped === "budget" ? "the budget ran out" : "the search ended early";
+    const coverage = search === undefined ? this.#coverage : coverageOf(search, pending);
+    const isTested = coverage.some(({ attempts }) => attempts.some(({ result }) => result !== "untested"));
+    let findings = [...new Map([...this.#findings, ...search?.findings ?? []].map((each) => [each.key, each])).values()]
+      .sort((one, other) => Number(other.level === "violation") - Number(one.level === "violation"));
+    const error = failure ?? (stopped === "interrupt" ? "The search was interrupted."
+      : isTested || findings.length > 0 ? null
+        : stopped === "budget" ? "The budget ran out before any fault was tried." : "No fault applied to any call.");
+    if (accept && error === null) {
+      const isComplete = stopped === null && faults === undefined && id === undefined;
+      this.#deps.writeFile(this.#acceptedPath,
+        acceptedText(this.#accepted, commandText(command), findings, isComplete));
+      findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
+    }
+    if (baseline !== undefined) this.#notes.push(...notesOf(baseline, check !== undefined));
+    if (baseline !== undefined && env["AWS_MAX_ATTEMPTS"] === undefined) {
+      this.#notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDK gives up quickly.`);
+    }
+    return {
+      version: 1, command: commandText(command), ...outcomeOf(findings, error), error, stopped, findings, coverage,
+      masked: baseline === undefined ? [] : maskedOf(baseline), notes: this.#notes, runs: this.#counts.runs,
+      durationMs: Math.round(durationMs), commandMs: Math.round(this.#times.commandMs),
+      overheadMs: Math.round(this.#times.overheadMs),
+    };
+  }
+
+  get #acceptedPath(): string {
+    return resolve(this.#request.cwd, this.#request.acceptedFile ?? acceptedFileDefault);
+  }
+
+  #add(finding: ExploreFinding): void {
+    this.#findings.push(finding);
+    this.#request.onFinding?.(finding);
+  }
+
+  #stop(reason: NonNullable<ExploreReport["stopped"]>): void {
+    if (!this.#stopping.isOver) this.#stopped = reason;
+    this.#stopping.end();
+  }
+
+  #progress(phase: ExploreProgress["phase"], activity: string, counts?: Omit<ExploreProgress, "phase" | "activity">) {
+    this.#request.onProgress?.({ phase, activity, done: 0, total: 0, remainingMs: null, ...counts });
+  }
+}
+
+function unstable(): ExploreError {
+  return new ExploreError("The command or the check began to fail without any fault. It is flaky, or it keeps state " +
+    "outside DynamoDB that --setup must reset.");
+}

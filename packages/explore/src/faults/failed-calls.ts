@@ -1,0 +1,146 @@
+// Faults that make one call fail or end the process: lost responses, server errors, throttling, a transaction conflict,
+// a kill after a write, and a leader failover.
+import { sleep } from "@azimuth/drills/sleep.ts";
+import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
+import { conflictRefusal } from "@azimuth/operations/transact-plan.ts";
+import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
+import { isItemCall, type Call } from "../calls/call.ts";
+import { partsOf } from "../calls/request-parts.ts";
+import { errorResponse, parseJson, responseText } from "../calls/responses.ts";
+import type { HttpResponse, Reply } from "../explore-deps.ts";
+import type { FaultDefinition } from "./fault.ts";
+
+const isWrite = ({ access }: Call): boolean => access === "write";
+const isTransaction = ({ operation }: Call): boolean => /^(Transact|ExecuteTransaction)/.test(operation);
+
+export const lostResponse: FaultDefinition = {
+  description: "the write is applied, its response is lost, and the SDK retries it",
+  visibility: "retry",
+  appliesTo: isWrite,
+  fix: retriedWriteFix,
+  inject: ({ isTarget, injected }) => async (call, next, attempt) => {
+    if (!isTarget(call) || attempt > 1) return next();
+    injected(call, `${outcomeText(call, await next())}, response lost`);
+    return "reset";
+  },
+};
+
+export const lostResponses: FaultDefinition = {
+  description: "the write is applied once, and the connection breaks on every attempt until the SDK gives up",
+  visibility: "error",
+  appliesTo: isWrite,
+  fix: (call) => (isTransaction(call)
+    ? "A call that fails may still have been applied. Create one ClientRequestToken for the whole operation and send " +
+      "it with every retry of your own; the SDK creates a new token for each call."
+    : "A call that fails may still have been applied. Before you retry or undo it, find out what happened: store a " +
+      "unique operation id with the write, and make the retry or the compensation conditional on that id."),
+  inject: ({ isTarget, injected }) => async (call, next, attempt) => {
+    if (!isTarget(call)) return next();
+    injected(call, attempt === 1 ? `${outcomeText(call, await next())}, response lost` : "connection reset");
+    return "reset";
+  },
+};
+
+export const errors = failingEveryAttempt("InternalServerError", () =>
+  errorResponse(500, "InternalServerError", { message: "Internal server error" }));
+
+export const throttling = failingEveryAttempt("ProvisionedThroughputExceededException", () => {
+  const { type, message } = throughputExceeded();
+  return errorResponse(400, type, { message });
+});
+
+export const kill: FaultDefinition = {
+  description: "the write is applied, and the process is killed before it sees the response",
+  visibility: "error",
+  appliesTo: isWrite,
+  fix: () => "Put writes that belong together into one TransactWriteItems, including the marker or checkpoint that " +
+    "records them as done. If that is impossible, make each step idempotent so that the next run completes the " +
+    "rest. Give every lock an expiry.",
+  inject: (context) => async (call, next) => {
+    if (!context.isTarget(call)) return next();
+    const reply = await next();
+    context.kill();
+    context.injected(call, `${outcomeText(call, reply)}, then the process was killed`);
+    return "reset";
+  },
+};
+
+export const conflict: FaultDefinition = {
+  description: "the call is rejected once, because another transaction holds one of its items",
+  visibility: "error",
+  appliesTo: (call, calls) => isTransaction(call) || (/^(Put|Update|Delete)Item$/.test(call.operation) &&
+    calls.some((other) => isTransaction(other) && other.tableNames.some((name) => call.tableNames.includes(name)))),
+  fix: () => "Read CancellationReasons: only ConditionalCheckFailed means that a condition was false. The SDK does " +
+    "not retry TransactionConflict, so retry it with back-off, or report the failure.",
+  inject: ({ isTarget, injected }) => (call, next, attempt) => {
+    if (!isTarget(call) || attempt > 1) return next();
+    const response = conflictResponse(call);
+    injected(call, responseText(call.operation, response.status, parseJson(response.body)));
+    return Promise.resolve(response);
+  },
+};
+
+/** Every message of the leader takes this long, so the kill comes while the write is being replicated. */
+const leaderDelayMs = 40;
+const killAfterMs = 70;
+
+export const failover: FaultDefinition = {
+  description: "the node that leads the table loses power while it replicates the write",
+  visibility: "retry",
+  appliesTo: (call) => isWrite(call) && call.tables.length > 0,
+  fix: (call) => "A failover delays a call by about a second, and can make the SDK retry it. Allow for that in " +
+    `timeouts and leases. ${retriedWriteFix(call)}`,
+  inject: ({ isTarget, injected, cluster, clock }) => async (call, next, attempt) => {
+    if (!isTarget(call) || attempt > 1) return next();
+    const leader = `leader of ${call.tables[0]?.name}`;
+    await cluster.delay(leader, leaderDelayMs);
+    injected(call);
+    const [reply] = await Promise.all([next(), sleep(clock, killAfterMs).then(() => cluster.kill(leader))]);
+    injected(call);
+    return reply;
+  },
+};
+
+function failingEveryAttempt(error: string, respond: () => HttpResponse): FaultDefinition {
+  return {
+    description: `every attempt fails with ${error} until the SDK gives up; nothing is applied`,
+    visibility: "error",
+    appliesTo: isItemCall,
+    fix: (call) => (isWrite(call)
+      ? "Do not report success after a failed write, and do not take every error for a failed condition. Put writes " +
+        "that belong together into one TransactWriteItems, or make the next run complete what is missing."
+      : "A failed read does not mean that the item is absent. Let the error fail the operation, and release or " +
+        "undo what earlier writes have taken."),
+    inject: ({ isTarget, injected }) => (call, next) => {
+      if (!isTarget(call)) return next();
+      injected(call, error);
+      return Promise.resolve(respond());
+    },
+  };
+}
+
+function conflictResponse(call: Call): HttpResponse {
+  if (!isTransaction(call)) return errorResponse(400, conflictRefusal.type, { message: conflictRefusal.message });
+  const reasons = partsOf(call.operation, call.request).map((_, at) => (at === 0 ? conflictRefusal : undefined));
+  const { type, message, members } = transactionCancelled(reasons);
+  return errorResponse(400, type, { ...members, Message: message });
+}
+
+function outcomeText({ operation }: Call, reply: Reply): string {
+  if (reply === "reset") return "not sent";
+  return reply.status === 200 ? "applied" : responseText(operation, reply.status, parseJson(reply.body));
+}
+
+function retriedWriteFix({ operation, request, attempts }: Call): string {
+  if (attempts.some((attempt) => /ConditionalCheckFailed|DuplicateItem/.test(attempt))) {
+    return "The retry failed the condition because the first attempt had succeeded. Store a unique id of this " +
+      "operation in the item. When the condition fails, read the item (ReturnValuesOnConditionCheckFailure: " +
+      "ALL_OLD, or a consistent read), and treat your own id as success.";
+  }
+  if (request["ReturnValues"] === "ALL_OLD" || request["ReturnValues"] === "UPDATED_OLD") {
+    return "The retry returns what the first attempt wrote as the old item. Do not decide by the old item alone: " +
+      "store a unique id of this operation, and recognise it.";
+  }
+  return `${operation} is not idempotent here. Send the update in a TransactWriteItems, whose ClientRequestToken ` +
+    "makes a retry harmless, or record an operation id in the item and make the update conditional on its absence.";
+}

@@ -1,0 +1,65 @@
+// All kinds of fault that the search injects, and the ids that name a run by its faults.
+import { nameText, type CallName } from "../calls/call.ts";
+import type { ExploreFaultKind } from "../explore-types.ts";
+import { earlyExpiry, expiredItem } from "./expiry.ts";
+import { conflict, errors, failover, kill, lostResponse, lostResponses, throttling } from "./failed-calls.ts";
+import type { FaultDefinition } from "./fault.ts";
+import { duplicateRecords, emptyPage, shortPage } from "./pages.ts";
+import { partialBatch, partialBatches } from "./partial-batches.ts";
+import { hold } from "./scheduling.ts";
+import { staleRead } from "./stale-read.ts";
+
+/** The search tries the kinds in this order. The first ones apply to few calls and find the most per run. */
+export const faultCatalog: Readonly<Record<ExploreFaultKind, FaultDefinition>> = {
+  hold,
+  "partial-batch": partialBatch,
+  "short-page": shortPage,
+  "stale-read": staleRead,
+  "duplicate-records": duplicateRecords,
+  "expired-item": expiredItem,
+  "early-expiry": earlyExpiry,
+  "lost-response": lostResponse,
+  conflict,
+  kill,
+  "lost-responses": lostResponses,
+  errors,
+  "empty-page": emptyPage,
+  "partial-batches": partialBatches,
+  throttling,
+  failover,
+};
+
+export const faultKinds = Object.keys(faultCatalog) as readonly ExploreFaultKind[];
+
+export interface PlannedFault {
+  readonly kind: ExploreFaultKind;
+  readonly target: CallName;
+}
+
+export interface RunPlan {
+  readonly faults: readonly PlannedFault[];
+  /** Concurrent workers run one after the other, so that a known race does not blur the effect of the faults. */
+  readonly isSerial: boolean;
+}
+
+const noFault = "no-fault";
+const serial = "serial";
+const faultId = /^([a-z-]+)\.(\w+)\.([\da-f]+)\.(\d+)$/;
+
+/** For example "lost-response.UpdateItem.3f2a9c.1". The id is enough to repeat the run on another machine. */
+export function planId({ faults, isSerial }: RunPlan): string {
+  const parts = faults.map(({ kind, target }) => `${kind}.${nameText(target)}`);
+  return [...(parts.length === 0 ? [noFault] : parts), ...(isSerial ? [serial] : [])].join("+");
+}
+
+/** Returns undefined if the text is not an id. */
+export function parsePlanId(id: string): RunPlan | undefined {
+  const parts = id.trim().split("+");
+  const faults: PlannedFault[] = [];
+  for (const part of parts.filter((each) => each !== noFault && each !== serial)) {
+    const [, kind = "", operation = "", shape = "", occurrence] = faultId.exec(part) ?? [];
+    if (!Object.hasOwn(faultCatalog, kind)) return undefined;
+    faults.push({ kind: kind as ExploreFaultKind, target: { operation, shape, occurrence: Number(occurrence) } });
+  }
+  return { faults, isSerial: parts.includes(serial) };
+}

@@ -1,0 +1,132 @@
+// Faults that change how a read is divided into pages: a page that ends early, an empty page that is not the last, and
+// a batch of stream records that is delivered twice.
+import { withoutLiterals } from "../calls/call-shape.ts";
+import type { Call } from "../calls/call.ts";
+import { objectsIn } from "../calls/request-parts.ts";
+import { jsonResponse, resultOf } from "../calls/responses.ts";
+import { canonical, type Item, type Json } from "../data/item.ts";
+import type { Next } from "../sandbox/session.ts";
+import type { FaultDefinition } from "./fault.ts";
+
+/** A program that reads a fixed number of pages is wrong too, so the following pages are also short. */
+const shortPagesMax = 3;
+const partiqlWords = /^(and|between|in|begins_with|order|by|asc|desc)$/i;
+
+export const shortPage: FaultDefinition = {
+  description: "the page ends early, as it does when the items reach 1 MB",
+  visibility: "response",
+  appliesTo: (call, calls) => isRangeRead(call) && scannedCount(call.response) > 1 && !isTopN(call, calls),
+  fix: (call) => `Repeat the read until the response has no ${cursorNames(call).next}, or use the SDK's paginator. ` +
+    "A page with fewer items than Limit need not be the last.",
+  inject({ isTarget, injected, skipped }) {
+    let cursor: string | undefined;
+    let left = shortPagesMax;
+    return async (call, next) => {
+      const isNextPage = cursor !== undefined && cursorText(call.request[cursorNames(call).start]) === cursor;
+      if (left === 0 || !(isTarget(call) || isNextPage)) return next();
+      const count = scannedCount(await read(next, call.request));
+      if (count < 2 && !isNextPage) skipped("the page has fewer than two items");
+      if (count < 2) return next();
+      const page = await read(next, { ...call.request, Limit: Math.floor(count / 2) });
+      if (page === undefined) return next();
+      left--;
+      cursor = cursorText(page[cursorNames(call).next]);
+      injected(call);
+      return jsonResponse(page);
+    };
+  },
+};
+
+export const emptyPage: FaultDefinition = {
+  description: "the page is empty but is not the last, as when the filter rejects the first 1 MB",
+  visibility: "response",
+  appliesTo: (call) => isRangeRead(call) && isFiltered(call) && Number(matchCount(call.response)) > 0,
+  fix: (call) => "DynamoDB filters after it has read a page, so an empty page says nothing about the rest. Stop " +
+    `only when the response has no ${cursorNames(call).next}.`,
+  inject({ isTarget, injected, skipped }) {
+    /** The cursor of the empty page stands for the place where the target began to read. */
+    let marker: { readonly cursor: string | undefined; readonly start: unknown } | undefined;
+    return async (call, next) => {
+      const names = cursorNames(call);
+      if (marker !== undefined && cursorText(call.request[names.start]) === marker.cursor) {
+        const { start } = marker;
+        marker = undefined;
+        return next({ ...call.request, [names.start]: start });
+      }
+      if (!isTarget(call)) return next();
+      const page = await read(next, { ...call.request, Limit: 1 });
+      if (page?.[names.next] === undefined) {
+        skipped("the read has only one possible page");
+        return next();
+      }
+      marker = { cursor: cursorText(page[names.next]), start: call.request[names.start] };
+      injected(call);
+      return jsonResponse({ ...page, Items: page["Items"] && [], Count: page["Count"] && 0 });
+    };
+  },
+};
+
+export const duplicateRecords: FaultDefinition = {
+  description: "the next read of the shard delivers this batch of stream records again",
+  visibility: "response",
+  appliesTo: ({ operation, response }) => operation === "GetRecords" && objectsIn(response?.["Records"]).length > 0,
+  fix: () => "Stream consumers receive records at least once. Apply a record and store its SequenceNumber or eventID " +
+    "in the same conditional write or transaction, so that a second delivery changes nothing.",
+  inject({ isTarget, injected, skipped }) {
+    let batch: { readonly call: Call; readonly following: unknown } | undefined;
+    return async (call, next) => {
+      if (batch !== undefined && call.request["ShardIterator"] === batch.following) {
+        const first = batch.call;
+        batch = undefined;
+        injected(first);
+        return next({ ...call.request, ShardIterator: first.request["ShardIterator"] });
+      }
+      const reply = await next();
+      if (!isTarget(call)) return reply;
+      batch = { call, following: call.response?.["NextShardIterator"] };
+      skipped("the program did not continue with NextShardIterator");
+      return reply;
+    };
+  },
+};
+
+function isRangeRead({ operation, access }: Call): boolean {
+  return access === "read" && /^(Query|Scan|ExecuteStatement)$/.test(operation);
+}
+
+function cursorNames({ operation }: Call): { readonly start: string; readonly next: string } {
+  return operation === "ExecuteStatement" ? { start: "NextToken", next: "NextToken" }
+    : { start: "ExclusiveStartKey", next: "LastEvaluatedKey" };
+}
+
+function cursorText(cursor: unknown): string | undefined {
+  return cursor === undefined ? undefined : canonical(cursor as Item);
+}
+
+function scannedCount(page: Json | undefined): number {
+  return Number(page?.["ScannedCount"] ?? matchCount(page));
+}
+
+function matchCount(page: Json | undefined): unknown {
+  return page?.["Count"] ?? objectsIn(page?.["Items"]).length;
+}
+
+/** A read such as "the latest ten" has a small Limit, gets that many items and never asks for more. */
+function isTopN(call: Call, calls: readonly Call[]): boolean {
+  const isContinued = calls.some((other) =>
+    other.names.name.shape === call.names.name.shape && other.request[cursorNames(call).start] !== undefined);
+  return call.request["Limit"] === scannedCount(call.response) && !isFiltered(call) && !isContinued;
+}
+
+function isFiltered({ request, tables }: Call): boolean {
+  if (typeof request["Statement"] !== "string") return /"(FilterExpression|\w+Filter)"/.test(JSON.stringify(request));
+  // The keys of an index are not known here, so a statement on an index counts as unfiltered.
+  const [source = "", condition = ""] = withoutLiterals(request["Statement"]).split(/\bWHERE\b/i);
+  return !/FROM\s+\./i.test(source) && (condition.match(/[A-Za-z_]\w*/g) ?? [])
+    .some((word) => !partiqlWords.test(word) && tables[0]?.keyNames.includes(word) !== true);
+}
+
+async function read(next: Next, request: Json): Promise<Json | undefined> {
+  const reply = await next(request);
+  return reply === "reset" ? undefined : resultOf(reply);
+}

@@ -1,0 +1,118 @@
+// The fault that serves an eventually consistent read, or a read of a global index, from before the latest write of the
+// run that affects its result. The interceptor keeps the items as they were before each write. At the target it fills
+// a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters and
+// indexes.
+import { mayShareItem, type Call } from "../calls/call.ts";
+import { partsOf, statementTable } from "../calls/request-parts.ts";
+import { jsonResponse, resultOf } from "../calls/responses.ts";
+import { writesBetween, type Database, type Items, type Table } from "../data/database.ts";
+import { canonical, type Item, type Json } from "../data/item.ts";
+import type { Next } from "../sandbox/session.ts";
+import type { FaultDefinition } from "./fault.ts";
+
+/** The items of one table before one write. Without `keys`, `items` is the whole table. */
+interface Undo {
+  readonly table: string;
+  readonly call: Call;
+  readonly keys: readonly string[] | undefined;
+  readonly items: Items;
+}
+
+const scratchTable = "azimuth-explore-stale-read";
+/** The read goes back at most this many writes to find a state that gives another result. */
+const undosMax = 50;
+
+export const staleRead: FaultDefinition = {
+  description: "the read is served by a replica or index that lacks the latest write",
+  visibility: "response",
+  appliesTo: (call, calls) => isEventual(call) &&
+    calls.some((other) => other.index < call.index && other.access === "write" && mayShareItem(other, call)),
+  fix: ({ request }) => ("IndexName" in request
+    ? "A global index always lags and has no consistent reads. Read the item from the table by its key with " +
+      "ConsistentRead. To keep a value unique, write a marker item for it with a condition, in the same transaction."
+    : "Set ConsistentRead on a read that must see an earlier write, or use the values that the write returns. If " +
+      "the read decides a later write, add a condition to that write."),
+  inject({ isTarget, injected, skipped, database }) {
+    const undos: Undo[] = [];
+    let isOver = false;
+    return async (call, next) => {
+      if (call.access === "write" && !isOver) undos.push(...await readUndos(database, call));
+      if (!isTarget(call) || isOver) return next();
+      isOver = true;
+      const relevant = undos.filter((undo) => undo.call.response !== undefined && mayShareItem(undo.call, call));
+      const table = call.tables.find(({ name }) => relevant.some((undo) => undo.table === name));
+      const stale = table && await readStale(database, table, call, next,
+        relevant.filter((undo) => undo.table === table.name).slice(-undosMax));
+      if (stale === undefined) {
+        skipped("no earlier write of the run changes the result");
+        return next();
+      }
+      injected(call);
+      return jsonResponse(stale);
+    };
+  },
+};
+
+function isEventual({ operation, access, request }: Call): boolean {
+  return access === "read" && /^(GetItem|Query|Scan|BatchGetItem|ExecuteStatement)$/.test(operation) &&
+    partsOf(operation, request).every(({ members }) => members["ConsistentRead"] !== true) &&
+    // A cursor of PartiQL is valid for one table only.
+    request["NextToken"] === undefined;
+}
+
+function readUndos(database: Database, call: Call): Promise<readonly Undo[]> {
+  return Promise.all(call.tables.map(async (table): Promise<Undo> => {
+    const keys = call.items?.filter((item) => item.table === table.name).map(({ key }) => key);
+    // The request may have an invalid key, which the cluster will reject.
+    const items = await (keys === undefined ? database.scan(table) : database.get(table, keys)).catch(() => undefined);
+    return {
+      table: table.name, call, keys: items === undefined ? [] : keys?.map(canonical), items: items ?? new Map(),
+    };
+  }));
+}
+
+async function readStale(
+  database: Database, table: Table, call: Call, next: Next, undos: readonly Undo[],
+): Promise<Json | undefined> {
+  const read = async (): Promise<Json | undefined> => {
+    const reply = await next(redirected(call, table.name));
+    return reply === "reset" ? undefined : resultOf(reply);
+  };
+  await database.call("CreateTable", { ...table.definition, TableName: scratchTable });
+  try {
+    const keys = call.items?.filter((item) => item.table === table.name).map(({ key }) => key);
+    let state = await (keys === undefined ? database.scan(table) : database.get(table, keys));
+    await database.write(scratchTable, writesBetween(new Map(), state));
+    const fresh = resultText(await read());
+    for (const undo of undos.toReversed()) {
+      const earlier = undone(state, undo);
+      await database.write(scratchTable, writesBetween(state, earlier));
+      state = earlier;
+      const result = await read();
+      if (result === undefined || resultText(result) === fresh) continue;
+      const { NextToken: _cursor, ...rest } = result;
+      return JSON.parse(JSON.stringify(rest).replaceAll(scratchTable, table.name)) as Json;
+    }
+    return undefined;
+  } finally {
+    await database.deleteTable(scratchTable);
+  }
+}
+
+function undone(state: Items, { keys, items }: Undo): Items {
+  return keys === undefined ? items : new Map([...[...state].filter(([key]) => !keys.includes(key)), ...items]);
+}
+
+function redirected({ request, operation }: Call, name: string): Json {
+  if (operation === "ExecuteStatement") {
+    return { ...request, Statement: String(request["Statement"]).replace(statementTable, `$1"${scratchTable}"`) };
+  }
+  if (operation !== "BatchGetItem") return { ...request, TableName: scratchTable };
+  const { [name]: own, ...others } = request["RequestItems"] as Json;
+  return { ...request, RequestItems: { ...others, [scratchTable]: own } };
+}
+
+function resultText({ Item, Items, Count, Responses }: Json = {}): string {
+  const batch = Object.values((Responses ?? {}) as Record<string, Item[]>).flat().map(canonical).sort();
+  return canonical({ Item, Items, Count, batch } as unknown as Item);
+}

@@ -1,0 +1,55 @@
+// The HTTP server that stands between the program under test and the temporary cluster, and the client that forwards
+// its requests. It listens on the loopback interface only.
+import { once } from "node:events";
+import { Agent, createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { Headers, HttpRequest, HttpResponse, Proxy, Reply } from "./explore-deps.ts";
+
+/** These headers describe one connection or one encoding, so they are not forwarded. */
+const hopByHop = /^(host|connection|keep-alive|content-length|transfer-encoding|accept-encoding|expect)$/;
+/** The cluster closes idle connections later than this, so the proxy never reuses one that is being closed. */
+const idleMs = 4_000;
+
+export async function startRealProxy(
+  upstream: string, handle: (request: HttpRequest) => Promise<Reply>,
+): Promise<Proxy> {
+  const agent = new Agent({ keepAlive: true, timeout: idleMs });
+  const respond = async (incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> => {
+    const { method = "POST", url: path = "/", headers } = incoming;
+    const reply = await handle({ method, path, headers, body: await readBody(incoming) });
+    if (reply === "reset") return void incoming.socket.destroy();
+    outgoing.writeHead(reply.status, forwarded(reply.headers, reply.body)).end(reply.body);
+  };
+  // A program may wait in a debugger for any length of time, so no connection times out.
+  const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (incoming, outgoing) => {
+    respond(incoming, outgoing).catch(() => incoming.socket.destroy());
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { hostname, port } = new URL(upstream);
+  return {
+    endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    send: ({ method, path, headers, body }) => new Promise<HttpResponse>((resolve, reject) => {
+      httpRequest({ hostname, port, path, method, agent, headers: forwarded(headers, body) }, (response) => {
+        const { statusCode: status = 500 } = response;
+        readBody(response).then((content) => resolve({ status, headers: response.headers, body: content }), reject);
+      }).once("error", reject).end(body);
+    }),
+    async close() {
+      server.close();
+      server.closeAllConnections();
+      agent.destroy();
+      await once(server, "close");
+    },
+  };
+}
+
+function forwarded(headers: Headers, body: Buffer): Headers {
+  const kept = Object.entries(headers).filter(([name]) => !hopByHop.test(name));
+  return { ...Object.fromEntries(kept), "content-length": String(body.length) };
+}
+
+async function readBody(message: IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of message) chunks.push(chunk as Buffer);
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,108 @@
+// Writes findings and the summary of a search for a terminal.
+import { painter } from "@azimuth/drills/report/terminal-colours.ts";
+import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { outputExcerpt } from "./output-excerpt.ts";
+import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
+
+export interface TextOptions extends ReportOptions {
+  readonly colour: boolean;
+}
+
+const labelWidth = 10;
+const lineWidth = 110;
+const rowsShown = 20;
+const reasonsShown = 8;
+const marks: Readonly<Record<ExploreAttempt["result"], string>> = {
+  violation: "!", difference: "~", passed: "", "clean-failure": "", "set-aside": "", untested: "?",
+};
+
+export function findingText(finding: ExploreFinding, { colour, replayCommand }: TextOptions): string {
+  const paint = painter(colour);
+  const { level, summary, faults, following, followingCount, items, itemCount, lines, checkOutput } = finding;
+  const head = paint(level.toUpperCase(), level === "violation" ? "red" : "yellow");
+  const output = outputExcerpt(finding.output, finding.symptom === "command-failed" ? 30 : 6);
+  const more = (count: number, shown: number): readonly string[] =>
+    (count > shown ? [`and ${count - shown} more`] : []);
+  const sections: readonly (readonly [string, readonly string[]])[] = [
+    ...faults.flatMap(({ kind, description, call }) =>
+      [["Fault", wrapped(`${kind}: ${description}`)], ["Call", callLines(call)]] as const),
+    [faults.length === 0 ? "Calls" : "Then",
+      [...following.flatMap(callLines), ...more(followingCount, following.length)]],
+    ["Items", [
+      ...items.flatMap(({ table, expected, found }) => [
+        `${table}  ${paint(`expected ${expected ?? "no item"}`, "green")}`,
+        `${" ".repeat(table.length)}  ${paint(`found    ${found ?? "no item"}`, "red")}`,
+      ]),
+      ...more(itemCount, items.length),
+    ]],
+    ["Printed", [
+      ...lines.expected.map((line) => paint(`expected ${line}`, "green")),
+      ...lines.found.map((line) => paint(`found    ${line}`, "red")),
+    ]],
+    ["Output", finding.symptom === "output-differs" ? [] : output],
+    ["Check", outputExcerpt(checkOutput ?? "", 8)],
+    ["Fix", wrapped(finding.fix)],
+    ["Replay", [replayCommand(finding.id)]],
+  ];
+  const body = sections.flatMap(([label, own]) => own.map((line, at) =>
+    `  ${at === 0 ? paint(label.padEnd(labelWidth - 2), "bold") : " ".repeat(labelWidth - 2)} ${line}`.trimEnd()));
+  return `${[`${head}  ${summary}`, ...body].join("\n")}\n`;
+}
+
+export function summaryText(report: ExploreReport, { colour }: TextOptions): string {
+  const paint = painter(colour);
+  const section = (title: string, lines: readonly string[], shown = Infinity): readonly string[] => {
+    const more = lines.length > shown ? [`and ${lines.length - shown} more, in the report`] : [];
+    return lines.length === 0 ? [] : [paint(title, "bold"), ...[...lines.slice(0, shown), ...more].map(indented), ""];
+  };
+  const { findings, masked, notes, outcome } = report;
+  const tone = ({ passed: "green", violations: "red", differences: "yellow", error: "yellow" } as const)[outcome];
+  return [
+    ...section("Calls and faults (! violation, ~ difference, ? untested)", coverageLines(report), rowsShown),
+    ...section("Masked, because clean runs differ there", masked.length === 0 ? [] : wrapped(masked.join(", "))),
+    ...section("Set aside", reasonsFor(report, "set-aside"), reasonsShown),
+    ...section("Untested", reasonsFor(report, "untested"), reasonsShown),
+    ...section("Notes", notes.flatMap(wrapped)),
+    ...section("Findings", findings.map((finding) => {
+      const same = finding.sameEffect.length === 0 ? "" : ` (and ${plural(finding.sameEffect.length, "similar run")})`;
+      return `${(finding.isAccepted ? "accepted" : finding.level).padEnd(10)}  ${faultsText(finding)}${same}`;
+    })),
+    `${paint(resultText(report), tone)}: ${effortText(report)}.\n`,
+  ].join("\n");
+}
+
+/** In a long run, the calls of one title share a row. */
+function coverageLines({ coverage }: ExploreReport): readonly string[] {
+  const rows: { first: ExploreCall; last: ExploreCall; attempts: ExploreAttempt[] }[] = [];
+  for (const { call, attempts } of coverage) {
+    const row = coverage.length > rowsShown ? rows.find(({ first }) => first.title === call.title) : undefined;
+    if (row === undefined) rows.push({ first: call, last: call, attempts: [...attempts] });
+    else Object.assign(row, { last: call, attempts: [...row.attempts, ...attempts] });
+  }
+  const names =
+    rows.map(({ first, last }) => `${first.number}${last === first ? "" : `…${last.number}`}. ${first.title}`);
+  const width = Math.min(48, Math.max(0, ...names.map(({ length }) => length)));
+  return rows.map(({ attempts }, at) => {
+    const singles = Map.groupBy(attempts, (attempt) => (attempt.faults.length > 1 ? "pairs" : attemptName(attempt)));
+    const faults = [...singles].map(([name, own]) => {
+      const worst = (["violation", "difference"] as const).find((result) => own.some((each) => each.result === result));
+      return `${name}${marks[worst ?? (own.every(({ result }) => result === "untested") ? "untested" : "passed")]}`;
+    });
+    return `${names[at]?.padEnd(width)}  ${faults.join(", ")}`;
+  });
+}
+
+function callLines({ number, title, details, attempts }: ExploreCall): readonly string[] {
+  const outcome = `→ ${attempts.join("; retry: ")}`;
+  const line = [`${number}. ${title}`, ...details, outcome].join(" ");
+  return line.length <= lineWidth - labelWidth ? [line]
+    : [`${number}. ${title}`, ...[...details, outcome].map((each) => `   ${each}`)];
+}
+
+function indented(line: string): string {
+  return `  ${line}`.trimEnd();
+}
+
+function wrapped(text: string): readonly string[] {
+  return text.match(new RegExp(`\\S.{0,${lineWidth - labelWidth}}(?= |$)|\\S+`, "g")) ?? [];
+}

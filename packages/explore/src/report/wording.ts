@@ -1,0 +1,58 @@
+// Sentences and tables that the text, HTML and JUnit reports of a search share.
+import { durationText } from "@azimuth/drills/file/duration.ts";
+import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
+
+export interface ReportOptions {
+  /** Returns the command line that replays the run with this id. */
+  readonly replayCommand: (id: string) => string;
+}
+
+export function plural(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function attemptsOf({ coverage }: ExploreReport): readonly ExploreAttempt[] {
+  return coverage.flatMap(({ attempts }) => attempts);
+}
+
+/** For example "1 violation, 2 differences" or "No violation and no difference". */
+export function resultText({ findings, outcome }: ExploreReport): string {
+  if (outcome === "error") return "No result";
+  const open = findings.filter(({ isAccepted }) => !isAccepted);
+  const accepted = findings.length > open.length ? ` (${findings.length - open.length} accepted)` : "";
+  if (open.length === 0) return `No violation and no ${accepted === "" ? "" : "new "}difference${accepted}`;
+  const counts = (["violation", "difference"] as const)
+    .map((level) => plural(open.filter((finding) => finding.level === level).length, level));
+  return `${counts.join(", ")}${accepted}`;
+}
+
+/** For example "12 faults tried at 3 of 3 calls, in 19 runs and 14 s". */
+export function effortText(report: ExploreReport): string {
+  const { coverage, runs, durationMs, stopped } = report;
+  const isTried = ({ result }: ExploreAttempt): boolean => result !== "untested";
+  const attempts = attemptsOf(report);
+  const tried = attempts.filter(isTried).length;
+  const calls = coverage.filter((each) => each.attempts.some(isTried)).length;
+  const untested = tried === attempts.length ? "" : `; ${attempts.length - tried} untested`;
+  const end = stopped === null ? "" : stopped === "budget" ? "; the budget ran out" : "; interrupted";
+  return `${plural(tried, "fault")} tried at ${calls} of ${plural(coverage.length, "call")}, ` +
+    `in ${plural(runs, "run")} and ${durationText(durationMs)}${untested}${end}`;
+}
+
+export function faultsText({ faults }: Pick<ExploreFinding, "faults">): string {
+  return faults.length === 0 ? "no fault" : faults.map(({ kind, call }) => `${kind} at ${call.title}`).join(", then ");
+}
+
+export function attemptName({ faults }: ExploreAttempt): string {
+  return faults.length === 0 ? "no fault" : faults.join("+");
+}
+
+/** Returns one sentence for each reason why attempts have this result, with the faults concerned. */
+export function reasonsFor(report: ExploreReport, result: "set-aside" | "untested"): readonly string[] {
+  const own = report.coverage.flatMap(({ call, attempts }) =>
+    attempts.filter((attempt) => attempt.result === result).map((attempt) => ({ call, attempt })));
+  return [...Map.groupBy(own, ({ attempt }) => attempt.reason)].map(([reason, [first, ...more]]) => {
+    const others = more.length === 0 ? "" : ` and ${more.length} more`;
+    return `${attemptName(first?.attempt as ExploreAttempt)} at call ${first?.call.number}${others}: ${reason}`;
+  });
+}

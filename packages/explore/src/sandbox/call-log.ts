@@ -1,0 +1,70 @@
+// Turns the requests of one execution of a command into calls: it groups an SDK's attempts by their invocation id,
+// finds the tables and keys, and gives each call its name.
+import type { Call, CallName } from "../calls/call.ts";
+import { shapeOf } from "../calls/call-shape.ts";
+import { accessOf, itemOf, partsOf } from "../calls/request-parts.ts";
+import type { Database, Table } from "../data/database.ts";
+import { keyOf, type Json } from "../data/item.ts";
+
+/** A program that polls without a pause makes more calls than this. They are served, but not kept. */
+export const callsMax = 20_000;
+
+export interface Arrival {
+  readonly operation: string;
+  readonly request: Json;
+  readonly invocation: string | undefined;
+  readonly at: number;
+}
+
+export class CallLog {
+  readonly #database: Database;
+  readonly #callByInvocation = new Map<string, Call>();
+  readonly #countByShape = new Map<string, number>();
+  readonly calls: Call[] = [];
+  /** The calls that wait for a response. */
+  readonly pending = new Set<Call>();
+
+  constructor(database: Database) {
+    this.#database = database;
+  }
+
+  /** Returns the call that the request belongs to, and marks it as pending. */
+  async enter({ operation, request, invocation, at }: Arrival): Promise<Call> {
+    const known = invocation === undefined ? undefined : this.#callByInvocation.get(`${operation} ${invocation}`);
+    if (known !== undefined) {
+      this.pending.add(known);
+      return known;
+    }
+    const parts = partsOf(operation, request);
+    const access = accessOf(operation, parts);
+    const tableNames = [...new Set(parts.flatMap(({ table }) => table ?? []))];
+    const needsTables = access === "read" || access === "write" || operation === "DeleteTable";
+    const described = await Promise.all((needsTables ? tableNames : []).map((name) => this.#database.describe(name)));
+    const tables = described.filter((table) => table !== undefined);
+    const tableOf = (name: string | undefined): Table | undefined => tables.find((table) => table.name === name);
+    const items = parts.flatMap((part) => {
+      const [table, item] = [tableOf(part.table), itemOf(part)];
+      return table === undefined || item === undefined ? [] : [{ table: table.name, key: keyOf(item, table.keyNames) }];
+    });
+    const name = (prefix: string, identify: (table: string) => string): CallName =>
+      this.#name(operation, shapeOf(operation, parts, (table) => `${prefix}${identify(table)}`));
+    const call: Call = {
+      index: this.calls.length, operation, access, request, tableNames, tables,
+      items: items.length === parts.length ? items : undefined,
+      names: { name: name("", (table) => table), schema: name("schema ", (table) => tableOf(table)?.schema ?? "") },
+      began: at, ended: at, overlaps: [...this.pending][0], attempts: [], response: undefined, isAnswered: false,
+      followsExpiry: false,
+    };
+    this.pending.add(call);
+    if (this.calls.length >= callsMax) return call;
+    this.calls.push(call);
+    if (invocation !== undefined) this.#callByInvocation.set(`${operation} ${invocation}`, call);
+    return call;
+  }
+
+  #name(operation: string, shape: string): CallName {
+    const occurrence = (this.#countByShape.get(shape) ?? 0) + 1;
+    this.#countByShape.set(shape, occurrence);
+    return { operation, shape, occurrence };
+  }
+}

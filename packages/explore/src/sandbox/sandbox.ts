@@ -1,0 +1,192 @@
+// A sandbox is what one job of the search runs on: a temporary cluster, the proxy in front of it, and the means to run
+// the user's commands against them, to read what they changed and to reset the data.
+import { sleep, type Ending } from "@azimuth/drills/sleep.ts";
+import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
+import {
+  exitText, lastLines, type CommandLine, type Environment, type ProgramExit, type RunningProgram,
+} from "@azimuth/operator/programs/program.ts";
+import type { Call } from "../calls/call.ts";
+import { ChangeTracker, type Change } from "../data/change-tracker.ts";
+import { Database } from "../data/database.ts";
+import type { ExploreDeps, Proxy, TemporaryCluster } from "../explore-deps.ts";
+import { ExploreError, SearchStopped } from "../explore-error.ts";
+import { readInitialData, restore, type SetupResult } from "./reset.ts";
+import { Session } from "./session.ts";
+
+export interface SandboxSettings {
+  readonly folder: string;
+  readonly environment: Environment;
+  readonly setup: string | undefined;
+  /** Ends when the search is stopped. */
+  readonly stopping: Ending;
+  /** The sandbox adds its times here. */
+  readonly times: { commandMs: number; overheadMs: number };
+}
+
+export interface ExecutionSpec {
+  readonly command: CommandLine;
+  readonly variables?: Environment;
+  readonly isInteractive?: boolean;
+  /** Installs interceptors. `kill` kills the command with all its processes. */
+  readonly prepare?: (session: Session, kill: () => void) => void;
+  /** Returns the time, by the monotonic clock, at which the command is killed as hung. */
+  readonly deadline: (session: Session, began: number) => number;
+}
+
+export interface Execution extends ProgramExit {
+  readonly calls: readonly Call[];
+  readonly otherRequests: number;
+  readonly hasHung: boolean;
+  readonly durationMs: number;
+}
+
+/** boto3 backs off for 25 s over its default ten attempts. Two attempts show the same behaviour. */
+export const sdkAttempts = "2";
+const setupMsMax = 600_000;
+const watchEveryMs = 50;
+
+export class Sandbox {
+  readonly #deps: ExploreDeps;
+  readonly #settings: SandboxSettings;
+  readonly #proxy: Proxy;
+  readonly cluster: TemporaryCluster;
+  readonly database: Database;
+  tracker: ChangeTracker;
+  #session: Session | undefined;
+  #setup: SetupResult | undefined;
+  /** The setup may leave a server running for the command to call. */
+  #setupProgram: RunningProgram | undefined;
+  #resets = 0;
+
+  static async open(deps: ExploreDeps, settings: SandboxSettings): Promise<Sandbox> {
+    const cluster = await deps.startCluster();
+    try {
+      const proxy: Proxy = await deps.startProxy(cluster.endpoint, (request) =>
+        sandbox.#session?.handle(request) ?? proxy.send(request));
+      const sandbox: Sandbox = new Sandbox(deps, settings, cluster, proxy);
+      return sandbox;
+    } catch (error) {
+      await cluster.stop();
+      throw error;
+    }
+  }
+
+  private constructor(deps: ExploreDeps, settings: SandboxSettings, cluster: TemporaryCluster, proxy: Proxy) {
+    this.#deps = deps;
+    this.#settings = settings;
+    this.#proxy = proxy;
+    this.cluster = cluster;
+    this.database = new Database(proxy.send);
+    this.tracker = new ChangeTracker(this.database, new Map());
+  }
+
+  /** Brings the data to the state after the setup. `runsSetup` runs the setup again instead of restoring its result. */
+  async reset(runsSetup: boolean): Promise<void> {
+    const { database } = this;
+    const setup = runsSetup ? undefined : this.#setup;
+    this.#resets++;
+    await this.timed(async () => {
+      if (setup !== undefined) return restore(database, this.tracker, setup, String(this.#resets));
+      await Promise.all((await database.listTables()).map((name) => database.deleteTable(name)));
+    });
+    this.#setup = setup ?? await this.#runSetup();
+    this.tracker = new ChangeTracker(database, this.#setup.initial);
+  }
+
+  /** Gives this sandbox the data that the setup left in another one, by repeating its requests. */
+  adopt(other: Sandbox): void {
+    this.#setup = other.#setup;
+    for (const name of other.#setup?.initial.keys() ?? []) this.tracker.redefined.add(name);
+  }
+
+  /** Returns what has changed since the last reset. */
+  snapshot(): Promise<readonly Change[]> {
+    return this.timed(() => this.tracker.changes());
+  }
+
+  /** Counts the duration of `work` as overhead. */
+  async timed<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    const began = this.#deps.clock.now();
+    try {
+      return await work();
+    } finally {
+      this.#settings.times.overheadMs += this.#deps.clock.now() - began;
+    }
+  }
+
+  /** Runs a command to its end, and kills what it left running. Throws SearchStopped if the search is stopped. */
+  async execute(spec: ExecutionSpec): Promise<Execution> {
+    return (await this.#execute(spec, false)).execution;
+  }
+
+  async close(): Promise<void> {
+    this.#setupProgram?.signal("SIGKILL");
+    await Promise.all([this.#proxy.close(), this.cluster.stop()]);
+  }
+
+  async #runSetup(): Promise<SetupResult> {
+    const { setup } = this.#settings;
+    if (setup === undefined) return { initial: new Map(), calls: [] };
+    this.#setupProgram?.signal("SIGKILL");
+    this.tracker = new ChangeTracker(this.database, new Map());
+    const { execution, program } = await this.#execute({
+      command: setup, deadline: (_session, began) => began + setupMsMax,
+      prepare: (session) => void (session.removesExpired = false),
+    }, true);
+    this.#setupProgram = program;
+    if (execution.code !== 0) {
+      const end = execution.hasHung ? "did not exit within ten minutes" : exitText(execution);
+      throw new ExploreError(`The setup \`${setup}\` ${end}.\n${lastLines(execution.output, 20)}`.trim());
+    }
+    return { initial: await this.timed(() => readInitialData(this.database)), calls: execution.calls };
+  }
+
+  async #execute(spec: ExecutionSpec, keepsChildren: boolean) {
+    const { clock, startProgram } = this.#deps;
+    const { folder, stopping, times } = this.#settings;
+    if (stopping.isOver) throw new SearchStopped();
+    const { database, tracker } = this;
+    const session = new Session({ clock, database, tracker, send: this.#proxy.send, tokenSalt: String(this.#resets) });
+    const kill = (): void => program.signal("SIGKILL");
+    spec.prepare?.(session, kill);
+    this.#session = session;
+    const began = clock.now();
+    const program = startProgram({
+      command: spec.command, folder, environment: { ...this.#environment(), ...spec.variables },
+      isInteractive: spec.isInteractive ?? false,
+    });
+    let hasHung = false;
+    const watch = clock.every(watchEveryMs, () => {
+      hasHung ||= clock.now() > spec.deadline(session, began);
+      if (hasHung || stopping.isOver) kill();
+    });
+    const exit = await program.exit;
+    watch.cancel();
+    const durationMs = clock.now() - began;
+    times.commandMs += durationMs;
+    if (!keepsChildren || stopping.isOver) kill();
+    // A request that a killed process had already sent must not count for the next session.
+    if (exit.code === null) await sleep(clock, watchEveryMs);
+    await session.close();
+    if (stopping.isOver) throw new SearchStopped();
+    if (session.failure !== undefined) throw session.failure;
+    const { log: { calls }, otherRequests } = session;
+    return { program, execution: { ...exit, calls, otherRequests, hasHung, durationMs } satisfies Execution };
+  }
+
+  #environment(): Environment {
+    const { environment } = this.#settings;
+    const { endpoint } = this.#proxy;
+    const credentials = { accessKeyId: "explore", secretAccessKey: "explore" };
+    return {
+      AWS_MAX_ATTEMPTS: sdkAttempts,
+      ...applicationEnvironment(environment, { endpoint, region: this.cluster.region, credentials }),
+      // Under this variable, Node's test runner reports to a parent runner and does not print its results.
+      NODE_TEST_CONTEXT: undefined,
+      // The command runs many times, so no call of any other AWS service may reach a real account.
+      AWS_ENDPOINT_URL: endpoint,
+      // Kinesis clients speak HTTP/2, which the proxy does not.
+      AWS_ENDPOINT_URL_KINESIS: this.cluster.endpoint,
+    };
+  }
+}

@@ -1,0 +1,138 @@
+// One execution of a command, as the proxy sees it. The session logs each call, passes it through the interceptors
+// that inject faults, and forwards it to the cluster.
+//
+// It also plays time to live at its fastest: an expired item is removed before the next call on its table. The fault
+// "expired-item" switches that off, which is what DynamoDB does for up to a few days.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { isItemCall, type Call } from "../calls/call.ts";
+import { parseJson, responseText } from "../calls/responses.ts";
+import type { ChangeTracker } from "../data/change-tracker.ts";
+import { expiryOf, type Database } from "../data/database.ts";
+import { digest, type Item, type Json } from "../data/item.ts";
+import type { HttpRequest, HttpResponse, Reply, SendRequest } from "../explore-deps.ts";
+import { CallLog } from "./call-log.ts";
+
+/** Passes the call on, with another request document if one is given. */
+export type Next = (request?: Json) => Promise<Reply>;
+
+/** Handles one attempt of a call; `attempt` counts from 1. */
+export type Interceptor = (call: Call, next: Next, attempt: number) => Promise<Reply>;
+
+export interface SessionDeps {
+  readonly clock: Clock;
+  readonly send: SendRequest;
+  readonly database: Database;
+  readonly tracker: ChangeTracker;
+  /** Makes idempotency tokens unique for each reset. The cluster remembers tokens for ten minutes. */
+  readonly tokenSalt: string;
+}
+
+const target = /^DynamoDB(?:Streams)?_20120810\.(\w+)$/;
+const tokenLength = 36;
+
+export class Session {
+  readonly #deps: SessionDeps;
+  readonly #running = new Set<Promise<unknown>>();
+  /** When the next item of a table expires. A write to the table deletes its entry. */
+  readonly #nextExpiryByTable = new Map<string, number>();
+  readonly log: CallLog;
+  interceptors: readonly Interceptor[] = [];
+  removesExpired = true;
+  /** Requests for AWS services other than DynamoDB. */
+  otherRequests = 0;
+  isClosed = false;
+  /** An exception of the proxy itself, which invalidates the run. */
+  failure: unknown;
+
+  constructor(deps: SessionDeps) {
+    this.#deps = deps;
+    this.log = new CallLog(deps.database);
+  }
+
+  handle(request: HttpRequest): Promise<Reply> {
+    const handled = this.#handle(request).catch((error: unknown): Reply => {
+      this.failure ??= error;
+      return "reset";
+    }).finally(() => this.#running.delete(handled));
+    this.#running.add(handled);
+    return handled;
+  }
+
+  /** Resolves when no request of this session can reach the cluster any more. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await Promise.all(this.#running);
+  }
+
+  async #handle(http: HttpRequest): Promise<Reply> {
+    const { clock, send } = this.#deps;
+    const operation = target.exec(String(http.headers["x-amz-target"]))?.[1];
+    const request = operation === undefined ? undefined : parseJson(http.body);
+    if (operation === undefined || request === undefined) {
+      if (http.method === "POST") this.otherRequests++;
+      return send(http);
+    }
+    const invocation = (http.headers["amz-sdk-invocation-id"] ?? http.headers["aws-sdk-invocation-id"])?.toString();
+    const call = await this.log.enter({ operation, request, invocation, at: clock.now() });
+    const attempt = call.attempts.push("no response yet");
+    const pass = (position: number, document: Json): Promise<Reply> => {
+      const interceptor = isItemCall(call) ? this.interceptors[position] : undefined;
+      if (interceptor === undefined) return this.#forward(call, http, document);
+      return interceptor(call, (other = document) => pass(position + 1, other), attempt);
+    };
+    try {
+      const reply = await pass(0, request);
+      if (reply === "reset") return reply;
+      if (call.attempts[attempt - 1] === "no response yet") {
+        call.attempts[attempt - 1] = responseText(operation, reply.status, parseJson(reply.body));
+        call.isAnswered = true;
+      }
+      return reply;
+    } finally {
+      call.ended = clock.now();
+      this.log.pending.delete(call);
+    }
+  }
+
+  async #forward(call: Call, http: HttpRequest, document: Json): Promise<Reply> {
+    const { send, tracker, tokenSalt } = this.#deps;
+    if (this.isClosed) return "reset";
+    if (this.removesExpired && isItemCall(call)) await this.#removeExpired(call);
+    await tracker.before(call);
+    const response: HttpResponse = await send({ ...http, body: requestBody(document, tokenSalt) });
+    if (response.status === 200) call.response = parseJson(response.body);
+    if (response.status === 200 || (response.status >= 500 && call.access === "write")) tracker.after(call);
+    if (call.access !== "read") for (const name of call.tableNames) this.#nextExpiryByTable.delete(name);
+    return response;
+  }
+
+  async #removeExpired(call: Call): Promise<void> {
+    const { clock, database, tracker } = this.#deps;
+    for (const table of call.tables) {
+      const now = clock.wallNow();
+      if (table.ttlAttribute === undefined || (this.#nextExpiryByTable.get(table.name) ?? 0) > now) continue;
+      let next = Infinity;
+      for (const [text, item] of await database.scan(table)) {
+        const expiry = expiryOf(table, item);
+        // Within the second of its expiry, programs disagree on whether an item has expired.
+        if (expiry + 1_000 > now) {
+          next = Math.min(next, expiry + 1_000);
+          continue;
+        }
+        const key = JSON.parse(text) as Item;
+        tracker.noteWrite(table.name, key);
+        call.followsExpiry = true;
+        await database.deleteUnchanged(table.name, key, table.ttlAttribute, item);
+      }
+      this.#nextExpiryByTable.set(table.name, next);
+    }
+  }
+}
+
+/** Serialises a request with its idempotency token replaced. A token that is too long stays, to be rejected. */
+export function requestBody(document: Json, tokenSalt: string): Buffer {
+  const token = document["ClientRequestToken"];
+  const isValid = typeof token === "string" && token.length > 0 && token.length <= tokenLength;
+  const salted = isValid ? { ...document, ClientRequestToken: digest(tokenSalt + token, tokenLength) } : document;
+  return Buffer.from(JSON.stringify(salted));
+}

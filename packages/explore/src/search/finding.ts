@@ -1,0 +1,54 @@
+// Turns a run with a problem into a finding that explains itself.
+import { lastLines } from "@azimuth/operator/programs/program.ts";
+import { isItemCall, type TableNaming } from "../calls/call.ts";
+import { describeCall } from "../calls/describe-call.ts";
+import { digest } from "../data/item.ts";
+import type { ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
+import { faultCatalog, planId, type RunPlan } from "../faults/fault-catalog.ts";
+import type { Injection } from "./inject.ts";
+import type { Problem } from "./judgement.ts";
+
+const callsShown = 8;
+const itemsShown = 8;
+const linesShown = 6;
+const outputLines = 200;
+
+const sameCauseAs: Partial<Readonly<Record<ExploreFaultKind, ExploreFaultKind>>> = {
+  "lost-responses": "lost-response", failover: "lost-response", throttling: "errors",
+  "partial-batches": "partial-batch",
+  "empty-page": "short-page",
+};
+
+const raceFix = "The workers race even without a fault: the result differs from every order in which they run one " +
+  "after the other. Put what a write assumes into its ConditionExpression, or use a transaction.";
+const hangFix = "Give every lock an expiry and every wait a deadline.";
+
+export function describeFinding(
+  plan: RunPlan, { execution, faults }: Injection, problem: Problem, naming: TableNaming,
+): ExploreFinding {
+  const { result: level, symptom, summary, items, lines = { expected: [], found: [] }, check, rerun } = problem;
+  const following = execution.calls.slice((faults[0]?.call.index ?? -1) + 1).filter(isItemCall);
+  const last = faults.at(-1);
+  const fix = last === undefined ? raceFix : faultCatalog[last.kind].fix(last.call);
+  const second = rerun === undefined || rerun.output.trim() === "" ? "" : `\n(second run)\n${rerun.output}`;
+  return {
+    id: planId(plan), level, symptom, summary,
+    faults: faults.map(({ kind, call }) =>
+      ({ kind, description: faultCatalog[kind].description, call: describeCall(call) })),
+    following: following.slice(0, callsShown).map(describeCall), followingCount: following.length,
+    items: items.slice(0, itemsShown).map(({ table, expected, found }) => ({ table, expected, found })),
+    itemCount: items.length,
+    lines: { expected: lines.expected.slice(0, linesShown), found: lines.found.slice(0, linesShown) },
+    output: lastLines(`${execution.output.trimEnd()}${second}`, outputLines).trimStart(),
+    checkOutput: check === undefined ? null : lastLines(check.output, outputLines),
+    fix: symptom === "hang" ? `${fix} ${hangFix}` : fix,
+    sameEffect: [], key: effectKey(faults, problem, naming), isAccepted: false,
+  };
+}
+
+/** Faults with one cause at calls of one shape, with the same symptom in the same attributes, are one finding. */
+function effectKey(faults: Injection["faults"], { result, symptom, items }: Problem, naming: TableNaming): string {
+  const causes = faults.map(({ kind, call }) => [sameCauseAs[kind] ?? kind, call.names[naming].shape]);
+  const attributes = result === "violation" ? [] : [...new Set(items.flatMap((item) => item.attributes))].sort();
+  return digest(JSON.stringify([causes, result, symptom, attributes]), 10);
+}

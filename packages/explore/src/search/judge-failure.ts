@@ -1,0 +1,124 @@
+// Judges a run in which the command failed or was killed. That is acceptable if the fault gave it a reason to fail, the
+// check still holds, and running the command again leads to the data of a clean run.
+import { exitText } from "@azimuth/operator/programs/program.ts";
+import type { Call } from "../calls/call.ts";
+import { findPartialWork } from "../compare/partial-work.ts";
+import type { Change } from "../data/change-tracker.ts";
+import { canonical, type Item } from "../data/item.ts";
+import { agedItem, timestampsIn } from "../data/timestamps.ts";
+import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
+import type { Baseline } from "./baseline.ts";
+import { executePlan, type InjectedFault, type InjectOptions, type Injection } from "./inject.ts";
+import type { Judgement, Problem } from "./judgement.ts";
+import type { Runner } from "./runner.ts";
+
+export interface FailedRun {
+  readonly runner: Runner;
+  readonly baseline: Baseline;
+  readonly plan: RunPlan;
+  readonly injection: Injection;
+  readonly changes: readonly Change[];
+  readonly options: InjectOptions;
+  /** The time limit for a run that is probably waiting for a lease. */
+  readonly shortMs: number;
+  /** Runs the user's check. `when` completes the summary if it fails. */
+  check(after: Execution, changes: readonly Change[], when: string): Promise<Problem | undefined>;
+  hang(execution: Execution, subject: string, changes: readonly Change[]): Problem;
+}
+
+/** A lease of at most this length counts as one that expires by itself. */
+export const leaseWaitMs = 15 * 60_000;
+const crash = /AssertionError|KeyError|IndexError|AttributeError|TypeError|NullPointerException|^panic:/m;
+
+export async function judgeFailure(run: FailedRun): Promise<Judgement> {
+  const { baseline, injection, changes } = run;
+  const { execution } = injection;
+  const { isCheckInvariant, isTestSuite } = baseline.profile;
+  const end = injection.faults.some(({ kind }) => kind === "kill") ? "was killed" : exitText(execution);
+  const violation = isCheckInvariant && changes.length > 0
+    ? await run.check(execution, changes, `after the command ${end === "was killed" ? end : "had failed"}`) : undefined;
+  if (violation !== undefined) return violation;
+  const failed = (reason: string): Problem => ({
+    result: "difference", symptom: "command-failed", items: isTestSuite ? [] : baseline.data.differences(changes),
+    summary: isTestSuite ? `A test failed, although ${reason}.` : `The command ${end}, although ${reason}.`,
+  });
+  const isRetried = injection.faults.length > 0 && injection.faults.every((fault) => wasRetried(fault, execution));
+  const isLegal = injection.faults.every(({ kind }) => faultCatalog[kind].visibility === "response");
+  if (isLegal && (isTestSuite || crash.test(execution.output))) return failed("DynamoDB's responses were all legal");
+  if (isTestSuite && isRetried) return failed("the call was retried");
+  if (changes.length === 0 && !isRetried) return { result: "clean-failure" };
+  if (baseline.twice === undefined) return isRetried ? failed("the call was retried") : judgeUnrepeatable(run, end);
+  const { rerun, judgement } = await judgeRerun(run, end);
+  if (judgement.result !== "clean-failure" || !isRetried) return judgement;
+  return baseline.isRepeatable && rerun?.code === 0
+    ? { result: "set-aside", reason: "the command failed after a retried call, and a second run completed it" }
+    : failed("its write had been applied and was retried");
+}
+
+/** Whether the SDK or the program itself sent the call again and received a response. */
+function wasRetried({ kind, call }: InjectedFault, { calls }: Execution): boolean {
+  if (kind === "failover" || faultCatalog[kind].visibility === "response") return kind === "failover";
+  if (kind === "lost-response" && call.isAnswered) return true;
+  const text = ({ request: { ClientRequestToken: _token, ...rest } }: Call): string => canonical(rest as Item);
+  // An equal read may come from another worker or another test, so only a write counts as the program's own retry.
+  const next = calls.slice(call.index + 1).find(({ access }) => access === "write");
+  return next !== undefined && next.isAnswered && text(next) === text(call);
+}
+
+function judgeUnrepeatable({ baseline, changes }: FailedRun, end: string): Judgement {
+  const partial = baseline.profile.isTestSuite ? undefined : findPartialWork(baseline.data, changes);
+  if (partial === undefined) return { result: "clean-failure" };
+  const summary = `The command ${end} with its work half done: ${partial}.`;
+  return { result: "difference", symptom: "not-recoverable", summary, items: baseline.data.differences(changes) };
+}
+
+async function judgeRerun(run: FailedRun, end: string): Promise<{ rerun?: Execution; judgement: Judgement }> {
+  const { baseline, runner } = run;
+  const { afterRerun, data, twice, profile } = baseline;
+  const problemIn = (changes: readonly Change[]): string | undefined =>
+    (afterRerun.compare(baseline.repeatable(changes)).anomalies.length > 0
+      ? "running it again does not lead to the data of a clean run"
+      : baseline.isRepeatable ? undefined : findPartialWork(data, changes));
+  // The user's check forbids a second result, so a command that fails must recognise its first one.
+  const duplicates = profile.isCheckInvariant && (twice?.check?.code ?? 0) !== 0 &&
+    Number(twice?.changes.length) > profile.sample.changes.length;
+  if (!baseline.isRepeatable && !duplicates && problemIn(run.changes) === undefined) {
+    return { judgement: { result: "clean-failure" } };
+  }
+  const canAge = run.changes.some(({ after }) => timestampsIn(after, runner.clock.wallNow()).length > 0);
+  let { rerun, changes } = await runAgain(run, canAge);
+  if (canAge && (rerun.hasHung || problemIn(changes) !== undefined)) {
+    await letTimePass(runner, changes);
+    ({ rerun, changes } = await runAgain(run, false));
+  }
+  const withRerun = (judgement: Problem) => ({ rerun, judgement: { ...judgement, rerun } });
+  if (rerun.hasHung) return withRerun(run.hang(rerun, `The command ${end}, and its second run`, changes));
+  const when = `after the command ${end} and was run again`;
+  const checksAgain = baseline.isRepeatable && (twice?.check?.code ?? 0) === 0 &&
+    (rerun.code === 0 || profile.isCheckInvariant);
+  const violation = checksAgain || duplicates ? await run.check(rerun, changes, when) : undefined;
+  if (violation !== undefined) return withRerun(checksAgain ? violation : { ...violation, result: "difference" });
+  const problem = problemIn(changes);
+  if (problem === undefined) return { rerun, judgement: { result: "clean-failure" } };
+  const items = baseline.isRepeatable ? afterRerun.differences(changes) : data.differences(run.changes);
+  const summary = `The command ${end}, and ${problem}.`;
+  return withRerun({ result: "difference", symptom: "not-recoverable", summary, items });
+}
+
+async function runAgain({ runner, baseline, plan, options, shortMs }: FailedRun, isBrief: boolean) {
+  const { execution } = await executePlan(runner, { faults: [], isSerial: plan.isSerial }, {
+    ...options, ...(isBrief ? { hangAfterMs: () => shortMs, waitsForLeases: false } : {}),
+  });
+  return { rerun: execution, changes: baseline.comparable(await runner.sandbox.snapshot()) };
+}
+
+/** Moves the timestamps of the changed items into the past, so that a lease of the failed run has expired. */
+async function letTimePass({ sandbox, clock }: Runner, changes: readonly Change[]): Promise<void> {
+  for (const [name, own] of Map.groupBy(changes, ({ table }) => table.name)) {
+    await sandbox.database.write(name, own.flatMap(({ table, key, after }) => {
+      const item = after && agedItem(after, leaseWaitMs, clock.wallNow(), table.keyNames);
+      return canonical(item) === canonical(after) ? [] : [{ key, item }];
+    }));
+  }
+}

@@ -1,0 +1,125 @@
+// Makes the reference runs of a command. A sequential program runs three times. A concurrent one runs with its workers
+// one after the other in several orders, because its clean runs may already contain the race that is being sought.
+import { sleep } from "@azimuth/drills/sleep.ts";
+import { commandText, exitText, lastLines, withoutColours } from "@azimuth/operator/programs/program.ts";
+import { isItemCall, type TableNaming } from "../calls/call.ts";
+import { ExploreError } from "../explore-error.ts";
+import { overlapProbe, serialSchedule } from "../faults/scheduling.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
+import { Baseline, serialOrder, type Profile } from "./baseline.ts";
+import { findConcurrency, measurePace } from "./concurrency.ts";
+import { hasPassed, type Mode, type Outcome, type Runner } from "./runner.ts";
+
+export type Measured =
+  | { readonly kind: "baseline"; readonly baseline: Baseline }
+  /** The check passes before the command and fails after it, without any fault. */
+  | { readonly kind: "violation"; readonly outcome: Outcome };
+
+const referencesMin = 3;
+const serialRunsMax = 6;
+/** The reference runs must span more than a second, or a timestamp in seconds looks constant. */
+const spreadMs = 1_100;
+const testCommand = /(^|[\s/])(pytest|py\.test|unittest|vitest|jest|mocha|ava|rspec|phpunit|--test)(\.m?js)?(\s|$)|\b(npm|pnpm|yarn|bun|deno|go|cargo|dotnet|mvnw?|gradlew?)( run)? test\b/;
+const testOutput =
+  /^(=+ .*\d+ passed.* in [\d.]+s|\d+ passed.* in [\d.]+s|Ran \d+ tests? in|[ℹ#] tests \d+|\s*Tests:?\s+\d+ passed)/m;
+
+export async function measureBaseline(
+  runner: Runner, mode: Mode, report: (activity: string) => void,
+): Promise<Measured> {
+  const { clock, sandbox, settings } = runner;
+  report("clean run");
+  await sandbox.reset(mode.runsSetup);
+  const initialCheck = await runner.check(mode, "");
+  const isCheckInvariant = initialCheck?.code === 0;
+  // The check may have written to the tables.
+  if (initialCheck?.calls.some(({ access }) => access === "write") === true) await sandbox.reset(mode.runsSetup);
+  const began = clock.now();
+  const first = await runner.observe(mode, await runner.execute(mode, {}));
+  const { calls } = first.execution;
+  if (!calls.some(isItemCall)) throw first.execution.code === 0 ? noCalls(runner) : failure(runner, first);
+  if (first.execution.hasHung) throw failure(runner, first);
+
+  report("looking for concurrent workers");
+  await sandbox.reset(mode.runsSetup);
+  const probed = await runner.execute(mode, {
+    prepare: (session) => void (session.interceptors = [overlapProbe(clock, calls)]),
+  });
+  const naming = namingOf(first.execution, probed);
+  const schedule = { naming, pace: measurePace(calls), concurrency: findConcurrency(probed.calls, naming) };
+  const { workers } = schedule.concurrency;
+  const serial: Outcome[] = [];
+  for (let run = 0; workers > 1 && run < Math.min(serialRunsMax, 2 * workers); run++) {
+    report(`serial order ${run + 1}`);
+    const outcome = await runner.runClean(mode, (session) =>
+      void (session.interceptors = [serialSchedule(clock, session, serialOrder(schedule, run))]));
+    if (!hasPassed(outcome)) break;
+    serial.push(outcome);
+  }
+  const isSerial = serial.length > referencesMin;
+  const references = isSerial ? serial : [first];
+  while (references.length < referencesMin && references.every(hasPassed)) {
+    report(`clean run ${references.length + 1}`);
+    if (references.length === referencesMin - 1) await sleep(clock, began + spreadMs - clock.now());
+    references.push(await runner.runClean(mode));
+  }
+
+  const failed = references.find((outcome) => !hasPassed(outcome));
+  const hasOwnState = (hasPassed(first) && failed !== undefined) || (workers === 1 && !makeSameWrites(references));
+  if (hasOwnState && settings.hasSetup && !mode.runsSetup) {
+    return measureBaseline(runner, { ...mode, runsSetup: true }, report);
+  }
+  if (failed !== undefined && mode.removesExpired && calls.some(({ followsExpiry }) => followsExpiry)) {
+    return measureBaseline(runner, { ...mode, removesExpired: false }, report);
+  }
+  if (failed === first && first.execution.code === 0 && isCheckInvariant) return { kind: "violation", outcome: first };
+  if (failed !== undefined) throw failure(runner, failed, failed !== first);
+
+  const isTestSuite = testCommand.test(commandText(settings.command)) ||
+    testOutput.test(withoutColours(first.execution.output));
+  const sample = hasPassed(first) ? first : references[0] as Outcome;
+  const profile: Profile = { ...schedule, mode, isSerial, isTestSuite, isCheckInvariant, sample };
+  report("second run on the same data");
+  const twice = isTestSuite || sandbox.tracker.hasDeletedOwnTable ? undefined : await runAgain(runner, profile);
+  return { kind: "baseline", baseline: new Baseline(profile, references, twice, () => clock.wallNow()) };
+}
+
+/** Returns undefined if the command cannot start a second time, for example because it creates its tables. */
+async function runAgain(runner: Runner, profile: Profile): Promise<Outcome | undefined> {
+  const { mode, sample, isSerial } = profile;
+  const execution = await runner.execute(mode, {
+    deadline: (_session, began) => began + 5_000 + 5 * sample.execution.durationMs,
+    prepare(session) {
+      if (isSerial) session.interceptors = [serialSchedule(runner.clock, session, serialOrder(profile, 0))];
+    },
+  });
+  const cannotStart = execution.code !== 0 && !execution.calls.some(isItemCall);
+  return execution.hasHung || cannotStart ? undefined : runner.observe(mode, execution);
+}
+
+function namingOf(one: Execution, other: Execution): TableNaming {
+  const known = new Set(one.calls.flatMap(({ tableNames }) => tableNames));
+  return other.calls.every(({ tableNames }) => tableNames.every((name) => known.has(name))) ? "name" : "schema";
+}
+
+/** A command that remembers its progress in a file writes less in its second run. */
+function makeSameWrites(outcomes: readonly Outcome[]): boolean {
+  const counts = outcomes.map(({ execution }) => execution.calls.filter(({ access }) => access === "write").length);
+  return new Set(counts).size === 1;
+}
+
+function noCalls({ settings }: Runner): ExploreError {
+  return new ExploreError(`\`${commandText(settings.command)}\` read and wrote no item, so there is nothing to test. ` +
+    "Its AWS SDK must take the endpoint from AWS_ENDPOINT_URL_DYNAMODB or AWS_ENDPOINT_URL; an endpoint in the code, " +
+    "a mock or an SDK from before 2023 bypasses them.");
+}
+
+function failure({ settings }: Runner, { execution, check }: Outcome, hasPassedBefore = false): ExploreError {
+  const [subject, failed] = execution.code === 0 && check !== undefined
+    ? [`The check \`${settings.check}\``, check] : [`\`${commandText(settings.command)}\``, execution];
+  const end = failed.hasHung ? "did not exit (--timeout sets the limit)" : exitText(failed);
+  const missesTable = execution.calls.some(({ attempts }) => attempts.includes("ResourceNotFoundException"));
+  const hint = hasPassedBefore
+    ? " It passed in an earlier run: it is flaky, or it keeps state outside DynamoDB that --setup must reset."
+    : missesTable ? " The temporary cluster starts empty: create the tables with --setup." : "";
+  return new ExploreError(`${subject} ${end} without any fault.${hint}\n${lastLines(failed.output, 20)}`.trim());
+}

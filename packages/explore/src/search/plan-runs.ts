@@ -1,0 +1,98 @@
+// Decides which faults are tried at which calls, and in which order. A loop makes many calls of one shape; its first,
+// second and last call come early, and at most `occurrencesMax` of them are tried.
+import { isItemCall, nameText, type Call } from "../calls/call.ts";
+import type { ExploreFaultKind } from "../explore-types.ts";
+import { faultCatalog, faultKinds, type PlannedFault } from "../faults/fault-catalog.ts";
+import type { Baseline } from "./baseline.ts";
+import type { Injection } from "./inject.ts";
+
+export interface PlannedRun {
+  readonly faults: readonly PlannedFault[];
+  /** The call of the sample run that the first fault is for. */
+  readonly call: Call;
+  /** Lower numbers run first. */
+  readonly priority: number;
+  /** Why the run is left out. */
+  readonly omitted?: string;
+}
+
+export const occurrencesMax = 12;
+/** A failover takes seconds, and the router hides it from the program in the same way at every call. */
+const failoversMax = 2;
+const handlerCallsMax = 3;
+const naturalRuns = 3;
+/** These faults make a program run its error handling, whose calls then receive a second fault. */
+const firstOfPair: readonly ExploreFaultKind[] = ["lost-response", "lost-responses", "errors", "conflict"];
+const secondOfPair: readonly ExploreFaultKind[] = ["lost-response", "stale-read", "errors", "kill"];
+/** These faults rarely find what the others do not, so each shape receives them once, at the end. */
+const lastResorts: readonly ExploreFaultKind[] = ["throttling", "failover"];
+
+const rounds = { first: 0, pairs: 1, ends: 2, lastResorts: 3, rest: 4 } as const;
+
+export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[]): readonly PlannedRun[] {
+  const { naming, concurrency, isSerial, sample: { execution: { calls } } } = baseline.profile;
+  const runs = kinds.filter((kind) => isUseful(baseline, kind)).flatMap((kind) => {
+    const targets = calls.filter((call) => isItemCall(call) && faultCatalog[kind].appliesTo(call, calls) &&
+      (kind !== "hold" || concurrency.shapes.has(call.names[naming].shape)));
+    const groups = [...Map.groupBy(targets, ({ names }) => names[naming].shape).values()];
+    return groups.slice(0, kind === "failover" ? failoversMax : Infinity).flatMap((same) =>
+      (lastResorts.includes(kind) ? same.slice(0, 1) : same).map((call, at): PlannedRun => ({
+        faults: [{ kind, target: call.names[naming] }], call,
+        priority: priorityOf(kind, roundOf(kind, at, same.length)),
+        ...(isSampled(at, same.length) ? {} : { omitted: `${occurrencesMax} other calls of this shape are tried` }),
+      })));
+  });
+  // The reference runs of a concurrent program are serial, so its ordinary runs are judged too.
+  const natural = Array.from({ length: isSerial && kinds.includes("hold") ? naturalRuns : 0 }, (): PlannedRun =>
+    ({ faults: [], call: calls.find(isItemCall) as Call, priority: priorityOf("hold", rounds.first) + 0.5 }));
+  return [...runs, ...natural];
+}
+
+/** Plans second faults at the calls that the error handling made after the fault of `run`. */
+export function planPairs(
+  baseline: Baseline, kinds: readonly ExploreFaultKind[], run: PlannedRun, { execution: { calls }, faults }: Injection,
+): readonly PlannedRun[] {
+  const [first] = run.faults;
+  if (first === undefined || run.faults.length > 1 || !firstOfPair.includes(first.kind)) return [];
+  const { naming } = baseline.profile;
+  const after = calls.slice((faults[0]?.call.index ?? 0) + 1).filter(isItemCall);
+  // A program's own retry has the shape of the failed call. It shifts the occurrences, so it does not look new.
+  const retry = after.slice(0, handlerCallsMax).find(({ names }) => names[naming].shape === first.target.shape);
+  const added = after.filter((call) => baseline.isNew(call));
+  const handlers = added.map((call) => (call.names[naming].shape === first.target.shape ? retry ?? call : call));
+  const distinct =
+    [...Map.groupBy(handlers, ({ names }) => names[naming].shape).values()].map(([call]) => call as Call);
+  return distinct.slice(0, handlerCallsMax).flatMap((call) => secondOfPair
+    .filter((kind) => kinds.includes(kind) && isUseful(baseline, kind) && faultCatalog[kind].appliesTo(call, calls))
+    .map((kind) => ({
+      faults: [first, { kind, target: call.names[naming] }], call: run.call, priority: priorityOf(kind, rounds.pairs),
+    })));
+}
+
+/** Runs with the same key differ only in the occurrences of their calls. */
+export function shapeKey({ faults }: Pick<PlannedRun, "faults">): string {
+  return faults.map(({ kind, target }) => `${kind} ${nameText({ ...target, occurrence: 0 })}`).join("+");
+}
+
+function isUseful({ profile }: Baseline, kind: ExploreFaultKind): boolean {
+  // A killed test runner reports nothing, and a suite creates its data anew in every run.
+  return !(profile.isTestSuite && (kind === "kill" || kind === "throttling" || kind === "partial-batches"));
+}
+
+function roundOf(kind: ExploreFaultKind, at: number, count: number): number {
+  if (lastResorts.includes(kind)) return rounds.lastResorts;
+  const isSpecific = faultKinds.indexOf(kind) < faultKinds.indexOf("lost-response");
+  if (at === 0 || (isSpecific && at === 1)) return rounds.first;
+  return at === 1 || at === count - 1 ? rounds.ends : rounds.rest;
+}
+
+function priorityOf(kind: ExploreFaultKind, round: number): number {
+  return round * faultKinds.length + faultKinds.indexOf(kind);
+}
+
+/** Picks the first two positions, the last, and others at even distances. */
+function isSampled(at: number, count: number): boolean {
+  if (count <= occurrencesMax || at <= 1) return true;
+  const step = (count - 2) / (occurrencesMax - 2);
+  return Math.floor((at - 1) / step + 1e-9) > Math.floor((at - 2) / step + 1e-9);
+}

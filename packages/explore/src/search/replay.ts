@@ -1,0 +1,59 @@
+// Repeats the run of one finding. The command's output is shown and its input is the terminal's. The run is judged
+// against new reference runs, unless the command is under a debugger, where it must start only once.
+import { commandText, exitText } from "@azimuth/operator/programs/program.ts";
+import { ExploreError } from "../explore-error.ts";
+import type { ExploreFinding } from "../explore-types.ts";
+import type { RunPlan } from "../faults/fault-catalog.ts";
+import type { Baseline } from "./baseline.ts";
+import { sequential } from "./concurrency.ts";
+import { describeFinding } from "./finding.ts";
+import { executePlan, type Injection } from "./inject.ts";
+import { isProblem, type Trial } from "./judgement.ts";
+import type { Mode, Runner } from "./runner.ts";
+import { runTrial } from "./trial.ts";
+
+export interface Replayed {
+  readonly trial: Trial;
+  readonly finding: ExploreFinding | undefined;
+}
+
+const debuggers = /(^|[\s/])(--inspect(-brk|-wait)?(=\S*)?|inspect|i?pdb|--pdb|--trace|pudb|debugpy|dlv|jdb|rdbg|gdb)(\s|$)|-agentlib:jdwp/;
+/** A person at a breakpoint is slow, so a held call waits longer for the other clients. */
+const debugPace = { quietMs: 2_000, spanMs: 5_000 };
+
+export function usesDebugger({ settings }: Runner, environment: Readonly<Record<string, string | undefined>>): boolean {
+  return debuggers.test(`${commandText(settings.command)} ${environment["NODE_OPTIONS"] ?? ""}`);
+}
+
+export async function replay(runner: Runner, baseline: Baseline, plan: RunPlan, isInteractive: boolean) {
+  const trial = await runTrial({ runner, baseline, stuckShapes: new Set(), isInteractive }, plan);
+  return replayed(plan, trial, baseline.profile.naming);
+}
+
+/** Starts the command once and without a time limit. Only the check can judge such a run. */
+export async function replayOnce(runner: Runner, mode: Mode, plan: RunPlan, isInteractive: boolean): Promise<Replayed> {
+  await runner.sandbox.reset(mode.runsSetup);
+  const isInvariant = (await runner.check(mode, ""))?.code === 0;
+  const profile = { mode, naming: "name", pace: debugPace, concurrency: sequential } as const;
+  const injection = await executePlan(runner, plan, { profile, hangAfterMs: () => Infinity, isInteractive });
+  const { code } = injection.execution;
+  const check = code === 0 || isInvariant ? await runner.check(mode, String(code ?? "killed")) : undefined;
+  return replayed(plan, {
+    injection,
+    judgement: check !== undefined && check.code !== 0
+      ? { result: "violation", symptom: "check-failed", summary: `The check ${exitText(check)}.`, items: [], check }
+      : { result: "set-aside", reason: "the command ran only once, so its outcome was not compared with clean runs" },
+  }, "name");
+}
+
+function replayed(plan: RunPlan, trial: Trial, naming: "name" | "schema"): Replayed {
+  requireInjected(trial.injection);
+  const { injection, judgement } = trial;
+  return { trial, finding: isProblem(judgement) ? describeFinding(plan, injection, judgement, naming) : undefined };
+}
+
+function requireInjected({ untested }: Injection): void {
+  if (untested === undefined) return;
+  throw new ExploreError(`The fault was not injected: ${untested}. If you have changed the call, its id has changed ` +
+    "too; run explore without --replay.");
+}

@@ -1,0 +1,82 @@
+// Runs the user's command and check in one sandbox. Reference runs and runs with faults both go through it.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { CommandLine } from "@azimuth/operator/programs/program.ts";
+import type { Change } from "../data/change-tracker.ts";
+import type { Execution, ExecutionSpec, Sandbox } from "../sandbox/sandbox.ts";
+
+export interface RunnerSettings {
+  readonly command: CommandLine;
+  readonly check: string | undefined;
+  readonly hasSetup: boolean;
+  /** The user's limit for any run. */
+  readonly timeoutMs: number | undefined;
+  /** Counts the starts of the command. */
+  readonly counts: { runs: number };
+}
+
+/** How the data is prepared for a run. The baseline finds the first mode in which the command works. */
+export interface Mode {
+  readonly runsSetup: boolean;
+  readonly removesExpired: boolean;
+}
+
+export interface Outcome {
+  readonly execution: Execution;
+  readonly changes: readonly Change[];
+  /** Undefined if there is no check, or if it was not run. */
+  readonly check: Execution | undefined;
+}
+
+/** Without a limit from the user, a run without faults or a check may take this long. */
+const cleanRunMsMax = 300_000;
+
+export class Runner {
+  readonly clock: Clock;
+  readonly sandbox: Sandbox;
+  readonly settings: RunnerSettings;
+
+  constructor(clock: Clock, sandbox: Sandbox, settings: RunnerSettings) {
+    this.clock = clock;
+    this.sandbox = sandbox;
+    this.settings = settings;
+  }
+
+  /** Resets the data, runs the command without a fault, and runs the check if the command succeeded. */
+  async runClean(mode: Mode, prepare?: ExecutionSpec["prepare"]): Promise<Outcome> {
+    await this.sandbox.reset(mode.runsSetup);
+    return this.observe(mode, await this.execute(mode, prepare === undefined ? {} : { prepare }));
+  }
+
+  async observe(mode: Mode, execution: Execution): Promise<Outcome> {
+    const changes = await this.sandbox.snapshot();
+    return { execution, changes, check: execution.code === 0 ? await this.check(mode, "0") : undefined };
+  }
+
+  /** Runs the command on the data as it is. */
+  execute(mode: Mode, spec: Partial<ExecutionSpec>): Promise<Execution> {
+    this.settings.counts.runs++;
+    return this.#execute(mode, { command: this.settings.command, ...spec });
+  }
+
+  /** `exitCode` tells the check how the command ended; it is empty before the command has run. */
+  async check(mode: Mode, exitCode: string): Promise<Execution | undefined> {
+    const { check: command } = this.settings;
+    if (command === undefined) return undefined;
+    return this.#execute(mode, { command, variables: { AZIMUTH_EXIT_CODE: exitCode } });
+  }
+
+  #execute(mode: Mode, spec: Partial<ExecutionSpec> & Pick<ExecutionSpec, "command">): Promise<Execution> {
+    return this.sandbox.execute({
+      deadline: (_session, began) => began + (this.settings.timeoutMs ?? cleanRunMsMax),
+      ...spec,
+      prepare(session, kill) {
+        session.removesExpired = mode.removesExpired;
+        spec.prepare?.(session, kill);
+      },
+    });
+  }
+}
+
+export function hasPassed({ execution, check }: Outcome): boolean {
+  return execution.code === 0 && (check?.code ?? 0) === 0;
+}

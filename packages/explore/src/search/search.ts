@@ -1,0 +1,161 @@
+// The search itself: each job takes the next planned run, and a run with a problem is confirmed before it is reported.
+// Confirmation has three steps. The run is repeated. A pair of faults is reduced to one if that is enough. Then a run
+// without faults must still agree with the baseline, because the clock or chance may have changed the outcome.
+import { callTitle } from "../calls/describe-call.ts";
+import type { ExploreAttempt, ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
+import { planId, type RunPlan } from "../faults/fault-catalog.ts";
+import { serialSchedule } from "../faults/scheduling.ts";
+import { serialOrder, type Baseline } from "./baseline.ts";
+import { describeFinding } from "./finding.ts";
+import { callNotMade } from "./inject.ts";
+import { isProblem, type Judgement, type Problem, type Trial } from "./judgement.ts";
+import { planPairs, planRuns, shapeKey, type PlannedRun } from "./plan-runs.ts";
+import { hasPassed, type Runner } from "./runner.ts";
+import { runTrial } from "./trial.ts";
+
+export interface SearchListener {
+  isAccepted(key: string): boolean;
+  onFinding(finding: ExploreFinding): void;
+  onRun(activity: string): void;
+}
+
+/** Runs without faults have begun to fail, so the baseline no longer describes the command. */
+export class BaselineOutdated extends Error {
+  override readonly name = "BaselineOutdated";
+}
+
+const repetitionsMax = 2;
+/** After this many extensions of the baseline for one run, its outcome counts as too variable to judge. */
+const extensionsMax = 3;
+
+export class Search {
+  readonly baseline: Baseline;
+  readonly #kinds: readonly ExploreFaultKind[];
+  readonly #listener: SearchListener;
+  readonly #waiting: PlannedRun[];
+  readonly #stuckShapes = new Set<string>();
+  readonly #plannedPairs = new Set<string>();
+  /** The shape keys of runs that found a violation. Later occurrences are not tried. */
+  readonly #violated = new Set<string>();
+  readonly #findingByKey = new Map<string, ExploreFinding>();
+  readonly planned: PlannedRun[];
+  readonly attempts = new Map<PlannedRun, ExploreAttempt>();
+  #hasRace = false;
+
+  constructor(baseline: Baseline, kinds: readonly ExploreFaultKind[], listener: SearchListener) {
+    this.baseline = baseline;
+    this.#kinds = kinds;
+    this.#listener = listener;
+    this.planned = [...planRuns(baseline, kinds)];
+    this.#waiting = this.planned.filter(({ omitted }) => omitted === undefined);
+  }
+
+  get findings(): readonly ExploreFinding[] {
+    return [...this.#findingByKey.values()];
+  }
+
+  get total(): number {
+    return this.planned.filter(({ omitted }) => omitted === undefined).length;
+  }
+
+  /** Resolves when no run is waiting. Several jobs may work at the same time, each with its own runner. */
+  async work(runner: Runner): Promise<void> {
+    for (let run = this.#next(); run !== undefined; run = this.#next()) {
+      const kinds = run.faults.map(({ kind }) => kind);
+      const isRace = kinds.length === 0 || kinds.includes("hold");
+      const plan: RunPlan = { faults: run.faults, isSerial: this.#hasRace && !isRace };
+      this.#listener.onRun(kinds.length === 0 ? "no fault" : `${kinds.join(" + ")} at ${callTitle(run.call)}`);
+      const known = kinds.length === 0 && this.#hasRace ? "a race is already reported"
+        : this.#violated.has(shapeKey(run)) ? "a call of this shape already has a violation" : undefined;
+      const judgement: Judgement = known === undefined ? await this.#try(runner, run, plan)
+        : { result: "untested", reason: known };
+      if (judgement.result === "violation") this.#violated.add(shapeKey(run));
+      if (isRace && isProblem(judgement) && this.baseline.profile.isSerial) this.#hasRace = true;
+      const reason = "reason" in judgement ? judgement.reason : null;
+      this.attempts.set(run, { id: planId(plan), faults: kinds, result: judgement.result, reason });
+    }
+  }
+
+  /** Lets every job end after its current run. */
+  abandon(): void {
+    this.#waiting.length = 0;
+  }
+
+  /** Runs the command without faults. Returns false if the baseline did not expect the outcome, and extends it. */
+  async control(runner: Runner): Promise<boolean> {
+    const { baseline } = this;
+    const { profile } = baseline;
+    const outcome = await runner.runClean(profile.mode, (session) => {
+      const order = serialOrder(profile, baseline.referenceCount);
+      if (profile.isSerial) session.interceptors = [serialSchedule(runner.clock, session, order)];
+    });
+    if (!hasPassed(outcome)) throw new BaselineOutdated();
+    const isExpected = baseline.data.compare(baseline.comparable(outcome.changes)).anomalies.length === 0 &&
+      (profile.isTestSuite || baseline.output.compare(outcome.execution.stdout).missing.length === 0);
+    if (!isExpected && profile.concurrency.workers === 1 && runner.settings.hasSetup && !profile.mode.runsSetup) {
+      throw new BaselineOutdated();
+    }
+    baseline.addReference(outcome);
+    return isExpected;
+  }
+
+  #next(): PlannedRun | undefined {
+    return this.#waiting.sort((one, other) => one.priority - other.priority).shift();
+  }
+
+  async #try(runner: Runner, run: PlannedRun, plan: RunPlan): Promise<Judgement> {
+    for (let extensions = 0; extensions < extensionsMax; extensions++) {
+      let trial = await this.#trial(runner, plan);
+      // Under concurrency or polling, the same occurrence may come in one run and not in the next.
+      if (trial.injection.untested === callNotMade) trial = await this.#trial(runner, plan);
+      if (!isProblem(trial.judgement)) {
+        if (trial.judgement.result !== "untested") this.#addPairs(run, trial);
+        return trial.judgement;
+      }
+      const judgement = await this.#confirm(runner, plan, trial, trial.judgement);
+      if (judgement !== undefined) return judgement;
+    }
+    return { result: "untested", reason: "the outcome varies too much without faults" };
+  }
+
+  /** Returns undefined if the baseline was extended, so that the run must be judged again. */
+  async #confirm(runner: Runner, plan: RunPlan, trial: Trial, problem: Problem): Promise<Judgement | undefined> {
+    const { naming } = this.baseline.profile;
+    let finding = describeFinding(plan, trial.injection, problem, naming);
+    const known = this.#findingByKey.get(finding.key);
+    if (known !== undefined) {
+      this.#findingByKey.set(known.key, { ...known, sameEffect: [...new Set([...known.sameEffect, finding.id])] });
+      return problem;
+    }
+    if (!await this.control(runner)) return undefined;
+    const repeat = async (other: RunPlan): Promise<ExploreFinding | undefined> => {
+      const { injection, judgement } = await this.#trial(runner, other);
+      const isSame = isProblem(judgement) && judgement.symptom === problem.symptom;
+      return isSame ? describeFinding(other, injection, judgement, naming) : undefined;
+    };
+    let repeated: ExploreFinding | undefined;
+    for (let count = 0; count < repetitionsMax && repeated === undefined; count++) repeated = await repeat(plan);
+    if (repeated === undefined) return { result: "set-aside", reason: `it did not recur: ${problem.summary}` };
+    // The first fault of a pair is known to be harmless alone.
+    if (plan.faults.length > 1) finding = await repeat({ ...plan, faults: plan.faults.slice(1) }) ?? finding;
+    if (!this.#findingByKey.has(finding.key)) {
+      finding = { ...finding, isAccepted: finding.level === "difference" && this.#listener.isAccepted(finding.key) };
+      this.#findingByKey.set(finding.key, finding);
+      this.#listener.onFinding(finding);
+    }
+    return problem;
+  }
+
+  #trial(runner: Runner, plan: RunPlan): Promise<Trial> {
+    return runTrial({ runner, baseline: this.baseline, stuckShapes: this.#stuckShapes }, plan);
+  }
+
+  #addPairs(run: PlannedRun, { injection }: Trial): void {
+    for (const pair of planPairs(this.baseline, this.#kinds, run, injection)) {
+      if (this.#plannedPairs.has(shapeKey(pair))) continue;
+      this.#plannedPairs.add(shapeKey(pair));
+      this.planned.push(pair);
+      this.#waiting.push(pair);
+    }
+  }
+}

@@ -1,0 +1,143 @@
+// Runs one plan and judges its outcome. A hang or a failed check is a violation. A command that succeeded is compared
+// with the reference runs here; one that failed is judged by judge-failure.ts.
+import { durationText } from "@azimuth/drills/file/duration.ts";
+import { exitText } from "@azimuth/operator/programs/program.ts";
+import type { Call } from "../calls/call.ts";
+import { callTitle } from "../calls/describe-call.ts";
+import { DataModel } from "../compare/data-model.ts";
+import { OutputModel, type OutputComparison } from "../compare/output-model.ts";
+import type { Change } from "../data/change-tracker.ts";
+import { timestampsIn } from "../data/timestamps.ts";
+import { expiringItems } from "../faults/expiry.ts";
+import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
+import type { Baseline } from "./baseline.ts";
+import { executePlan, type InjectOptions, type Injection } from "./inject.ts";
+import { judgeFailure, leaseWaitMs } from "./judge-failure.ts";
+import type { Judgement, Problem, Trial } from "./judgement.ts";
+import type { Runner } from "./runner.ts";
+
+export interface TrialContext {
+  readonly runner: Runner;
+  readonly baseline: Baseline;
+  /** The shapes of calls at which the command is known to hang. Another run that is stuck there is ended sooner. */
+  readonly stuckShapes: Set<string>;
+  readonly isInteractive?: boolean;
+}
+
+const hangMsDefault = 30_000;
+const knownHangMs = 4_000;
+
+export async function runTrial(context: TrialContext, plan: RunPlan): Promise<Trial> {
+  const { runner, baseline, stuckShapes, isInteractive = false } = context;
+  const { profile, cleanMs } = baseline;
+  const shapeOf = (call: Call | undefined): string => call?.names[profile.naming].shape ?? "";
+  const shortMs = runner.settings.timeoutMs ?? knownHangMs + 3 * cleanMs;
+  const hangAfterMs = (last: Call | undefined): number =>
+    (stuckShapes.has(shapeOf(last)) ? shortMs : runner.settings.timeoutMs ?? hangMsDefault + 5 * cleanMs);
+  const hang = (execution: Execution, subject: string, changes: readonly Change[]): Problem => {
+    const last = execution.calls.at(-1);
+    stuckShapes.add(shapeOf(last));
+    const place = last === undefined ? "" : ` Its last call was ${callTitle(last)}.`;
+    return {
+      result: "violation", symptom: "hang", items: baseline.data.differences(changes),
+      summary: `${subject} hung: it had not exited after ${durationText(execution.durationMs)}.${place}`,
+    };
+  };
+  const options: InjectOptions = { profile, hangAfterMs, isInteractive };
+  await runner.sandbox.reset(profile.mode.runsSetup);
+  const injection = await executePlan(runner, plan, options);
+  const judge = async (): Promise<Judgement> => {
+    const { execution, untested } = injection;
+    if (untested !== undefined) return { result: "untested", reason: untested };
+    const changes = baseline.comparable(await runner.sandbox.snapshot());
+    if (execution.hasHung) return hang(execution, "The command", changes);
+    if (plan.faults[0]?.kind === "early-expiry") return judgeEarlyExpiry(context, plan, options, execution, changes);
+    const check = async (after: Execution, found: readonly Change[], when: string): Promise<Problem | undefined> => {
+      const checked = await runner.check(profile.mode, String(after.code ?? "killed"));
+      if (checked === undefined || checked.code === 0) return undefined;
+      const end = checked.hasHung ? "did not exit" : exitText(checked);
+      const items = baseline.data.differences(found);
+      return {
+        result: "violation", symptom: "check-failed", summary: `The check ${end} ${when}.`, items, check: checked,
+      };
+    };
+    if (execution.code !== 0) {
+      return judgeFailure({ runner, baseline, plan, injection, changes, options, shortMs, check, hang });
+    }
+    return await check(execution, changes, "after the command had reported success") ??
+      runner.sandbox.timed(() => judgeSuccess(context, injection, changes));
+  };
+  return { injection, judgement: await judge() };
+}
+
+function judgeSuccess(
+  { baseline, runner }: TrialContext, { execution, faults }: Injection, changes: readonly Change[],
+): Judgement {
+  const { data, output, profile } = baseline;
+  const { anomalies, higherCounters } = data.compare(changes);
+  const printed = profile.isTestSuite ? { missing: [], additional: [], repeated: [] }
+    : output.compare(execution.stdout);
+  const lines = linesOf(printed);
+  const hasFailedCall = faults.some(({ kind }) => faultCatalog[kind].visibility === "error");
+  if (anomalies.length > 0) {
+    const now = runner.clock.wallNow();
+    const leases = data.unexpected(changes).filter(({ after }) =>
+      timestampsIn(after, now).some((time) => time > now - execution.durationMs && time < now + leaseWaitMs));
+    const isOnlyLease = hasFailedCall && faults.every(({ call }) => call.operation === "DeleteItem") &&
+      data.compare(changes.filter((change) => !leases.includes(change))).anomalies.length === 0;
+    if (isOnlyLease) return { result: "set-aside", reason: "an item with an expiry time was not deleted" };
+    const summary = "The command reported success, but left other data than the clean runs.";
+    return { result: "difference", symptom: "data-differs", summary, items: data.differences(changes), lines };
+  }
+  const kinds = faults.map(({ kind }) => kind);
+  // A correct program may well say that a write failed, that it retries, or that a record is a duplicate.
+  const hasFailedWrite = hasFailedCall && faults.every(({ call }) => call.access === "write");
+  const namesExpiry = kinds.includes("expired-item") && printed.additional.some((line) => /expired/i.test(line));
+  const isMissed = printed.missing.length > 0 && !hasFailedWrite && !namesExpiry;
+  const isRead =
+    faults.every(({ kind, call }) => faultCatalog[kind].visibility === "response" && call.access === "read");
+  const isRace = kinds.length === 0 || kinds.includes("hold");
+  const isAdded = isRace ? printed.repeated.length > 0
+    : isRead && !kinds.includes("duplicate-records") && lines.found.some((line) => !/expired/i.test(line));
+  if (isMissed || isAdded) {
+    const summary = "The command reported success, but printed other output than the clean runs.";
+    return { result: "difference", symptom: "output-differs", summary, items: [], lines };
+  }
+  if (higherCounters.length > 0) return { result: "set-aside", reason: `${higherCounters.join(", ")} is higher` };
+  const [line] = [...lines.found, ...lines.expected];
+  return line === undefined ? { result: "passed" } : { result: "set-aside", reason: `the output differs: ${line}` };
+}
+
+/** The items have been made to expire, so the reference is a run in which the same items are removed. */
+async function judgeEarlyExpiry(
+  { runner, baseline }: TrialContext, plan: RunPlan, options: InjectOptions, kept: Execution,
+  changes: readonly Change[],
+): Promise<Judgement> {
+  const { profile, data } = baseline;
+  const references: { readonly execution: Execution; readonly changes: readonly Change[] }[] = [];
+  while (references.length < 2) {
+    await runner.sandbox.reset(profile.mode.runsSetup);
+    const { execution } = await executePlan(runner, plan, {
+      ...options, isInteractive: false, inject: (context) => expiringItems(context, true),
+    });
+    references.push({ execution, changes: baseline.comparable(await runner.sandbox.snapshot()) });
+  }
+  const removed = new DataModel(references.map((run) => run.changes), data.options);
+  const printed = new OutputModel(references.map(({ execution }) => execution.stdout)).compare(kept.stdout);
+  // Only a run that goes exactly as if nothing had expired shows that the program ignores the expiry.
+  const isAsClean = kept.code === 0 &&
+    (profile.isTestSuite || baseline.output.compare(kept.stdout).missing.length === 0);
+  const matters = references.every(({ execution }) => execution.code !== 0) ||
+    (!profile.isTestSuite && printed.missing.length > 0);
+  const items = removed.compare(changes).anomalies.length > 0 ? removed.differences(changes) : [];
+  if (!isAsClean || !(matters || items.length > 0)) return { result: "passed" };
+  return {
+    result: "difference", symptom: items.length > 0 ? "data-differs" : "output-differs", items, lines: linesOf(printed),
+    summary: "The command used an expired item as if it were valid. It behaves differently once the item is removed.",
+  };
+}
+
+function linesOf({ missing, additional, repeated }: OutputComparison): NonNullable<Problem["lines"]> {
+  return { expected: missing, found: [...additional, ...repeated] };
+}

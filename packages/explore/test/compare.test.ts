@@ -1,0 +1,65 @@
+// What counts as a difference in data and in output, given the reference runs.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DataModel } from "../src/compare/data-model.ts";
+import { OutputModel } from "../src/compare/output-model.ts";
+import { findPartialWork } from "../src/compare/partial-work.ts";
+import type { Change } from "../src/data/change-tracker.ts";
+import { parsePlanId, planId } from "../src/faults/fault-catalog.ts";
+
+type Plain = Readonly<Record<string, string | number>>;
+
+const itemOf = (plain: Plain) =>
+  Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, typeof value === "number" ? { N: `${value}` } : { S: value }]));
+
+function change(name: string, after: Plain, before?: Plain): Change {
+  const table = { name, schema: "", keyNames: ["id"], hasStream: false, ttlAttribute: undefined, definition: {} };
+  return { table, key: itemOf({ id: after["id"] as string }), before: before && itemOf(before), after: itemOf(after) };
+}
+
+const modelOf = (runs: readonly Change[][], workers = 1) => new DataModel(runs, { naming: "name", workers, counters: /^version$/ });
+const differs = (model: DataModel, ...changes: Change[]): boolean => model.compare(changes).anomalies.length > 0;
+
+test("random ids are masked, but the other values and the number of items are not", () => {
+  const order = (id: string, total = 30) => change("Orders", { id, total });
+  const model = modelOf([[order("a1")], [order("b2")], [order("c3")]]);
+  assert.deepEqual(model.masks.maskedPaths, ["Orders.id"]);
+  assert.deepEqual([differs(model, order("d4")), differs(model, order("d4", 60)), differs(model, order("d4"), order("e5"))],
+    [false, true, true]);
+});
+
+test("a version may be higher but not lower", () => {
+  const at = (version: number) => change("Docs", { id: "a", version });
+  const model = modelOf([[at(2)], [at(2)], [at(2)]]);
+  assert.deepEqual(model.compare([at(3)]), { anomalies: [], higherCounters: ["Docs.version"] });
+  assert.ok(differs(model, at(1)));
+});
+
+test("either of two workers may win, but not both", () => {
+  const seats = (ann: string, bob: string) => [change("Seats", { id: "ann", state: ann }), change("Seats", { id: "bob", state: bob })];
+  const model = modelOf([seats("won", "lost"), seats("lost", "won"), seats("won", "lost"), seats("lost", "won")], 2);
+  assert.deepEqual([differs(model, ...seats("lost", "won")), differs(model, ...seats("won", "won"))], [false, true]);
+  const output = new OutputModel(["ann won\nbob lost", "bob won\nann lost"]);
+  assert.deepEqual(output.compare("bob won\nann lost").missing, []);
+  assert.deepEqual(output.compare("ann won\nbob won").missing, ["bob lost"]);
+});
+
+test("half a transfer is half-done work, and a whole one is not", () => {
+  const [debit, credit] = [change("Accounts", { id: "a", n: 70 }, { id: "a", n: 100 }), change("Accounts", { id: "b", n: 30 })];
+  const model = modelOf([[debit, credit], [debit, credit], [debit, credit]]);
+  assert.match(findPartialWork(model, [debit]) ?? "", /total of Accounts.n changed/);
+  assert.equal(findPartialWork(model, [debit, credit]), undefined);
+});
+
+test("output is compared without its random words, durations and lines about retries", () => {
+  const output = new OutputModel(["order x1 total 40 in 12 ms", "order y2 total 40 in 12 ms"]);
+  assert.deepEqual(output.compare("retrying\norder z3 total 40 in 95 ms"), { missing: [], additional: [], repeated: [] });
+  assert.deepEqual(output.compare("order z3 total 80 in 9 ms").additional, ["order z3 total 80 in 9 ms"]);
+});
+
+test("an id names its run", () => {
+  for (const id of ["no-fault", "errors.PutItem.90a366.1+lost-response.UpdateItem.6e4ef4.2+serial"]) {
+    assert.equal(planId(parsePlanId(id) as never), id);
+  }
+  assert.equal(parsePlanId("typo.PutItem.90a366.1"), undefined);
+});

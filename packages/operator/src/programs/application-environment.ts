@@ -1,0 +1,37 @@
+// Builds the environment for an application that Azimuth starts itself, so that its AWS SDK uses the cluster. Profiles
+// and sessions for the real AWS would take precedence over these variables, so they are removed.
+import type { Credentials } from "@azimuth/auth/sign-request.ts";
+import { endpointVariables } from "../endpoint-variables.ts";
+import type { Environment } from "./program.ts";
+
+export interface ApplicationTarget {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly credentials: Credentials;
+}
+
+/** These variables would send an SDK to the real AWS, or sign with another identity. */
+export const conflictingVariables: readonly string[] = [
+  "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN",
+  "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS",
+];
+
+export function applicationEnvironment(
+  inherited: Environment, { endpoint, region, credentials }: ApplicationTarget,
+): Environment {
+  const host = new URL(endpoint).hostname;
+  const withHost = (name: string): string => [host, inherited[name]].filter(Boolean).join(",");
+  return {
+    // Python buffers output to a pipe, and the buffer is lost when the process is killed.
+    PYTHONUNBUFFERED: "1",
+    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !conflictingVariables.includes(name))),
+    ...endpointVariables(endpoint),
+    AWS_ACCESS_KEY_ID: credentials.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
+    AWS_REGION: region,
+    AWS_DEFAULT_REGION: region,
+    AWS_EC2_METADATA_DISABLED: "true",
+    NO_PROXY: withHost("NO_PROXY"),
+    no_proxy: withHost("no_proxy"),
+  };
+}

@@ -1,0 +1,60 @@
+// The interface by which drills and fault search run a user's program. real-program.ts implements it with child
+// processes; tests supply their own.
+
+/** A string is a command line for the shell. A list is an executable with its arguments. */
+export type CommandLine = string | readonly string[];
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface ProgramSpec {
+  readonly command: CommandLine;
+  readonly folder: string;
+  readonly environment: Environment;
+  /** The program reads this process's standard input, and its output is shown as well as captured. */
+  readonly isInteractive?: boolean;
+}
+
+export interface ProgramExit {
+  /** Null if a signal ended the program. A program that could not be started has 127, as in a shell. */
+  readonly code: number | null;
+  readonly signal: string | null;
+  readonly stdout: string;
+  /** Standard output and standard error, in the order of arrival. */
+  readonly output: string;
+}
+
+export interface RunningProgram {
+  /** Resolves when the program's own process has ended. It never rejects. */
+  readonly exit: Promise<ProgramExit>;
+  /** Signals the program and every process that it started, also after its own exit. */
+  signal(signal: "SIGTERM" | "SIGKILL"): void;
+}
+
+export type StartProgram = (spec: ProgramSpec) => RunningProgram;
+
+/** Returns the command as it would be typed in a shell. */
+export function commandText(command: CommandLine): string {
+  return typeof command === "string" ? command : command.map(shellWord).join(" ");
+}
+
+export function shellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/** For example "exited with code 1" or "was ended by SIGSEGV". */
+export function exitText({ code, signal }: Pick<ProgramExit, "code" | "signal">): string {
+  return code === null ? `was ended by ${signal}` : `exited with code ${code}`;
+}
+
+/** Returns the last lines of a program's output, without terminal colours. */
+export function lastLines(output: string, count: number): string {
+  return withoutColours(output).trimEnd().split("\n").slice(-count)
+    .map((line) => (line.length > lineLengthMax ? `${line.slice(0, lineLengthMax)}…` : line)).join("\n");
+}
+
+const lineLengthMax = 400;
+const escapeSequence = new RegExp(`${String.fromCharCode(27)}\\[[\\d;?]*[A-Za-z]`, "g");
+
+export function withoutColours(text: string): string {
+  return text.replaceAll(escapeSequence, "").replaceAll("\r\n", "\n");
+}

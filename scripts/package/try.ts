@@ -45,6 +45,7 @@ try {
   for (const [place, name] of places) {
     await check(`${name}: the command starts, breaks, mends, stops and deletes a cluster`, () => useCommand(place));
     await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(place));
+    await check(`${name}: explore finds a double count`, () => useExplore(place));
   }
   await check("its types hold for import and for require, strictly and without any others", () => compile(old));
 } finally {
@@ -190,6 +191,30 @@ async function useLibrary({ folder, node }: Place): Promise<void> {
     assert.ok(performance.now() - began < limitMs, `${directory} is still there`);
     await wait(100);
   }
+}
+
+/** The program calls the endpoint without an SDK, and repeats its request if the connection breaks. */
+async function useExplore({ folder, node }: Place): Promise<void> {
+  const table = {
+    TableName: "Visits", BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+  };
+  const update = {
+    TableName: "Visits", Key: { id: { S: "home" } },
+    UpdateExpression: "ADD n :one", ExpressionAttributeValues: { ":one": { N: "1" } },
+  };
+  writeFileSync(join(folder, "visit.mjs"), `const call = (operation, input) => fetch(process.env.AWS_ENDPOINT_URL, {
+  method: "POST", body: JSON.stringify(input),
+  headers: { "content-type": "application/x-amz-json-1.0", "x-amz-target": "DynamoDB_20120810." + operation },
+}).then((response) => response.text());
+const visit = () => call("UpdateItem", ${JSON.stringify(update)});
+await (process.argv[2] === "setup" ? call("CreateTable", ${JSON.stringify(table)}) : visit().catch(visit));
+process.exit(0);
+`);
+  const search = `require("azimuth-db")
+    .explore({ command: "node visit.mjs", setup: "node visit.mjs setup", faults: ["lost-response"] })
+    .then((report) => console.log(report.error ?? report.findings[0].items[0].found));`;
+  assert.match(await run(folder, node, "node", "--eval", search), /\{id: "home", n: 2\}/);
 }
 
 async function compile({ folder, node }: Place): Promise<void> {

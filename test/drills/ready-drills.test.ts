@@ -1,7 +1,7 @@
 // Runs ready drills on a real local cluster by the command line: each must pass, because the database is right and the
 // built-in loads are. Two run as a test; `AZIMUTH_DRILLS=all npm test -- ready-drills` runs all of drills/.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -27,3 +27,25 @@ for (const drill of drillsToTry(process.env["AZIMUTH_DRILLS"])) {
     assert.match(readFileSync(join(folder, "drill-reports", `${drill}.xml`), "utf8"), /<testsuite[^>]* failures="0"/);
   });
 }
+
+test("a drill runs an application, loses exactly its third response, and notices that it died", { timeout: 180_000 }, async () => {
+  const programs = join(import.meta.dirname, "..", "explore", "programs");
+  writeFileSync(join(folder, "worker.mjs"), `import { db } from ${JSON.stringify(join(programs, "shop.mjs"))};
+for (;;) {
+  await db.put({ TableName: "Visits", Item: { id: "worker" } });
+  await new Promise((done) => setTimeout(done, 50));
+}`);
+  writeFileSync(join(folder, "worker.yaml"), `name: worker
+setup: '"${process.execPath}" "${join(programs, "counter.mjs")}" setup'
+steady: 2s
+steps: [{ fault: answers, disturbance: lost, operation: PutItem, nth: 3, attempts: 3, for: 4s }]
+recovery: 3s
+claims: [recovery: 5s]
+`);
+  const where = ["--data", data, "--seed", "7", "--", process.execPath, "worker.mjs"];
+  const { code, output, verdict } = await runDrill("worker.yaml", { folder, where });
+  assert.equal(code, 1, output);
+  assert.deepEqual([verdict?.seed, verdict?.faults[0]?.touched, verdict?.application?.code], [7, 3, 1], output);
+  assert.deepEqual(verdict?.claims.map(({ result }) => result), ["failed", "failed"], output);
+  assert.match(output, /last heard from/);
+});

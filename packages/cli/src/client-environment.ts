@@ -3,6 +3,7 @@
 // so the lines clear them. Services that the cluster does not have keep their AWS endpoints,
 // unless `allServices` is set.
 import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
+import { conflictingVariables } from "@azimuth/operator/programs/application-environment.ts";
 import type { Credentials } from "./local-files.ts";
 
 export interface ClientCluster {
@@ -11,11 +12,6 @@ export interface ClientCluster {
   /** Undefined when the cluster lets in everybody: the tools want to sign all the same. */
   readonly credentials: Credentials | undefined;
 }
-
-const inTheWay = [
-  "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN",
-  "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS",
-];
 
 /** For `eval "$(azimuth env)"` in sh, bash, zsh and their like. */
 export function clientEnvironment(
@@ -31,7 +27,7 @@ export function clientEnvironment(
     AWS_DEFAULT_REGION: region,
   };
   return [
-    `unset ${inTheWay.join(" ")}`,
+    `unset ${conflictingVariables.join(" ")}`,
     ...Object.entries(values).map(([name, value]) => `export ${name}='${value}'`),
     `export NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}" no_proxy="${host}\${no_proxy:+,$no_proxy}"`,
     "",

@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { openLocalSockets } from "@azimuth/rpc/grpc-local-sockets.ts";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -301,6 +302,8 @@ export async function cutPower(directory: string): Promise<void> {
   if (cluster === undefined) return;
   const fetchJson = fetchJsonOf(directory);
   await Promise.all(cluster.processes.map(({ name }) => askAgent(fetchJson, cluster, "kill", name)));
+  const sockets = openLocalSockets(cluster.tls?.folder);
+  cluster.nodes.forEach(({ name }, at) => sockets?.remove(name, cluster.ports.nodes[at]?.grpc ?? 0));
 }
 
 async function shutDown(fetchJson: FetchJson, cluster: LocalCluster): Promise<readonly string[]> {

@@ -13,6 +13,8 @@ export interface LocalSockets {
   listen(name: string, port: number, accept: (socket: Socket) => void): Server | undefined;
   /** "port": something listens at the port, but that process has no socket here. "nobody": nothing listens at all. */
   call(name: string, host: string, port: number): Promise<Socket | "port" | "nobody">;
+  /** Deletes the socket of a process that was killed and will not start again. */
+  remove(name: string, port: number): void;
 }
 
 /** Of `sun_path` on macOS, the shortest. */
@@ -34,6 +36,10 @@ export function openLocalSockets(authority: string | undefined, parent = tmpdir(
       // Left by a crash. If it is a living process's, this one fails at the port, where that one goes on serving.
       rmSync(path, { force: true });
       return createServer(accept).on("error", () => {}).listen(path);
+    },
+    remove(name, port) {
+      const path = pathOf(name, port);
+      if (path !== undefined) rmSync(path, { force: true });
     },
     async call(name, host, port) {
       const path = pathOf(name, port);

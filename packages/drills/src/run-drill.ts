@@ -205,7 +205,9 @@ class DrillRun {
   async #strike(wish: FaultWish): Promise<void> {
     const { clock } = this.#doors;
     const { forMs = 0, ...fault } = wish;
-    const words = `${describeFault(fault)}${forMs === 0 ? "" : ` for ${durationText(forMs)}`}`;
+    const isSingle = fault.kind === "answers" && (fault.nth ?? fault.times) !== undefined;
+    const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
+    const words = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
     const began = clock.wallNow();
     this.#faults.own(nameOf(fault));
     const { hasBegun, faults, problems } = await this.#doors.strike(wish);

@@ -38,6 +38,8 @@ interface Troubles {
   readonly isUsed?: boolean;
   /** The application makes no call after this time. */
   readonly diesAt?: number;
+  /** From this time on, the client is gone before its response. */
+  readonly cutOffAt?: number;
   readonly startApplication?: DrillDoors["startApplication"];
   readonly error?: string | null;
   readonly refusal?: string;
@@ -53,7 +55,7 @@ interface Troubles {
 
 function cluster({
   isUsed = true, error = null, refusal = "", failsAt = () => false, isMuteAt = () => false,
-  isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication,
+  isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity,
 }: Troubles = {}) {
   const clock = new ManualClock();
   const deeds: string[] = [];
@@ -83,6 +85,7 @@ function cluster({
         .filter((number) => !isGoneAt(number * 100));
       const requests = numbers.map((number) =>
         ({ ...request(number * 100 - 10, "UpdateItem", counting, { error, status: error === null ? 200 : 500 }), number }));
+      for (const each of requests) if (each.number * 100 >= cutOffAt) each.status = 0;
       return [{ router: "router-1", run: runAt(clock.now()), detail: "full", now: start + clock.now(), missed: 0, requests }];
     },
   };
@@ -264,4 +267,12 @@ test("a drill runs the setup and the application, keeps its output, and fails if
   assert.equal(await runWith({ at: 2_000, code: 0 }), "failed");
   assert.equal(await runWith({ at: 2_000, code: 0 }, { mayExit: true }), "passed");
   assert.equal(await runWith({ at: 500, code: 0 }), "none");
+});
+
+test("a call that the drill cuts off by stopping the application has not failed", async () => {
+  const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
+  const signal = (): void => resolve({ code: null, signal: "SIGTERM", stdout: "", output: "" });
+  const { run } = cluster({ startApplication: () => ({ exit, signal }), cutOffAt: 4_100 });
+  const verdict = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 1_000) }), run: "app", claims: timeLimits });
+  assert.deepEqual([verdict.outcome, verdict.sight.failed], ["passed", 0]);
 });

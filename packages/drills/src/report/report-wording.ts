@@ -6,7 +6,7 @@ import { lossText } from "../verdict/claims.ts";
 export function recoveryText({ sight, times, faults }: DrillVerdict): readonly string[] {
   const { trafficLosses, recoveryMs, after } = sight;
   if (trafficLosses.length > 0) return trafficLosses.map((loss) => `It did not recover: ${lossText(loss, times)}.`);
-  if (faults.length === 0) return [];
+  if (faults.every(({ touched }) => touched === 0)) return [];
   if (recoveryMs !== null) return [`It recovered ${durationText(recoveryMs)} after the last fault had ended.`];
   return [after.calls === 0 ? "No call came after the last fault." : "It had not recovered when the drill ended."];
 }

@@ -15,7 +15,7 @@ import { judgeDebts } from "../owed/judge-debts.ts";
 import { chaptersOf } from "../traffic/chapters.ts";
 import { readTraffic, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
-import { callsOf } from "./calls.ts";
+import { callsOf, type Call } from "./calls.ts";
 import { judgeClaim, judged, judgeExit, type Evidence, type JudgedClaim } from "./claims.ts";
 import { countTouched } from "./fault-effects.ts";
 import { describeTables, judgeName, readWrittenItems } from "./look-at-data.ts";
@@ -43,6 +43,8 @@ export interface Trial {
 
 /** How long the judge asks for what it needs to know. */
 const lookingMsMax = 30_000;
+/** A call that began earlier than this before the end has been waiting, and still counts. */
+const cutOffMs = 1_000;
 
 export async function judge(doors: DrillDoors, trial: Trial): Promise<DrillVerdict> {
   const { drill, traffic, events, application, seed } = trial;
@@ -51,7 +53,10 @@ export async function judge(doors: DrillDoors, trial: Trial): Promise<DrillVerdi
   const times = { ...trial.times, faultsBegan };
   await traffic.readToEnd();
   const records = [...traffic.requests];
-  const calls = callsOf(records).filter(({ began }) => began >= times.began);
+  // When the drill stops the application, a call that is under way loses its client. That is no failure.
+  const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
+    began > times.ended - cutOffMs && attempts.every(({ status, disturbance }) => status === 0 && disturbance === null);
+  const calls = callsOf(records).filter((call) => call.began >= times.began && !isCutOff(call));
   const hasFinished = application?.code === 0 && application.exitedAt !== null &&
     (drill.mayExit === true || application.exitedAt < faultsBegan);
   const expectsTraffic = trial.faults.length > 0 && !hasFinished && (!trial.isOpenEnded || drill.steadyMs > 0);

@@ -43,7 +43,8 @@ recovery: 3s
 claims: [recovery: 5s]
 `);
   const where = ["--data", data, "--seed", "7", "--", process.execPath, "worker.mjs"];
-  const { code, output, verdict } = await runDrill("worker.yaml", { folder, where });
+  const environment = { ...process.env, AWS_MAX_ATTEMPTS: "3" };
+  const { code, output, verdict } = await runDrill("worker.yaml", { folder, where, environment });
   assert.equal(code, 1, output);
   assert.deepEqual([verdict?.seed, verdict?.faults[0]?.touched, verdict?.application?.code], [7, 3, 1], output);
   assert.deepEqual(verdict?.claims.map(({ result }) => result), ["failed", "failed"], output);

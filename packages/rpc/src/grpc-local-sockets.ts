@@ -13,6 +13,9 @@ export interface LocalSockets {
   listen(name: string, port: number, accept: (socket: Socket) => void): Server | undefined;
   /** "port": something listens at the port, but that process has no socket here. "nobody": nothing listens at all. */
   call(name: string, host: string, port: number): Promise<Socket | "port" | "nobody">;
+}
+
+export interface OwnedSockets extends LocalSockets {
   /** Deletes the socket of a process that was killed and will not start again. */
   remove(name: string, port: number): void;
 }
@@ -21,7 +24,7 @@ export interface LocalSockets {
 const pathBytesMax = 103;
 
 /** Only processes with the same `authority` folder find each other. Undefined without one, and on Windows. */
-export function openLocalSockets(authority: string | undefined, parent = tmpdir()): LocalSockets | undefined {
+export function openLocalSockets(authority: string | undefined, parent = tmpdir()): OwnedSockets | undefined {
   const user = process.getuid?.();
   if (authority === undefined || user === undefined) return undefined;
   const folder = join(parent, `azimuth-sockets-${user}`);

@@ -7,8 +7,8 @@ import type { Mistake } from "../mistakes/mistake.ts";
 import type { JudgedClaim } from "../verdict/claims.ts";
 import type { Latency } from "../verdict/what-it-saw.ts";
 import { escaped } from "./escape.ts";
+import { htmlPage } from "./html-page.ts";
 import { mistakeSvg } from "./mistake-svg.ts";
-import { reportStyle } from "./report-style.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { timelineSvg } from "./timeline-svg.ts";
 
@@ -18,16 +18,7 @@ const outcomes = { passed: "passed", failed: "failed", none: "no verdict" } as c
 
 export function reportHtml(verdict: DrillVerdict): string {
   const { drill, seed, outcome, why, times, mistakes, warnings, remarks } = verdict;
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escaped(drill.name)}: ${outcomes[outcome]}</title>
-<style>${reportStyle}</style>
-</head>
-<body>
-<header>
+  return htmlPage({ title: `${drill.name}: ${outcomes[outcome]}` }, `<header>
 <h1>${escaped(drill.name)} <span class="outcome ${outcome}">${outcomes[outcome]}</span></h1>
 <p>${escaped(drill.description)}</p>
 ${why === null ? "" : `<p class="why">${escaped(why)}</p>`}
@@ -44,10 +35,7 @@ ${findingsPart(warningsHeading, warnings)}
 ${debtsPart(verdict)}
 ${applicationPart(verdict)}
 ${remarks.length === 0 ? "" : `<h2>Notes</h2>\n${listOf(remarks.map(escaped))}`}
-</main>
-</body>
-</html>
-`;
+</main>`);
 }
 
 function sightPart(verdict: DrillVerdict): string {

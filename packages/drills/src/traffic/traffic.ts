@@ -20,7 +20,9 @@ export interface Traffic {
   readonly ended: number;
 }
 
-const writing = /^(PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Execute.*|BatchExecuteStatement)$/;
+/** Matches the operations that may write items. */
+export const writing =
+  /^(PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Execute.*|BatchExecuteStatement)$/;
 
 export function readTraffic(
   records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, watchedUntil = -Infinity,

@@ -3,6 +3,7 @@ import type { Fault } from "@azimuth/faults/fault.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { writing } from "../traffic/traffic.ts";
 
 export interface EffectEvidence {
   readonly requests: readonly RequestRecord[];
@@ -13,7 +14,6 @@ export interface EffectEvidence {
 const slackMs = 250;
 /** A router that is down records nothing, so the traffic of this time before the fault stands in for its own. */
 const beforeRouterMs = 2_000;
-const writing = /^(PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Execute\w+|BatchExecuteStatement)$/;
 const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
 
 export function countTouched({ spec, processes, began, until }: LoggedFault, evidence: EffectEvidence): number {

@@ -1,6 +1,6 @@
 // Writes the report of a search as one HTML file that needs no other.
 import { escaped } from "@azimuth/drills/report/escape.ts";
-import { reportStyle } from "@azimuth/drills/report/report-style.ts";
+import { htmlPage } from "@azimuth/drills/report/html-page.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { attemptName, effortText, faultsText, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
@@ -30,16 +30,7 @@ const outcomeClasses = { passed: "passed", violations: "failed", differences: "d
 
 export function exploreHtml(report: ExploreReport, options: ReportOptions): string {
   const { command, outcome, error, findings, masked, notes, commandMs, overheadMs } = report;
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Fault search: ${escaped(resultText(report))}</title>
-<style>${reportStyle}${style}</style>
-</head>
-<body>
-<header>
+  return htmlPage({ title: `Fault search: ${resultText(report)}`, style }, `<header>
 <h1>Fault search <span class="outcome ${outcomeClasses[outcome]}">${escaped(resultText(report))}</span></h1>
 <p><code>${escaped(command)}</code></p>
 <p class="quiet">${escaped(effortText(report))}. Your commands took ${durationText(commandMs)}; resets, snapshots and
@@ -53,10 +44,7 @@ ${listHtml("Masked, because clean runs differ there", masked)}
 ${listHtml("Set aside", reasonsFor(report, "set-aside"))}
 ${listHtml("Untested", reasonsFor(report, "untested"))}
 ${listHtml("Notes", notes)}
-</main>
-</body>
-</html>
-`;
+</main>`);
 }
 
 function findingHtml(finding: ExploreFinding, { replayCommand }: ReportOptions): string {

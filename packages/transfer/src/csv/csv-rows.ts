@@ -1,7 +1,7 @@
 // The rows of a CSV file, one after the other, as a spreadsheet counts them: empty rows and rows above the header have
 // a number, too. Line ends may be those of any system, also mixed, and quoted cells may have line breaks.
 import { Readable } from "node:stream";
-import { CsvError, parse, type Options } from "csv-parse";
+import { CsvError, parse, type Options, type Parser } from "csv-parse";
 import { FileProblem } from "../file-problem.ts";
 import { columnsReadMax, figure, rowLengthMax } from "../limits.ts";
 
@@ -12,11 +12,21 @@ export interface CsvRow {
   readonly cells: readonly string[];
 }
 
-export function csvOptions(separator: string): Options {
+/** The members of csv-parse's internal state that this file uses. */
+interface ParserState {
+  readonly quoting: boolean;
+  expectedRecordLength: number;
+}
+
+const stateOf = (parser: Parser): ParserState => (parser as unknown as { readonly state: ParserState }).state;
+
+/** `onCell` receives the number of cells that the current row has so far. */
+export function csvOptions(separator: string, onCell?: (cells: number) => void): Options {
   return {
     delimiter: separator, record_delimiter: ["\r\n", "\n", "\r"], relax_quotes: true, relax_column_count: true,
     max_record_size: rowLengthMax, ltrim: separator !== " ",
     cast(cell, { quoting, index, records }) {
+      onCell?.(index + 1);
       if (index < columnsReadMax) return quoting ? cell : cell.trim();
       throw new FileProblem(`Row ${records + 1} has more than the limit of ${figure(columnsReadMax)} columns`);
     },
@@ -24,7 +34,9 @@ export function csvOptions(separator: string): Options {
 }
 
 export async function* csvRows(chunks: AsyncIterable<string>, separator: string): AsyncGenerator<CsvRow> {
-  const parser = parse(csvOptions(separator));
+  // csv-parse builds an Error with a stack trace for every row of an unexpected length, even when it accepts the row.
+  // That makes a file of blank lines many times slower to read, so every length is declared as the expected one.
+  const parser: Parser = parse(csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells)));
   const text = Readable.from(chunks, { highWaterMark: 2 });
   text.once("error", (error) => parser.destroy(error));
   let row = 0;
@@ -37,7 +49,7 @@ export async function* csvRows(chunks: AsyncIterable<string>, separator: string)
     const place = `Row ${(records ?? row) + 1}`;
     if (code === "CSV_QUOTE_NOT_CLOSED") throw new FileProblem(`${place} has a quote (") that does not end`);
     if (code === "CSV_MAX_RECORD_SIZE") {
-      const { quoting } = (parser as unknown as { readonly state: { readonly quoting: boolean } }).state;
+      const { quoting } = stateOf(parser);
       throw new FileProblem(`${place} is longer than the limit of ${figure(rowLengthMax)} bytes` +
         (quoting ? ', perhaps because it has a quote (") that does not end' : ""));
     }

@@ -24,7 +24,7 @@ export interface BalancerOptions {
   readonly connectLimitMs: number;
   /** How long a client is held while no target accepts. */
   readonly patienceMs: number;
-  readonly isWell: (target: Target) => Promise<boolean>;
+  readonly isHealthy: (target: Target) => Promise<boolean>;
 }
 
 export interface Balancer {
@@ -58,8 +58,8 @@ export function createBalancer(options: BalancerOptions): Balancer {
     next = (next + 1) % routes.length;
     const giveUpAt = performance.now() + options.patienceMs;
     const attempt = (): void => {
-      const wellFirst = inTurn.toSorted((left, right) => Number(isDown(left)) - Number(isDown(right)));
-      tryRoutes(client, wellFirst, options.connectLimitMs, () => {
+      const healthyFirst = inTurn.toSorted((left, right) => Number(isDown(left)) - Number(isDown(right)));
+      tryRoutes(client, healthyFirst, options.connectLimitMs, () => {
         if (performance.now() + holdMs > giveUpAt) client.destroy();
         else setTimeout(attempt, holdMs);
       });
@@ -69,7 +69,7 @@ export function createBalancer(options: BalancerOptions): Balancer {
   server.maxConnections = connectionsMax;
   return {
     server,
-    checkHealth: async () => void (await Promise.all(routes.map((route) => check(route, options.isWell)))),
+    checkHealth: async () => void (await Promise.all(routes.map((route) => check(route, options.isHealthy)))),
   };
 }
 
@@ -77,8 +77,8 @@ function isDown(route: Route): boolean {
   return route.failures >= failuresMax;
 }
 
-async function check(route: Route, isWell: BalancerOptions["isWell"]): Promise<void> {
-  route.failures = (await isWell(route.target)) ? 0 : route.failures + 1;
+async function check(route: Route, isHealthy: BalancerOptions["isHealthy"]): Promise<void> {
+  route.failures = (await isHealthy(route.target)) ? 0 : route.failures + 1;
   // Only as it goes down: connections made since then are a last resort, and may find it better than it seems.
   if (route.failures !== failuresMax) return;
   for (const connection of route.connections) connection.destroy();
@@ -157,7 +157,7 @@ export function parseBalancerArguments(words: readonly string[]) {
 
 function main(): void {
   const { host, port, targets } = parseBalancerArguments(process.argv.slice(2));
-  const { server, checkHealth } = createBalancer({ targets, connectLimitMs, patienceMs, isWell: askHealth });
+  const { server, checkHealth } = createBalancer({ targets, connectLimitMs, patienceMs, isHealthy: askHealth });
   server.listen(port, host);
   const checkForEver = (): void => void checkHealth().then(() => setTimeout(checkForEver, checkEveryMs));
   checkForEver();

@@ -1,5 +1,5 @@
 // npm run check: types, once more with Node 18's library for what the npm package runs there and with a browser's for
-// the two pages, lint, floors, tidiness: at the same time, each with the time it took. The findings come first,
+// the two pages, lint, layers, tidiness: at the same time, each with the time it took. The findings come first,
 // the verdict is the last line.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ const steps: readonly Step[] = [
   types("page", join(root, "services", "console")),
   types("lab", join(root, "packages", "lab")),
   { name: "lint", command: bin("oxlint"), words: ["--deny-warnings", "--quiet"] },
-  { ...script("check-floors.ts"), name: "floors" },
+  { ...script("check-layers.ts"), name: "layers" },
   { ...script("tidy.ts"), name: "tidy" },
 ];
 

@@ -34,7 +34,7 @@ function packagesIn(lockFile) {
 }
 
 /** Commands lose their execute bits when a checkout travels through a zip file or a file system without them. */
-function mendExecuteBits(root) {
+function fixExecuteBits(root) {
   const modules = join(root, "node_modules");
   const commands = filesIn(join(modules, ".bin")).map((name) => join(modules, ".bin", name));
   const compilers = filesIn(join(modules, "@typescript"))
@@ -55,4 +55,4 @@ function filesIn(folder) {
   return existsSync(folder) ? readdirSync(folder) : [];
 }
 
-module.exports = { findMissing, mendExecuteBits };
+module.exports = { findMissing, fixExecuteBits };

@@ -7,7 +7,7 @@
 const { accessSync, constants, existsSync } = require("node:fs");
 const { join } = require("node:path");
 const { spawnSync } = require("node:child_process");
-const { findMissing, mendExecuteBits } = require("./dependencies.cjs");
+const { findMissing, fixExecuteBits } = require("./dependencies.cjs");
 const { oneAtATime } = require("./one-at-a-time.cjs");
 const { findNode } = require("./pinned-node.cjs");
 
@@ -24,7 +24,7 @@ const command = process.env.npm_lifecycle_event;
 const development = !isNewEnough || ["test", "check", "sim", "mutate", "bench"].includes(command);
 
 if (isIncomplete()) install();
-mendExecuteBits(root);
+fixExecuteBits(root);
 const { node, problem } = findNode(root, say);
 if (problem !== undefined) fail(problem);
 module.exports = { node };

@@ -2,10 +2,10 @@
 // of its own, because the lab's bugs are planted while the cluster's sources are loaded.
 import "@azimuth/lab/bugs/load-planted.ts";
 import { readFileSync } from "node:fs";
-import { between } from "@azimuth/lab/film/film.ts";
+import { between } from "@azimuth/lab/recording/recording.ts";
 import { parseLesson } from "@azimuth/lab/lessons/lesson.ts";
 import type { Session } from "@azimuth/lab/player/session.ts";
-import { Mistake } from "@azimuth/lab/run/experiment.ts";
+import { Finding } from "@azimuth/lab/run/experiment.ts";
 import { differentRun, parseLink } from "@azimuth/lab/run/link.ts";
 import { judge } from "@azimuth/lab/verdict/judge.ts";
 import { answerLabel, messageLabel, requestLabel, seconds } from "@azimuth/lab/view/words.ts";
@@ -17,17 +17,18 @@ process.stdout.on("error", () => process.exit(1));
 
 try {
   const session = source === "link" ? await runLink(given) : await runLesson(given);
-  const { film, at, settings } = session;
+  const { recording, at, settings } = session;
   print(`seed ${settings.seed}, ${settings.nodes} nodes${settings.bug === undefined ? "" : ", broken on purpose"}`);
   printEvents(session);
-  const { verdict, sentences, proof } = judge(film, at);
+  const { verdict, sentences, proof } = judge(recording, at);
   print(proof?.text ?? sentences.join("\n"));
-  print(`${verdict} at ${seconds(at)}, fingerprint ${film.fingerprintAt(at)}`);
-  const isAstray = source === "lesson" && film.stops.at(-1)?.kind !== "end";
-  if (isAstray) print(`The lesson fails. ${film.stops.find(({ kind }) => kind === "astray")?.text ?? session.ending}`);
+  print(`${verdict} at ${seconds(at)}, fingerprint ${recording.fingerprintAt(at)}`);
+  const isAstray = source === "lesson" && recording.stops.at(-1)?.kind !== "end";
+  const cause = recording.stops.find(({ kind }) => kind === "astray")?.text ?? session.ending;
+  if (isAstray) print(`The lesson fails. ${cause}`);
   process.exitCode = verdict === "violated" || isAstray ? 1 : 0;
 } catch (error) {
-  if (!(error instanceof Mistake)) throw error;
+  if (!(error instanceof Finding)) throw error;
   process.stderr.write(`npm run sim: ${error.message}\n`);
   process.exitCode = 2;
 }
@@ -36,7 +37,8 @@ async function runLink(address: string): Promise<Session> {
   const link = parseLink(address);
   const session = await (await import("@azimuth/lab/player/session.ts")).Session.open(link);
   await session.goTo(link.at);
-  if (link.fingerprint !== undefined && link.fingerprint !== session.film.fingerprintAt(link.at)) print(differentRun);
+  if (link.fingerprint !== undefined &&
+    link.fingerprint !== session.recording.fingerprintAt(link.at)) print(differentRun);
   return session;
 }
 
@@ -45,20 +47,21 @@ async function runLesson(file: string): Promise<Session> {
   try {
     text = readFileSync(file, "utf8");
   } catch (error) {
-    throw new Mistake(`The lesson cannot be read: ${(error as Error).message}.`);
+    throw new Finding(`The lesson cannot be read: ${(error as Error).message}.`);
   }
   const { settings } = parseLesson(text);
   return (await import("@azimuth/lab/player/play-lesson.ts")).playLesson(settings);
 }
 
-function printEvents({ film, at: until }: Session): void {
-  const calls = (trace === "true" ? film.calls : film.ownCalls).flatMap(({ at, client, request, end }) => {
+function printEvents({ recording, at: until }: Session): void {
+  const calls = (trace === "true" ? recording.calls : recording.ownCalls).flatMap(({ at, client, request, end }) => {
     const text = `${client}: ${requestLabel(request)}`;
     return [{ at, text },
       ...(end === undefined ? [] : [{ at: end.at, text: `${text} → ${answerLabel(request, end)}` }])];
   });
-  const messages = (trace === "true" ? film.messages : []).map((message) =>
+  const messages = (trace === "true" ? recording.messages : []).map((message) =>
     ({ at: message.at, text: `${message.from} → ${message.to}: ${message.kind}, ${messageLabel(message)}` }));
-  const lines = [...film.notes, ...calls, ...messages, ...film.stops].toSorted((one, other) => one.at - other.at);
+  const lines =
+    [...recording.notes, ...calls, ...messages, ...recording.stops].toSorted((one, other) => one.at - other.at);
   for (const { at, text } of between(lines, 0, until)) print(`${seconds(at).padStart(10)}  ${text}`);
 }

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { findStaleBugs } from "@azimuth/lab/bugs/plant.ts";
 import { functionLengths } from "./function-lengths.ts";
-import { findStaleMutations } from "./mutation-judges.ts";
+import { findStaleMutations } from "./mutation/judges.ts";
 import { binary, root, sourceFiles, type SourceFile } from "./source-files.ts";
 
 /** The style aims at 110; tests may keep a case on one line. */
@@ -107,7 +107,7 @@ function deadExports(files: readonly SourceFile[]): readonly Finding[] {
 
 if (import.meta.main) {
   const files = sourceFiles();
-  const stale = findStaleMutations(files).map((sentence) => ({ path: "scripts/mutations.ts", line: 1, sentence }));
+  const stale = findStaleMutations(files).map((sentence) => ({ path: "scripts/mutation/catalog", line: 1, sentence }));
   const staleBugs = files.flatMap(({ path, text }) =>
     findStaleBugs(path, text).map((sentence) => ({ path, line: 1, sentence })));
   const findings = [...findUntidy(files), ...stale, ...staleBugs];

@@ -35,7 +35,7 @@ async function setUp(context: TestContext, servers: readonly Server[], patienceM
   const ill = new Set<number>();
   const { server, checkHealth } = createBalancer({
     targets: ports.map((port) => ({ host, port, healthPort: 1 })), connectLimitMs: 10_000, patienceMs,
-    isWell: async (target) => !ill.has(ports.indexOf(target.port)),
+    isHealthy: async (target) => !ill.has(ports.indexOf(target.port)),
   });
   return { port: await listen(context, server), checkHealth, ill };
 }

@@ -67,7 +67,7 @@ test("every process of docker-compose.yml reads its command line and every varia
 
 test("leaders gather only where the nodes share a machine and nobody watches limits", () => {
   const words = ["--name", "n", "--zone", "a", "--data", "d", "--members", "n=a=127.0.0.1:7101"];
-  const gathers = (...more: string[]) => parseNodeArguments([...words, ...more], {}).config.gathersLeaders;
+  const gathers = (...more: string[]) => parseNodeArguments([...words, ...more], {}).config.colocatesLeaders;
   assert.equal(gathers(), true);
   assert.equal(gathers("--leaders", "spread"), false);
   assert.equal(gathers("--capacity", "enforce"), false);
@@ -75,7 +75,7 @@ test("leaders gather only where the nodes share a machine and nobody watches lim
   assert.equal(gathers("--advertise", "node-1:7101"), false);
   assert.equal(gathers("--advertise", "node-1:7101", "--leaders", "gather"), true);
   assert.throws(() => gathers("--leaders", "near"), /gather, spread/);
-  assert.equal((readCompose().get("node-1") as ReturnType<typeof parseNodeArguments>).config.gathersLeaders, false);
+  assert.equal((readCompose().get("node-1") as ReturnType<typeof parseNodeArguments>).config.colocatesLeaders, false);
 });
 
 test("what a user may set for docker-compose.yml reaches the processes", () => {

@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../source-files.ts";
-import { applied, type DrawnMutation } from "./draw.ts";
+import { applied, type DrawnMutation } from "./generate.ts";
 
 const outputBytesMax = 1 << 26;
 

@@ -8,7 +8,7 @@ import {
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { failingTestOf } from "../mutation-judges.ts";
+import { failingTestOf } from "./judges.ts";
 import { root, type SourceFile } from "../source-files.ts";
 
 /** Executed stretches of a file, as [start, end, start, end, …]. */

@@ -1,6 +1,6 @@
 // The list of drawn changes that no user could notice, each with the reason, so that `npm run mutate -- --random`
 // neither counts them as holes nor shows them again. A change is known by its file and its line before and after.
-import type { DrawnMutation } from "./draw.ts";
+import type { DrawnMutation } from "./generate.ts";
 
 interface HarmlessMutation {
   readonly file: string;
@@ -34,8 +34,8 @@ const harmlessPlaces: readonly { readonly text: RegExp; readonly reason: string 
 export const harmlessMutations: readonly HarmlessMutation[] = [
   {
     file: "services/request-router/src/companions/auto-scaling.ts",
-    from: "return this.#doors.follower.map().tables.toSorted((left, right) => (left.name < right.name ? -1 : 1))",
-    to: "return this.#doors.follower.map().tables.toSorted((left, right) => (left.name <= right.name ? -1 : 1))",
+    from: "return this.#deps.follower.map().tables.toSorted((left, right) => (left.name < right.name ? -1 : 1))",
+    to: "return this.#deps.follower.map().tables.toSorted((left, right) => (left.name <= right.name ? -1 : 1))",
     reason: "No two tables have the same name.",
   },
   {
@@ -189,8 +189,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/cluster/src/control/control-client.ts",
-    from: "const attemptPatience = { silenceMs: 1500, mostMs: 3000 };",
-    to: "const attemptPatience = { silenceMs: 1501, mostMs: 3000 };",
+    from: "const attemptTimeouts = { silenceMs: 1500, mostMs: 3000 };",
+    to: "const attemptTimeouts = { silenceMs: 1501, mostMs: 3000 };",
     reason: "A process is given one millisecond more to answer.",
   },
   {
@@ -620,13 +620,13 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Only the order of the answers' numbers counts.",
   },
   {
-    file: "services/request-router/src/turnstile/lane.ts",
+    file: "services/request-router/src/load-shedding/request-queue.ts",
     from: "const leftMs = Math.max(1, first.since + this.#waitMsMax - clock.now());",
     to: "const leftMs = Math.max(2, first.since + this.#waitMsMax - clock.now());",
     reason: "A request that has waited too long is refused one millisecond later.",
   },
   {
-    file: "services/request-router/src/read-manners.ts",
+    file: "services/request-router/src/eventual-reads.ts",
     from: "const askPeriodMs = keptForMs / 3;",
     to: "const askPeriodMs = keptForMs / 4;",
     reason: "Nodes are asked a little more often to keep what they keep anyway.",
@@ -656,7 +656,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "A request that is out of time has one millisecond more.",
   },
   {
-    file: "services/request-router/src/turnstile/lane.ts",
+    file: "services/request-router/src/load-shedding/request-queue.ts",
     from: "this.#adapt(began, weight, clock.now() - began > this.#limits.slowMs(bytes));",
     to: "this.#adapt(began, weight, clock.now() - began >= this.#limits.slowMs(bytes));",
     reason: "Whether an answer counts as slow in this millisecond or in the next nobody can tell.",
@@ -687,7 +687,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Whether a table is waited for a millisecond longer nobody can tell.",
   },
   {
-    file: "services/request-router/src/turnstile/lane.ts",
+    file: "services/request-router/src/load-shedding/request-queue.ts",
     from: "if (waitedMs >= this.#limits.slowMs(0)) this.#tell(waitedMs);",
     to: "if (waitedMs > this.#limits.slowMs(0)) this.#tell(waitedMs);",
     reason: "Whether the log tells of a wait of exactly a second nobody minds: it does so of the next.",
@@ -699,7 +699,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Of the 2^64 tokens a million at most begin a segment, so nobody finds a key that has one of them.",
   },
   {
-    file: "services/request-router/src/turnstile/lane.ts",
+    file: "services/request-router/src/load-shedding/request-queue.ts",
     from: "} else if (began >= this.#shrunkAt) {",
     to: "} else if (began > this.#shrunkAt) {",
     reason: "Whether a request counts that began in the very millisecond in which the room shrank nobody can tell.",

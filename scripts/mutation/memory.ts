@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { root } from "../source-files.ts";
-import type { DrawnMutation } from "./draw.ts";
+import type { DrawnMutation } from "./generate.ts";
 
 const place = join(root, "node_modules", ".cache", "azimuth-mutations.json");
 

@@ -1,10 +1,10 @@
-// Tests of the checks behind `npm run check`: floors, tidiness and the length of functions.
+// Tests of the checks behind `npm run check`: layers, tidiness and the length of functions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findCircles } from "../circles.ts";
-import { findBreaches, findDocumentedFloors } from "../check-floors.ts";
-import { findStaleMutations, mutate } from "../mutation-judges.ts";
-import { mutations } from "../mutations.ts";
+import { findBreaches, findDocumentedLayers } from "../check-layers.ts";
+import { findStaleMutations, mutate } from "../mutation/judges.ts";
+import { mutations } from "../mutation/catalog/mutations.ts";
 import { sourceFiles } from "../source-files.ts";
 import { findUntidy } from "../tidy.ts";
 
@@ -12,13 +12,13 @@ const breaches = (path: string, text: string) => findBreaches([{ path, text }]).
 const untidy = (path: string, text: string) =>
   findUntidy([{ path, text }, { path: "docs/there.md", text: "# There\n" }]).map(({ sentence }) => sentence);
 
-test("a package may import lower floors and nothing beside or above it", () => {
+test("a package may import lower layers and nothing beside or above it", () => {
   const raft = "packages/raft/src/core.ts";
   assert.deepEqual(breaches(raft, 'import { assert } from "@azimuth/foundation/assert.ts";\n'), []);
-  assert.match(breaches(raft, 'import { x } from "@azimuth/model/table.ts";\n').join(), /floor 1 imports model of floor 1/);
-  assert.match(breaches(raft, 'import type { x } from "@azimuth/replication/host-api.ts";\n').join(), /floor 3/);
-  assert.match(breaches(raft, 'const x = await import("@azimuth/rpc/transport.ts");\n').join(), /floor 2/);
-  assert.match(breaches(raft, 'import {\n  a,\n  b,\n} from "@azimuth/rpc/transport.ts";\n').join(), /floor 2/);
+  assert.match(breaches(raft, 'import { x } from "@azimuth/model/table.ts";\n').join(), /layer 1 imports model of layer 1/);
+  assert.match(breaches(raft, 'import type { x } from "@azimuth/replication/host-api.ts";\n').join(), /layer 3/);
+  assert.match(breaches(raft, 'const x = await import("@azimuth/rpc/transport.ts");\n').join(), /layer 2/);
+  assert.match(breaches(raft, 'import {\n  a,\n  b,\n} from "@azimuth/rpc/transport.ts";\n').join(), /layer 2/);
 });
 
 test("a breach is reported with the line of the import", () => {
@@ -26,13 +26,13 @@ test("a breach is reported with the line of the import", () => {
   assert.equal(findBreaches([{ path: "packages/raft/src/core.ts", text }])[0]?.line, 3);
 });
 
-test("the document's table of floors says what the check says", () => {
+test("the document's table of layers says what the check says", () => {
   const [document] = sourceFiles().filter(({ path }) => path === "ARCHITECTURE.md");
   assert.ok(document !== undefined);
-  const told = (text: string) => findDocumentedFloors({ ...document, text }).map(({ sentence }) => sentence);
+  const told = (text: string) => findDocumentedLayers({ ...document, text }).map(({ sentence }) => sentence);
   assert.deepEqual(told(document.text), []);
   assert.deepEqual(told(document.text.replace("| 1 | `model`", "| 1 | `modal`")), [
-    "has model on floor none, not 1", "has modal on floor 1, not none",
+    "has model on layer none, not 1", "has modal on layer 1, not none",
   ]);
 });
 
@@ -60,9 +60,9 @@ test("barrel files, whole packages, unknown packages and ways round by a relativ
   assert.match(breaches(rpc, 'export * from "./transport.ts";\n').join(), /barrel/);
   assert.match(breaches("packages/rpc/src/index.ts", "export const one = 1;\n").join(), /barrel/);
   assert.match(breaches(rpc, 'import { a } from "@azimuth/model";\n').join(), /name the file/);
-  assert.match(breaches(rpc, 'import { a } from "@azimuth/nothing/a.ts";\n').join(), /no floor/);
+  assert.match(breaches(rpc, 'import { a } from "@azimuth/nothing/a.ts";\n').join(), /no layer/);
   assert.match(breaches(rpc, 'import { a } from "../../raft/src/core.ts";\n').join(), /reaches out/);
-  assert.match(breaches("packages/newcomer/src/a.ts", 'import "./b.ts";\n').join(), /no floor/);
+  assert.match(breaches("packages/newcomer/src/a.ts", 'import "./b.ts";\n').join(), /no layer/);
 });
 
 test("long lines, leftovers and files without an opening comment are found", () => {

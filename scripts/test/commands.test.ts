@@ -20,8 +20,8 @@ test("a mistake ends each command with one sentence and exit code 2, before anyt
     ["scripts/sim.ts", ["--until", "5s"], /^npm run sim: --until is a whole number from 1 to \d+, not "5s"\n$/],
     ["scripts/sim.ts", ["--seed", "1", "--history", missing], /^npm run sim: --history: .* cannot be written .*\n$/],
     ["scripts/sim.ts", ["--meta", "--node", "/none"], /^npm run sim: --node: \/none is no Node that could be run\n$/],
-    ["scripts/mutate.ts", ["--jobs", "x"], /^npm run mutate: --jobs is a whole number from 1 to \d+, not "x"\n$/],
-    ["scripts/mutate.ts", ["--only", "nothing so"], /^npm run mutate: --only: no mutation has "nothing so" .*\n$/],
+    ["scripts/mutation/mutate.ts", ["--jobs", "x"], /^npm run mutate: --jobs is a whole number from 1 to \d+, not "x"\n$/],
+    ["scripts/mutation/mutate.ts", ["--only", "nothing so"], /^npm run mutate: --only: no mutation has "nothing so" .*\n$/],
     ["packages/raft/test/fuzz-main.ts", ["--steps", "many"], /^fuzz: --steps is a whole number .*, not "many"\n$/],
   ];
   for (const [script, words, sentence] of mistakes) {

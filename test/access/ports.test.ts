@@ -17,7 +17,7 @@ import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.
 import { readCredentials, readLocalCluster, tlsFolder } from "@azimuth/cli/local-files.ts";
 import { authorityFile, issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
-import { freePorts, startChild, untilReady } from "../bench/processes.ts";
+import { freePorts, startChild, untilReady } from "../../scripts/bench/processes.ts";
 
 const run = promisify(execFile);
 const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));

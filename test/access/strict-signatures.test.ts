@@ -19,7 +19,7 @@ import { root } from "@azimuth/cli/installation.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
 import { readCredentials, readLocalCluster } from "@azimuth/cli/local-files.ts";
 import { routerPortsOf } from "@azimuth/cli/local-plan.ts";
-import { freePorts } from "../bench/processes.ts";
+import { freePorts } from "../../scripts/bench/processes.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
 after(() => stopLocalCluster(directory).finally(() => rmSync(directory, { recursive: true })));

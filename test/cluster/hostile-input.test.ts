@@ -10,7 +10,7 @@ import fc from "fast-check";
 import { GetItemCommand, PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { networkOf } from "@azimuth/rpc/network-route.ts";
-import { createSigner } from "../bench/sign.ts";
+import { createSigner } from "../../scripts/bench/sign.ts";
 import { absurdRaft, absurdRequests } from "./absurd-messages.ts";
 import { tlsFolder } from "@azimuth/cli/local-files.ts";
 import { callPeer, open, say, statusOf } from "./raw-clients.ts";

@@ -15,7 +15,7 @@ import { authorityFile, issuedCertificates } from "@azimuth/foundation/tls/real-
 import { memberName } from "@azimuth/foundation/tls/real-tls.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
-import { freePorts, startChild, untilReady } from "../bench/processes.ts";
+import { freePorts, startChild, untilReady } from "../../scripts/bench/processes.ts";
 import { startTestCluster } from "./test-cluster.ts";
 
 const { cluster, directory, endpoint, stop } = await startTestCluster();

@@ -1,6 +1,6 @@
 // A client without the SDK: signs a body, posts it, and hands back what came.
 import assert from "node:assert/strict";
-import { createSigner } from "../bench/sign.ts";
+import { createSigner } from "../../scripts/bench/sign.ts";
 import type { Endpoint } from "../cluster/load.ts";
 
 export interface RawAnswer {

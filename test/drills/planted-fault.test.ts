@@ -9,9 +9,9 @@ import { test } from "node:test";
 import type * as LocalCluster from "@azimuth/cli/local-cluster.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { copyTree } from "../../scripts/copy-tree.ts";
-import { mutate } from "../../scripts/mutation-judges.ts";
+import { mutate } from "../../scripts/mutation/judges.ts";
 import type { Mutation } from "../../scripts/mutation/mutation.ts";
-import { mutations } from "../../scripts/mutations.ts";
+import { mutations } from "../../scripts/mutation/catalog/mutations.ts";
 import { runDrill } from "./drill-command.ts";
 
 const drill = `name: planted

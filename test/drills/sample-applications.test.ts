@@ -5,24 +5,24 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
 import { DynamoDBDocumentClient } from "@aws-sdk/lib-dynamodb";
-import { doorsOfCluster } from "@azimuth/drills/cluster-doors.ts";
-import type { DrillDoors } from "@azimuth/drills/drill-doors.ts";
+import { depsOfCluster } from "@azimuth/drills/cluster-deps.ts";
+import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
-import { mistakeKinds, type MistakeKind } from "@azimuth/drills/mistakes/mistake.ts";
+import { findingKinds, type FindingKind } from "@azimuth/drills/findings/finding.ts";
 import { startDrill } from "@azimuth/drills/run-drill.ts";
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { startTestCluster, type TestCluster } from "../cluster/test-cluster.ts";
-import { samples, type SampleDoors } from "./sample-applications.ts";
+import { samples, type SampleDeps } from "./sample-applications.ts";
 
 // eslint-disable-next-line node/no-process-env
 const rounds = Number(process.env["AZIMUTH_ROUNDS"] ?? 1);
 const roundMsMax = 120_000;
 /** Half of the answers are lost: often enough that every round meets it but one in a million. */
-const timesInRound: Partial<Readonly<Record<MistakeKind, number>>> = { "applied twice": 20, "own refusal": 30 };
-const faults: readonly FaultWish[] = [
+const timesInRound: Partial<Readonly<Record<FindingKind, number>>> = { "applied twice": 20, "own refusal": 30 };
+const faults: readonly FaultSpec[] = [
   { kind: "answers", disturbance: "lost", percent: 50, table: samples["applied twice"].table },
   { kind: "answers", disturbance: "lost", percent: 50, table: samples["own refusal"].table },
   { kind: "answers", disturbance: "partly", table: samples["left unprocessed"].table },
@@ -30,7 +30,7 @@ const faults: readonly FaultWish[] = [
   { kind: "index-lag", ms: 30_000 },
 ];
 
-const sentences: Readonly<Record<MistakeKind, RegExp>> = {
+const sentences: Readonly<Record<FindingKind, RegExp>> = {
   "applied twice": /^UpdateItem on Visits \(id .+\) counted (twice|[34] times)\. .+ and the service added (once more|each time)\.$/,
   "own refusal": /^PutItem on Names \(id .+\) failed with .+ it was the call itself that had made its condition false\./,
   "stale read": /^Query on the index by-customer of Orders did not show what the same client had written to id /,
@@ -41,17 +41,17 @@ const sentences: Readonly<Record<MistakeKind, RegExp>> = {
 };
 
 let cluster: TestCluster;
-let doors: DrillDoors;
-let service: DrillDoors["service"];
+let deps: DrillDeps;
+let service: DrillDeps["service"];
 
 before(async () => {
   cluster = await startTestCluster();
   const { url: endpoint, ...credentials } = cluster.endpoint;
   service = { endpoint, region: cluster.cluster.region, credentials };
   const outside = { clock: createRealClock(), random: createRealRandom(), fetchJson: createFetchJson(cluster.cluster.tls) };
-  doors = doorsOfCluster({ ...outside, runCommand: undefined }, cluster.cluster, service);
+  deps = depsOfCluster({ ...outside, runCommand: undefined }, cluster.cluster, service);
   const client = new DynamoDBClient(service);
-  await Promise.all(mistakeKinds.map((kind) => createTable(client, samples[kind].table)));
+  await Promise.all(findingKinds.map((kind) => createTable(client, samples[kind].table)));
   for (const id of "abcde") {
     await client.send(new PutItemCommand({ TableName: "Invoices", Item: { id: { S: id }, pdf: { S: "x".repeat(300_000) } } }));
   }
@@ -74,13 +74,13 @@ async function createTable(client: DynamoDBClient, TableName: string): Promise<v
 }
 
 /** With clients of its own, as an SDK stops to repeat calls when too many of a client have failed. */
-async function run(kind: MistakeKind, version: "wrong" | "mended", round: number): Promise<void> {
+async function run(kind: FindingKind, version: "wrong" | "mended", round: number): Promise<void> {
   const client = DynamoDBDocumentClient.from(new DynamoDBClient(service));
   const hastyClient = DynamoDBDocumentClient.from(new DynamoDBClient({ ...service, maxAttempts: 1 }));
-  const sampleDoors: SampleDoors = { client, hastyClient };
+  const sampleDeps: SampleDeps = { client, hastyClient };
   // A call may fail for good after all its attempts.
   await Promise.all(Array.from({ length: timesInRound[kind] ?? 1 }, (_, time) =>
-    samples[kind][version](sampleDoors, `${version}-${round}-${time}`).catch(() => undefined)));
+    samples[kind][version](sampleDeps, `${version}-${round}-${time}`).catch(() => undefined)));
   client.destroy();
   hastyClient.destroy();
 }
@@ -88,29 +88,29 @@ async function run(kind: MistakeKind, version: "wrong" | "mended", round: number
 /** One drill on all applications at once, each on its own table. */
 async function judgeRound(version: "wrong" | "mended", round: number): Promise<DrillVerdict> {
   const meanwhile = async (): Promise<void> => {
-    for (const fault of faults) assert.deepEqual((await doors.strike(fault)).problems, []);
-    await Promise.all(mistakeKinds.map((kind) => run(kind, version, round)));
+    for (const fault of faults) assert.deepEqual((await deps.strike(fault)).problems, []);
+    await Promise.all(findingKinds.map((kind) => run(kind, version, round)));
   };
   const drill = { name: version, description: "", load: undefined, steadyMs: 0, steps: [], recoveryMs: 2_500, claims: [] };
-  const verdict = await startDrill(doors, drill, { meanwhile }).verdict;
+  const verdict = await startDrill(deps, drill, { meanwhile }).verdict;
   assert.notEqual(verdict.outcome, "none", verdict.why ?? "");
-  assert.ok(verdict.sight.calls >= mistakeKinds.length, "the applications have worked");
+  assert.ok(verdict.sight.calls >= findingKinds.length, "the applications have worked");
   return verdict;
 }
 
 /** In how many rounds it held for each kind. */
 async function countRounds(
-  version: "wrong" | "mended", holds: (kind: MistakeKind, verdict: DrillVerdict) => boolean,
+  version: "wrong" | "mended", holds: (kind: FindingKind, verdict: DrillVerdict) => boolean,
 ): Promise<void> {
-  const counts = new Map(mistakeKinds.map((kind) => [kind, 0]));
+  const counts = new Map(findingKinds.map((kind) => [kind, 0]));
   const unexpected: string[] = [];
   for (let round = 1; round <= rounds; round++) {
     const verdict = await judgeRound(version, round);
-    for (const kind of mistakeKinds) {
+    for (const kind of findingKinds) {
       if (holds(kind, verdict)) counts.set(kind, (counts.get(kind) as number) + 1);
       else unexpected.push(`round ${round}, ${kind}: ${sentencesOn(kind, verdict).join(" ") || "nothing found"}`);
     }
-    unexpected.push(...verdict.debts.filter((debt) => debt.verdict === "broken").map(({ sentence }) => sentence));
+    unexpected.push(...verdict.debts.filter((guarantee) => guarantee.verdict === "broken").map(({ sentence }) => sentence));
   }
   const done = version === "wrong" ? "convicted" : "acquitted";
   if (rounds > 1) {
@@ -119,7 +119,7 @@ async function countRounds(
   assert.deepEqual(unexpected, []);
 }
 
-function sentencesOn(kind: MistakeKind, { mistakes, warnings }: DrillVerdict): readonly string[] {
+function sentencesOn(kind: FindingKind, { mistakes, warnings }: DrillVerdict): readonly string[] {
   // The traffic does not show whether an application looks at the item that comes with a failed condition.
   return [...mistakes, ...warnings.filter((warning) => warning.kind !== "own refusal")]
     .filter(({ table }) => table === samples[kind].table).map((mistake) => `${mistake.kind}: ${mistake.sentence}`);

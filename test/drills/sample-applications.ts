@@ -6,15 +6,15 @@ import {
   BatchWriteCommand, GetCommand, PutCommand, QueryCommand, ScanCommand, TransactWriteCommand, UpdateCommand,
   paginateScan, type BatchWriteCommandInput, type DynamoDBDocumentClient,
 } from "@aws-sdk/lib-dynamodb";
-import type { MistakeKind } from "@azimuth/drills/mistakes/mistake.ts";
+import type { FindingKind } from "@azimuth/drills/findings/finding.ts";
 
-export interface SampleDoors {
+export interface SampleDeps {
   readonly client: DynamoDBDocumentClient;
   /** Sends each request once and leaves retries to the program. */
   readonly hastyClient: DynamoDBDocumentClient;
 }
 
-type Application = (doors: SampleDoors, id: string) => Promise<void>;
+type Application = (deps: SampleDeps, id: string) => Promise<void>;
 
 export interface Sample {
   /** Its only one, with the key `id`. */
@@ -29,7 +29,7 @@ const isRefusal = (error: unknown): error is Error & { readonly Item?: { readonl
 /** The test fills this table with more than 1 MB, so the first page is too long for the router's record. */
 const unpaid = { TableName: "Invoices", FilterExpression: "attribute_not_exists(paid)" };
 
-export const samples: Readonly<Record<MistakeKind, Sample>> = {
+export const samples: Readonly<Record<FindingKind, Sample>> = {
   "applied twice": {
     table: "Visits",
     async wrong({ client }, id) {

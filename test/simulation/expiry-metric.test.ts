@@ -18,7 +18,7 @@ test("TimeToLiveDeletedItemCount is the number of items that expired", async () 
     await call("PutItem", { Item: { id: { S: String(number) }, expires: { N: String(now + (number < 9 ? 0 : 3600)) } } });
   }
   await call("DeleteItem", { Key: { id: { S: "11" } } });
-  const ask = () => cluster.within(cluster.callCompanion("GraniteServiceVersion20100801.GetMetricStatistics", {
+  const ask = () => cluster.within(cluster.callService("GraniteServiceVersion20100801.GetMetricStatistics", {
     Namespace: "AWS/DynamoDB", MetricName: "TimeToLiveDeletedItemCount", Dimensions: [{ Name: "TableName", Value: TableName }],
     StartTime: now - 60, EndTime: now + 540, Period: 600, Statistics: ["Sum"],
   }));

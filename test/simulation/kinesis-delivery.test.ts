@@ -25,7 +25,7 @@ interface Page {
 }
 
 const kinesis = (cluster: SmallCluster, operation: string, input: object) =>
-  cluster.callCompanion(`Kinesis_20131202.${operation}`, { StreamName, ...input });
+  cluster.callService(`Kinesis_20131202.${operation}`, { StreamName, ...input });
 
 /** All records of the stream so far, shard after shard in the order in which these were opened. */
 async function changesIn(cluster: SmallCluster): Promise<readonly Change[]> {

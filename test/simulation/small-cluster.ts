@@ -33,7 +33,7 @@ export class SmallCluster {
   }
 
   /** The same for a service beside DynamoDB: `target` as X-Amz-Target has it. */
-  async callCompanion(target: string, input: object): Promise<Body> {
+  async callService(target: string, input: object): Promise<Body> {
     const headers = { "x-amz-target": target, "content-type": "application/x-amz-json-1.1" };
     const body = Buffer.from(JSON.stringify(input));
     return this.#repeated(async (router) => {

@@ -11,7 +11,7 @@ const FunctionName = "ship";
 
 async function statisticsOf(cluster: SmallCluster, Namespace: string, MetricName: string, dimensions: object) {
   const now = cluster.world.wallNow() / 1000;
-  const { Datapoints } = await cluster.within(cluster.callCompanion("GraniteServiceVersion20100801.GetMetricStatistics", {
+  const { Datapoints } = await cluster.within(cluster.callService("GraniteServiceVersion20100801.GetMetricStatistics", {
     Namespace, MetricName, Dimensions: Object.entries(dimensions).map(([Name, Value]) => ({ Name, Value })),
     Period: 3600, Statistics: ["Sum", "Maximum"], StartTime: now - 600, EndTime: now + 60,
   }));
@@ -24,7 +24,7 @@ test("readers of a stream are counted, and a function's lag grows while it fails
   const call = (operation: string, input: object) => cluster.within(cluster.call(operation, input));
   let failures = 0;
   let isBroken = true;
-  world.functions.isWell = true;
+  world.functions.isHealthy = true;
   world.functions.serve(FunctionName, () => {
     if (isBroken) throw new Error(`failure ${++failures}`);
   });
@@ -32,7 +32,7 @@ test("readers of a stream are counted, and a function's lag grows while it fails
     ...creation(TableName), StreamSpecification: { StreamEnabled: true, StreamViewType: "KEYS_ONLY" },
   });
   const { LatestStreamArn: StreamArn, LatestStreamLabel: StreamLabel } = TableDescription as Record<string, string>;
-  await cluster.within(cluster.callCompanion("Kinesis_20131202.CreateStream", { StreamName: "changes", ShardCount: 1 }));
+  await cluster.within(cluster.callService("Kinesis_20131202.CreateStream", { StreamName: "changes", ShardCount: 1 }));
   await call("EnableKinesisStreamingDestination", { TableName, StreamArn: "arn:aws:kinesis:us-east-1:000000000000:stream/changes" });
   const { UUID } = await call("CreateEventSourceMapping", {
     FunctionName, EventSourceArn: StreamArn, StartingPosition: "TRIM_HORIZON", BatchSize: 1,

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { parseCommandLine } from "@azimuth/cli/command-line.ts";
-import { findSurroundings } from "@azimuth/cli/surroundings.ts";
+import { findInvocation } from "@azimuth/cli/invocation.ts";
 import { isTransferCommand } from "@azimuth/cli/transfer/transfer-command-line.ts";
 import { runTransferCommand } from "@azimuth/cli/transfer/transfer-commands.ts";
 import { root } from "../../scripts/source-files.ts";
@@ -28,9 +28,9 @@ process.once("SIGTERM", () => void cluster?.stop().finally(() => process.exit(1)
 async function azimuth(...words: string[]): Promise<string> {
   const command = parseCommandLine([...words, "--data", cluster?.directory ?? ""]);
   assert.ok(isTransferCommand(command), JSON.stringify(command));
-  const surroundings = findSurroundings({ root, isCheckout: true, workingDirectory: folder, environment: {} });
+  const invocation = findInvocation({ root, isCheckout: true, workingDirectory: folder, environment: {} });
   let printed = "";
-  const code = await runTransferCommand({ surroundings, environment: {}, print: (text) => void (printed += text) }, command);
+  const code = await runTransferCommand({ invocation, environment: {}, print: (text) => void (printed += text) }, command);
   return code === 0 ? printed.trim() : `${code}: ${printed.trim()}`;
 }
 

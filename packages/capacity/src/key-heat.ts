@@ -6,7 +6,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 
-export interface HeatDoors {
+export interface HeatDeps {
   readonly clock: Pick<Clock, "now">;
   readonly random: Random;
   /** How long a partition is watched before it is found too busy. */
@@ -23,7 +23,7 @@ const busyFrom = 0.8;
 const shareMin = 0.1;
 
 export class KeyHeat {
-  readonly #doors: HeatDoors;
+  readonly #deps: HeatDeps;
   #beganAt: number;
   /** Of the present window, in seconds of full load. */
   #load = 0;
@@ -32,9 +32,9 @@ export class KeyHeat {
   #untilSample = 0;
   #splitAt: string | undefined;
 
-  constructor(doors: HeatDoors) {
-    this.#doors = doors;
-    this.#beganAt = doors.clock.now();
+  constructor(deps: HeatDeps) {
+    this.#deps = deps;
+    this.#beganAt = deps.clock.now();
   }
 
   note(token: string, load: number): void {
@@ -44,7 +44,7 @@ export class KeyHeat {
     while (this.#untilSample < 0 && this.#tokens.length < samplesMax) {
       this.#tokens.push(token);
       // Chance keeps clients that take turns on a few keys from being sampled at one of them.
-      this.#untilSample += 2 * this.#doors.random.next() * this.#sampleEvery();
+      this.#untilSample += 2 * this.#deps.random.next() * this.#sampleEvery();
     }
   }
 
@@ -54,11 +54,11 @@ export class KeyHeat {
   }
 
   #sampleEvery(): number {
-    return this.#doors.heatWindowMs / 1000 / samplesPerWindow;
+    return this.#deps.heatWindowMs / 1000 / samplesPerWindow;
   }
 
   #turnWindow(): void {
-    const { clock, heatWindowMs } = this.#doors;
+    const { clock, heatWindowMs } = this.#deps;
     const now = clock.now();
     const elapsed = now - this.#beganAt;
     if (elapsed < heatWindowMs) return;

@@ -5,7 +5,7 @@
 // A request is let in as long as anything is left of the present second, and may use more than that: what it will
 // consume is known only afterwards. The next ones pay for it.
 import type { Throughput } from "@azimuth/model/table.ts";
-import { KeyHeat, type HeatDoors } from "./key-heat.ts";
+import { KeyHeat, type HeatDeps } from "./key-heat.ts";
 
 export type Direction = "read" | "write";
 
@@ -28,18 +28,18 @@ export interface Metered extends Throughput {
 export const nothingMetered: Metered = { readUnits: 0, writeUnits: 0, readsOver: 0, writesOver: 0, refused: 0 };
 
 export class PartitionMeter {
-  readonly #doors: HeatDoors;
+  readonly #deps: HeatDeps;
   readonly #ceiling: Throughput;
   readonly #heat: KeyHeat;
   readonly #metered = { ...nothingMetered };
   #left = savedMax;
   #filledAt: number;
 
-  constructor(doors: HeatDoors, ceiling: Throughput) {
-    this.#doors = doors;
+  constructor(deps: HeatDeps, ceiling: Throughput) {
+    this.#deps = deps;
     this.#ceiling = ceiling;
-    this.#heat = new KeyHeat(doors);
-    this.#filledAt = doors.clock.now();
+    this.#heat = new KeyHeat(deps);
+    this.#filledAt = deps.clock.now();
   }
 
   /** Since the replica was opened. */
@@ -49,7 +49,7 @@ export class PartitionMeter {
 
   /** Whether the partition may serve one more request now. */
   admits(direction: Direction): boolean {
-    const now = this.#doors.clock.now();
+    const now = this.#deps.clock.now();
     this.#left = Math.min(savedMax, this.#left + (now - this.#filledAt) / 1000);
     this.#filledAt = now;
     if (this.#left > 0) return true;

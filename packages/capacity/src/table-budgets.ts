@@ -1,18 +1,18 @@
 // A router's part of the capacity of each table and global index: what it may still let through before it draws again
-// (token-keeper.ts). Each draw gives back what is left and takes a new part. Requests go on while it is under way, and
+// (token-buckets.ts). Each draw gives back what is left and takes a new part. Requests go on while it is under way, and
 // while the keeper does not answer the router goes on with as much as it was granted last, but never above the table's
 // own rate: what a table had saved up is spent only once.
 import { drawPeriodMs, type Draw, type Grants } from "./draw.ts";
 import type { Direction } from "./partition-meter.ts";
 
 /** Whose capacity: a table's, or that of one of its global indexes. */
-export interface Purse {
+export interface BucketKey {
   readonly tableId: number;
   readonly owner: number;
   readonly direction: Direction;
 }
 
-interface Budget extends Purse {
+interface Budget extends BucketKey {
   /** What comes in for all routers together from one draw to the next. */
   income: number;
   left: number;
@@ -35,23 +35,23 @@ export class TableBudgets {
   readonly #budgets = new Map<number, Budget>();
 
   /** `unitsPerSecond`: the limit of all routers together. */
-  isSpent(purse: Purse, unitsPerSecond: number): boolean {
-    const budget = this.#budgetOf(purse, unitsPerSecond);
+  isSpent(bucketKey: BucketKey, unitsPerSecond: number): boolean {
+    const budget = this.#budgetOf(bucketKey, unitsPerSecond);
     budget.income = (unitsPerSecond * drawPeriodMs) / 1000;
     return budget.left <= 0;
   }
 
   /** `isOver`: the request was let through though nothing was left, so it costs the next ones nothing. */
-  used(purse: Purse, units: number, isOver: boolean): void {
-    const budget = this.#budgetOf(purse, 0);
+  used(bucketKey: BucketKey, units: number, isOver: boolean): void {
+    const budget = this.#budgetOf(bucketKey, 0);
     budget.used += units;
     budget.wanted += units;
     budget.lastUnits = units;
     if (!isOver) budget.left -= units;
   }
 
-  refused(purse: Purse): void {
-    const budget = this.#budgetOf(purse, 0);
+  refused(bucketKey: BucketKey): void {
+    const budget = this.#budgetOf(bucketKey, 0);
     budget.wanted += budget.lastUnits;
   }
 
@@ -87,19 +87,19 @@ export class TableBudgets {
     });
   }
 
-  #budgetOf(purse: Purse, unitsPerSecond: number): Budget {
-    const name = nameOf(purse);
+  #budgetOf(bucketKey: BucketKey, unitsPerSecond: number): Budget {
+    const name = nameOf(bucketKey);
     let budget = this.#budgets.get(name);
     if (budget === undefined) {
       const income = (unitsPerSecond * drawPeriodMs) / 1000;
       const first = { income, left: income, borrowed: income, granted: income };
-      budget = { ...purse, ...first, used: 0, wanted: 0, lastUnits: 1, idleDraws: 0 };
+      budget = { ...bucketKey, ...first, used: 0, wanted: 0, lastUnits: 1, idleDraws: 0 };
       this.#budgets.set(name, budget);
     }
     return budget;
   }
 }
 
-function nameOf({ owner, direction }: Purse): number {
+function nameOf({ owner, direction }: BucketKey): number {
   return 2 * owner + (direction === "read" ? 0 : 1);
 }

@@ -4,11 +4,11 @@ import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { drawPeriodMs } from "../src/draw.ts";
-import { TableBudgets, type Purse } from "../src/table-budgets.ts";
+import { TableBudgets, type BucketKey } from "../src/table-budgets.ts";
 import { tableLimit, type TableLimit } from "../src/table-limit.ts";
-import { TokenKeeper } from "../src/token-keeper.ts";
+import { TokenBuckets } from "../src/token-buckets.ts";
 
-const purse: Purse = { tableId: 7, owner: 7, direction: "write" };
+const bucketKey: BucketKey = { tableId: 7, owner: 7, direction: "write" };
 
 interface Asked {
   readonly budgets: TableBudgets;
@@ -18,7 +18,7 @@ interface Asked {
 
 /** Routers that are asked at steady rates and draw in turn; the result is how many units they let through. */
 function routersBench(limit: TableLimit) {
-  const keeper = new TokenKeeper();
+  const keeper = new TokenBuckets();
   const random = createSeededRandom("routers");
   let now = 0;
   const run = (routers: readonly Asked[], seconds: number, answers = true): number => {
@@ -31,9 +31,9 @@ function routersBench(limit: TableLimit) {
         }
         for (let due = perSecond / 1000; due > 0; due--) {
           if (due < 1 && !random.chance(due)) continue;
-          if (budgets.isSpent(purse, limit.unitsPerSecond)) budgets.refused(purse);
+          if (budgets.isSpent(bucketKey, limit.unitsPerSecond)) budgets.refused(bucketKey);
           else {
-            budgets.used(purse, units, false);
+            budgets.used(bucketKey, units, false);
             admitted += units;
           }
         }
@@ -68,14 +68,14 @@ test("traffic that suddenly grows to the limit is let through", () => {
 
 test("routers that draw at the same moment refuse nothing far below the limit, on a new table or under a new keeper", () => {
   for (const [count, unitsPerSecond, requests] of [[3, 40_000, 1], [16, 40_000, 1], [3, 100, 5], [3, 15, 1]] as const) {
-    const keeper = new TokenKeeper();
+    const keeper = new TokenBuckets();
     const routers = Array.from({ length: count }, () => new TableBudgets());
     for (let period = 0; period < 12; period++) {
       if (period === 6) keeper.clear();
       routers.forEach((budgets, number) => {
         for (let request = 0; request < requests; request++) {
-          assert.ok(!budgets.isSpent(purse, unitsPerSecond), `router ${number} of ${count}, period ${period}, limit ${unitsPerSecond}`);
-          budgets.used(purse, 1, false);
+          assert.ok(!budgets.isSpent(bucketKey, unitsPerSecond), `router ${number} of ${count}, period ${period}, limit ${unitsPerSecond}`);
+          budgets.used(bucketKey, 1, false);
         }
         const draws = budgets.draws();
         const limitOf = (): TableLimit => ({ kind: "AccountLimit", unitsPerSecond, savedSeconds: 1 });

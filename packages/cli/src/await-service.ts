@@ -6,7 +6,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { callHeader, signedHeaders } from "@azimuth/auth/sign-request.ts";
 import { request } from "@azimuth/foundation/real-http.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
-import { gatherStatus } from "@azimuth/operator/gather-status.ts";
+import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
@@ -118,7 +118,7 @@ async function answersClient({ endpoint, region }: LocalCluster, known: Credenti
 }
 
 function statusOf(fetchJson: FetchJson, { cluster, nodes, routers, agents }: LocalCluster): Promise<ClusterStatus> {
-  return gatherStatus(fetchJson, { cluster, nodes, routers, agents, timeoutMs: statusMs }, Date.now());
+  return collectStatus(fetchJson, { cluster, nodes, routers, agents, timeoutMs: statusMs }, Date.now());
 }
 
 /** Changes when anything does that a starting cluster has to do. */

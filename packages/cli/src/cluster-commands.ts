@@ -15,12 +15,12 @@ import {
 } from "./local-files.ts";
 import { namedArchive, localHost, otherEndpointsOf, type LocalPorts } from "./local-plan.ts";
 import { plainError } from "./start-failure.ts";
-import type { StartWishes } from "./start-flags.ts";
-import { dataDirectory, type Surroundings } from "./surroundings.ts";
-import { unmetVariables, unmetWishes } from "./unmet-wishes.ts";
+import type { StartRequest } from "./start-flags.ts";
+import { dataDirectory, type Invocation } from "./invocation.ts";
+import { unmetVariables, unappliedOptions } from "./unapplied-options.ts";
 
-export interface ClusterDoors {
-  readonly surroundings: Surroundings;
+export interface ClusterDeps {
+  readonly invocation: Invocation;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly print: (text: string) => void;
   /** One more line for the person, which is no part of the output. */
@@ -32,51 +32,51 @@ export interface ClusterDoors {
 }
 
 /** The exit code. */
-export async function runClusterCommand(doors: ClusterDoors, command: ClusterCommand): Promise<number> {
-  const directory = dataDirectory(doors.surroundings, command.data);
+export async function runClusterCommand(deps: ClusterDeps, command: ClusterCommand): Promise<number> {
+  const directory = dataDirectory(deps.invocation, command.data);
   try {
-    return await runIn(directory, doors, command);
+    return await runIn(directory, deps, command);
   } catch (error) {
     throw plainError(error, directory);
   }
 }
 
-async function runIn(directory: string, doors: ClusterDoors, command: ClusterCommand): Promise<number> {
-  if (command.kind === "start-cluster") return start(doors, directory, command.wishes);
-  if (command.kind === "reset-cluster") return reset(doors, directory, command.yes);
-  if (command.kind === "environment") return environment(doors, directory, command.allServices === true);
+async function runIn(directory: string, deps: ClusterDeps, command: ClusterCommand): Promise<number> {
+  if (command.kind === "start-cluster") return start(deps, directory, command.wishes);
+  if (command.kind === "reset-cluster") return reset(deps, directory, command.yes);
+  if (command.kind === "environment") return environment(deps, directory, command.allServices === true);
   const stopped = await stopLocalCluster(directory);
-  doors.print(stopped === undefined ? "Azimuth does not run.\n" : `Stopped ${stopped.join(", ")}. The data stays.\n`);
+  deps.print(stopped === undefined ? "Azimuth does not run.\n" : `Stopped ${stopped.join(", ")}. The data stays.\n`);
   return 0;
 }
 
 /** Only what a shell is to evaluate is printed; whether the cluster runs at the moment makes no difference. */
-function environment({ surroundings, print, tell }: ClusterDoors, directory: string, allServices: boolean): number {
+function environment({ invocation, print, tell }: ClusterDeps, directory: string, allServices: boolean): number {
   const cluster = readLocalCluster(directory);
   const credentials = readCredentials(directory);
   if (cluster === undefined || (cluster.auth && credentials === undefined)) {
-    tell(`No cluster was started here; \`${surroundings.line("start", directory)}\` does it.`);
+    tell(`No cluster was started here; \`${invocation.line("start", directory)}\` does it.`);
     return 1;
   }
   print(clientEnvironment({ ...cluster, credentials: cluster.auth ? credentials : undefined }, { allServices }));
   return 0;
 }
 
-async function start(doors: ClusterDoors, directory: string, typed: StartWishes): Promise<number> {
-  const { surroundings, now, print, tell } = doors;
-  const { folder } = surroundings;
+async function start(deps: ClusterDeps, directory: string, typed: StartRequest): Promise<number> {
+  const { invocation, now, print, tell } = deps;
+  const { folder } = invocation;
   const keyFile = typed.keyFile && resolve(folder, typed.keyFile);
   const wishes = { ...typed, keyFile, buckets: makeBuckets(typed.buckets, folder), ...findTargets(typed, folder) };
   const began = now();
   const before = readLocalCluster(directory)?.ports;
   const started = await startLocalCluster({ directory, ...wishes, tell });
   const seconds = ((now() - began) / 1000).toFixed(1);
-  const stopLine = surroundings.line("stop", directory);
+  const stopLine = invocation.line("stop", directory);
   const news = started.alreadyRan ? alreadyRuns(started, stopLine) : welcome(started, { seconds, wishes, before });
-  print(`${news}\n${facts(started, directory, doors)}`);
+  print(`${news}\n${facts(started, directory, deps)}`);
   if (started.silent.length > 0) tell(`Not answering yet: ${started.silent.join(", ")}. Clients are served without.`);
   const unmet = !started.alreadyRan ? []
-    : [...unmetWishes(wishes, started.cluster), ...unmetVariables(doors.environment, started.cluster)];
+    : [...unappliedOptions(wishes, started.cluster), ...unmetVariables(deps.environment, started.cluster)];
   if (unmet.length > 0) {
     tell(`It runs without ${unmet.join(", ")}: to change that, first \`${stopLine}\`, then start it again.`);
   }
@@ -91,7 +91,7 @@ function alreadyRuns({ mended }: StartedCluster, stopLine: string): string {
 function welcome(
   { cluster, endedLeftovers }: StartedCluster,
   { seconds, wishes, before }: {
-    readonly seconds: string; readonly wishes: StartWishes; readonly before: LocalPorts | undefined;
+    readonly seconds: string; readonly wishes: StartRequest; readonly before: LocalPorts | undefined;
   },
 ): string {
   const lines = [`Azimuth runs: ${cluster.nodes.length} storage nodes in 3 zones (${seconds} s).`];
@@ -106,22 +106,22 @@ function welcome(
   return lines.join("\n");
 }
 
-function facts({ cluster, credentials }: StartedCluster, directory: string, { surroundings }: ClusterDoors): string {
+function facts({ cluster, credentials }: StartedCluster, directory: string, { invocation }: ClusterDeps): string {
   const ownCertificate = cluster.inherited?.certificate;
   const login = cluster.inherited?.hasLogin ? "   asks for your own login, AZIMUTH_LOGIN"
     : cluster.tls?.isStrict || cluster.shared ? `   login ${makeLogin(tlsFolder(directory))}` : "";
   const keyId = credentials?.accessKeyId ?? "any";
   const secret = credentials?.secretAccessKey ?? "any";
-  const file = surroundings.shown(credentialsFile(directory));
+  const file = invocation.shown(credentialsFile(directory));
   const strict = cluster.strictSignatures ? "  signatures  are good once, and only for this address and region\n" : "";
   const keys = cluster.auth
     ? `  access key  ${keyId}\n  secret key  ${secret}\n  both in     ${file}\n${strict}`
     : "  access key  none: AUTHENTICATION IS OFF, whoever reaches the port may do anything\n";
-  const line = (words: string): string => surroundings.line(words, directory);
+  const line = (words: string): string => invocation.line(words, directory);
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
   const trusted = ownCertificate ? `your own certificate, ${ownCertificate}`
-    : `${surroundings.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust`;
+    : `${invocation.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust`;
   const openPorts = cluster.tls?.isStrict === true ? ""
     : "  other ports take calls from this machine, also to stop nodes or for the root key,\n" +
       "              without a certificate; to close them, stop it and start with --strict-tls\n";
@@ -148,9 +148,9 @@ Delete it:    ${line("reset")}     (stops it first)
 `;
 }
 
-async function reset(doors: ClusterDoors, directory: string, yes: boolean): Promise<number> {
+async function reset(deps: ClusterDeps, directory: string, yes: boolean): Promise<number> {
   const say = (sentence: string, code: number): number => {
-    doors.print(`${sentence}\n`);
+    deps.print(`${sentence}\n`);
     return code;
   };
   if (!existsSync(directory)) return say("There is nothing to delete.", 0);
@@ -161,12 +161,12 @@ async function reset(doors: ClusterDoors, directory: string, yes: boolean): Prom
   const bucket = namedArchive(readLocalCluster(directory));
   if (bucket !== undefined) say(`Backups in the bucket ${bucket} stay, but only this cluster can restore them.`, 0);
   if (!yes) {
-    if (doors.ask === undefined) {
+    if (deps.ask === undefined) {
       say("Pass --yes to delete without being asked.", 1);
       return say("Nothing was deleted.", 1);
     }
     const what = `all its data in ${directory}${archived ? ", backups included" : ""}`;
-    const answer = await doors.ask(`Stop the cluster and delete ${what}? [y/N] `);
+    const answer = await deps.ask(`Stop the cluster and delete ${what}? [y/N] `);
     if (!/^y(es)?$/i.test(answer.trim())) return say("Nothing was deleted.", 1);
   }
   await stopLocalCluster(directory);

@@ -13,7 +13,7 @@ import { nodeFlags, nodeFlagsOf, nodeVerbs, parseNodeCommand, type NodeCommand }
 import {
   parseReplicateCommand, replicateFlags, type ReplicateCommand,
 } from "./consumers/replicate-command-line.ts";
-import { readStartWishes, startFlags, type StartWishes } from "./start-flags.ts";
+import { readStartRequest, startFlags, type StartRequest } from "./start-flags.ts";
 import {
   parseTransferCommand, transferFlags, transferVerbs, type TransferCommand,
 } from "./transfer/transfer-command-line.ts";
@@ -61,7 +61,7 @@ export type Command =
 
 /** Commands on the local cluster as a whole; `data` is its directory. */
 export type ClusterCommand =
-  | { readonly kind: "start-cluster"; readonly data: string | undefined; readonly wishes: StartWishes }
+  | { readonly kind: "start-cluster"; readonly data: string | undefined; readonly wishes: StartRequest }
   | { readonly kind: "stop-cluster"; readonly data: string | undefined }
   | { readonly kind: "environment"; readonly data: string | undefined; readonly allServices?: true }
   | {
@@ -279,7 +279,7 @@ function clusterCommand(
   if (verb === "env") return { kind: "environment", data, ...(values["all-services"] ? { allServices: true } : {}) };
   if (verb === "reset") return { kind: "reset-cluster", data, yes: values["yes"] === true };
   try {
-    return { kind: "start-cluster", data, wishes: readStartWishes(values) };
+    return { kind: "start-cluster", data, wishes: readStartRequest(values) };
   } catch (error) {
     if (error instanceof RangeError) return mistake(error.message);
     throw error;

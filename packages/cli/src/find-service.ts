@@ -5,7 +5,7 @@ import { readCredentials, readLocalCluster } from "./local-files.ts";
 import { otherEndpointsOf } from "./local-plan.ts";
 import type { Routers } from "./transfer/table-client.ts";
 import { CommandError } from "./run-command.ts";
-import { dataDirectory, type Surroundings } from "./surroundings.ts";
+import { dataDirectory, type Invocation } from "./invocation.ts";
 import type { Where } from "./where.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -14,12 +14,12 @@ export function consoleOf(where: Where, environment: Environment): string | unde
   return where.console ?? (where.data === undefined ? environment["AZIMUTH_CONSOLE"] : undefined);
 }
 
-export function findService(surroundings: Surroundings, environment: Environment, where: Where): Routers {
+export function findService(invocation: Invocation, environment: Environment, where: Where): Routers {
   if (consoleOf(where, environment) !== undefined) return serviceBehindConsole(environment);
-  const directory = dataDirectory(surroundings, where.data);
+  const directory = dataDirectory(invocation, where.data);
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
-    throw new CommandError(`No local cluster was started here: \`${surroundings.line("start", directory)}\` does it.`);
+    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` does it.`);
   }
   const credentials = readCredentials(directory) ?? { accessKeyId: "any", secretAccessKey: "any" };
   const { endpoint, ports, region } = cluster;

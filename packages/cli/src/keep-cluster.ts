@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
-import { gatherStatus } from "@azimuth/operator/gather-status.ts";
+import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
@@ -61,9 +61,9 @@ async function carryOut(verb: string, value: unknown): Promise<unknown> {
   const { cluster } = started;
   const fetchJson = createFetchJson(cluster.tls);
   const sources = { ...cluster, timeoutMs: actMs };
-  const status = () => gatherStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
+  const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
   if (verb === "fault") {
-    const fault = typeof value === "object" && value !== null ? (await watched)?.seeded(value as FaultWish) : undefined;
+    const fault = typeof value === "object" && value !== null ? (await watched)?.seeded(value as FaultSpec) : undefined;
     return void done(await sendFault({ fetchJson, status }, sources, fault ?? value));
   }
   if (verb === "faults") return listAt(done(await listFaults({ fetchJson }, sources)), "faults");

@@ -25,7 +25,7 @@ import {
 import { keptArchive, namedAccount, planLocalCluster, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
 import { layoutOf, nodesPerZoneOf } from "./nodes/layout.ts";
-import { ClusterError, littleRoom, plainError, ProcessEnded, StartLogs } from "./start-failure.ts";
+import { ClusterError, littleSpace, plainError, ProcessEnded, StartLogs } from "./start-failure.ts";
 
 export interface StartOptions {
   readonly directory: string;
@@ -119,7 +119,7 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
       if (last === undefined || report === undefined) return await startAfresh(options, last);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
       const mended = nodes.every(({ state }) => state === "exited") ? undefined
-        : await mendRunning(fetchJson, options, last);
+        : await repairRunning(fetchJson, options, last);
       if (mended !== undefined) return mended;
       await shutDown(fetchJson, last);
       return await startAfresh(options, last);
@@ -220,7 +220,7 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
  * again; those that a command has stopped, paused or cut off are mended only if clients are not served without them.
  * Undefined when another program has taken a port of a process that ended.
  */
-async function mendRunning(
+async function repairRunning(
   fetchJson: FetchJson, options: StartOptions, cluster: LocalCluster,
 ): Promise<StartedCluster | undefined> {
   const logs = new StartLogs(options.directory, cluster.processes.map(({ name }) => name));
@@ -268,7 +268,7 @@ async function untilServed(
     );
   }
   const { credentials, silent } = verdict;
-  const scarcity = littleRoom(directory);
+  const scarcity = littleSpace(directory);
   if (scarcity !== undefined) options.tell?.(`${scarcity}: writes will soon fail.`);
   if (credentials !== undefined) writeCredentials(directory, credentials);
   return { credentials, silent };

@@ -6,7 +6,7 @@ import {
 import { join, resolve } from "node:path";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { archiveFolder, type LocalCluster } from "./local-plan.ts";
-import type { StartWishes } from "./start-flags.ts";
+import type { StartRequest } from "./start-flags.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -121,7 +121,7 @@ export function logTail(directory: string, name: string, lines: number): string 
  * Makes the folders that a start names as buckets, which its processes do not: one that was moved away later must not
  * be taken for an empty one. Returns them with their whole paths; relative ones begin in `within`.
  */
-export function makeBuckets(buckets: StartWishes["buckets"], within: string): StartWishes["buckets"] {
+export function makeBuckets(buckets: StartRequest["buckets"], within: string): StartRequest["buckets"] {
   if (buckets === undefined) return undefined;
   return new Map(Array.from(buckets, ([name, given]) => {
     const folder = resolve(within, given);

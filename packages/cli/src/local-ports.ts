@@ -11,7 +11,7 @@ import { connect, createServer } from "node:net";
 import { bindTwin } from "@azimuth/host-agent/twin-ports.ts";
 import { localHost, type LocalPorts, type RouterPorts } from "./local-plan.ts";
 
-export interface PortWishes {
+export interface RequestedPorts {
   readonly endpoint: number | undefined;
   readonly console: number | undefined;
   /** Those of VPC endpoints. */
@@ -39,7 +39,7 @@ const randomPorts = { first: 10_000, end: 32_000 };
 const randomTries = 50;
 const answerMs = 250;
 
-export async function choosePorts(wishes: PortWishes): Promise<ChosenPorts> {
+export async function choosePorts(wishes: RequestedPorts): Promise<ChosenPorts> {
   const chooser = createChooser(wishes.anyFree === true);
   try {
     for (const port of wishes.more ?? []) await chooser.insist(port);
@@ -51,7 +51,7 @@ export async function choosePorts(wishes: PortWishes): Promise<ChosenPorts> {
 }
 
 async function chooseAll(
-  { endpoint, console: page, last, nodes: count, routers = 1 }: PortWishes, chooser: Chooser,
+  { endpoint, console: page, last, nodes: count, routers = 1 }: RequestedPorts, chooser: Chooser,
 ): Promise<LocalPorts> {
   const asked = {
     endpoint: endpoint === undefined ? undefined : await chooser.insist(endpoint),

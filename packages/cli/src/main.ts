@@ -14,11 +14,11 @@ import { readLocalCluster } from "./local-files.ts";
 import { PortTakenError } from "./local-ports.ts";
 import { ClusterError, UnusableDirectory } from "./start-failure.ts";
 import { isNodeCommand } from "./nodes/node-command-line.ts";
-import { CommandError, runCommand, type CommandDoors } from "./run-command.ts";
-import { dataDirectory, findSurroundings } from "./surroundings.ts";
+import { CommandError, runCommand, type CommandDeps } from "./run-command.ts";
+import { dataDirectory, findInvocation } from "./invocation.ts";
 import { isTransferCommand } from "./transfer/transfer-command-line.ts";
 
-const surroundings = findSurroundings({
+const invocation = findInvocation({
   root, isCheckout, workingDirectory: process.cwd(), environment: process.env,
 });
 const print = (text: string): void => void process.stdout.write(text);
@@ -28,7 +28,7 @@ const colour = process.stdout.isTTY && process.env["NO_COLOR"] === undefined;
 const tell = (sentence: string): void => void process.stderr.write(`azimuth: ${sentence}\n`);
 
 /** For words that make no sense, and for a directory that can hold no cluster. */
-const mistakeCode = surroundings.isNpmScript ? 1 : 2;
+const mistakeCode = invocation.isNpmScript ? 1 : 2;
 
 const command = parseCommandLine(process.argv.slice(2));
 if (command.kind === "help") {
@@ -55,48 +55,48 @@ async function run(command: Exclude<Command, { kind: "mistake" | "help" | "explo
   if (command.kind === "explore") {
     const { runExploreCommand } = await import("./explore/explore-command.ts");
     const columns = process.stdout.isTTY ? process.stdout.columns || 80 : undefined;
-    return runExploreCommand({ surroundings, print, tell, colour, columns, environment: process.env }, command);
+    return runExploreCommand({ invocation, print, tell, colour, columns, environment: process.env }, command);
   }
   if (isDrillCommand(command)) {
     // What only drills need is loaded only for them.
     const { runDrillCommand } = await import("./drills/drill-commands.ts");
     const isTerminal = process.stdout.isTTY;
-    return runDrillCommand({ surroundings, print, colour, isTerminal, environment: process.env }, command);
+    return runDrillCommand({ invocation, print, colour, isTerminal, environment: process.env }, command);
   }
   if (isTransferCommand(command)) {
     const { runTransferCommand } = await import("./transfer/transfer-commands.ts");
-    return runTransferCommand({ surroundings, print, environment: process.env }, command);
+    return runTransferCommand({ invocation, print, environment: process.env }, command);
   }
   if (command.kind === "replicate-table") {
     const { runReplicateCommand } = await import("./consumers/replicate-command.ts");
-    return runReplicateCommand({ surroundings, print, environment: process.env }, command);
+    return runReplicateCommand({ invocation, print, environment: process.env }, command);
   }
   if (command.kind === "access") {
     const { runAccessCommand } = await import("./access/access-commands.ts");
-    return runAccessCommand({ surroundings, print, environment: process.env }, command);
+    return runAccessCommand({ invocation, print, environment: process.env }, command);
   }
   if (isClusterCommand(command)) {
     const ask = process.stdin.isTTY ? askAtTerminal : undefined;
     const now = (): number => performance.now();
-    return runClusterCommand({ surroundings, print, tell, ask, now, environment: process.env }, command);
+    return runClusterCommand({ invocation, print, tell, ask, now, environment: process.env }, command);
   }
-  const doors: CommandDoors = {
-    fetchJson: fetchJsonOf(dataDirectory(surroundings, command.where.data)),
+  const deps: CommandDeps = {
+    fetchJson: fetchJsonOf(dataDirectory(invocation, command.where.data)),
     print,
     now: () => Date.now(),
     colour,
-    readLocalCluster: (directory) => readLocalCluster(dataDirectory(surroundings, directory)),
-    startLine: (directory) => surroundings.line("start", dataDirectory(surroundings, directory)),
+    readLocalCluster: (directory) => readLocalCluster(dataDirectory(invocation, directory)),
+    startLine: (directory) => invocation.line("start", dataDirectory(invocation, directory)),
     consoleFromEnvironment: process.env["AZIMUTH_CONSOLE"],
   };
   if (isNodeCommand(command)) {
     const { runNodeCommand } = await import("./nodes/node-commands.ts");
-    const directory = (data: string | undefined): string => dataDirectory(surroundings, data);
-    const line = (words: string, data: string | undefined): string => surroundings.line(words, directory(data));
-    await runNodeCommand({ ...doors, wait, directory, line, folder: surroundings.folder }, command);
+    const directory = (data: string | undefined): string => dataDirectory(invocation, data);
+    const line = (words: string, data: string | undefined): string => invocation.line(words, directory(data));
+    await runNodeCommand({ ...deps, wait, directory, line, folder: invocation.folder }, command);
     return 0;
   }
-  await runCommand(doors, command);
+  await runCommand(deps, command);
   return 0;
 }
 

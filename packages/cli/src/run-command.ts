@@ -1,16 +1,16 @@
 // Carries out a command against a running cluster. For a local cluster it asks the cluster's own agent and
 // nodes, which works even when its console was killed; for any other it asks the console.
 import { setTimeout as wait } from "node:timers/promises";
-import type { NodeWish } from "@azimuth/cluster/control/commands.ts";
+import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
-import { gatherCapacity, type CapacityReport } from "@azimuth/operator/capacity-report.ts";
+import { collectCapacity, type CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
-import { gatherHeat } from "@azimuth/operator/heat/gather-heat.ts";
+import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
-import { gatherStatus, type Sources } from "@azimuth/operator/gather-status.ts";
+import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { listAt, numberAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
-import { listCopies, wishForNode } from "@azimuth/operator/node-wishes.ts";
+import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
 import { hasChangedNothing, outcomeOf, whatJoins } from "./action-outcome.ts";
@@ -23,14 +23,14 @@ import type { ReplicateCommand } from "./consumers/replicate-command-line.ts";
 import type { DrillCommand } from "./drills/drill-command-line.ts";
 import type { ExploreCommand } from "./explore/explore-command-line.ts";
 import { isFaultCommand } from "./faults/fault-command-line.ts";
-import { runFaultCommand, type FaultDesk } from "./faults/fault-commands.ts";
+import { runFaultCommand, type FaultManager } from "./faults/fault-commands.ts";
 import type { LocalCluster } from "./local-plan.ts";
 import type { NodeCommand } from "./nodes/node-command-line.ts";
 import { statusTable } from "./status-table.ts";
 import type { TransferCommand } from "./transfer/transfer-command-line.ts";
 import type { Where } from "./where.ts";
 
-export interface CommandDoors {
+export interface CommandDeps {
   readonly fetchJson: FetchJson;
   readonly print: (text: string) => void;
   /** Milliseconds since 1970. */
@@ -51,8 +51,8 @@ export class CommandError extends Error {
 type ActCommand = Extract<Command, { kind: "act" }>;
 
 /** The answers are those of the console's routes for nodes. */
-export interface NodeDesk {
-  wish(name: string, wish: NodeWish): Promise<Reply>;
+export interface NodeManager {
+  wish(name: string, wish: NodeAction): Promise<Reply>;
   copies(): Promise<Reply>;
 }
 
@@ -62,8 +62,8 @@ interface Cluster {
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
   act(command: ActCommand, target: string): Promise<Reply>;
   split(partition: number, at: string | undefined): Promise<Reply>;
-  readonly faults: FaultDesk;
-  readonly nodes: NodeDesk;
+  readonly faults: FaultManager;
+  readonly nodes: NodeManager;
 }
 
 interface Reply {
@@ -79,46 +79,46 @@ const lookEveryMs = 200;
 const looksMax = 100;
 
 export async function runCommand(
-  doors: CommandDoors,
+  deps: CommandDeps,
   command: Exclude<Command,
     ClusterCommand | DrillCommand | ExploreCommand | NodeCommand | TransferCommand | ReplicateCommand
     | { kind: "access" | "mistake" | "help" }>,
 ): Promise<void> {
-  const { cluster } = findCluster(doors, command.where);
+  const { cluster } = findCluster(deps, command.where);
   if (command.kind === "status") {
     const status = await cluster.status();
     const text = command.json ? `${JSON.stringify(status, undefined, 2)}\n`
-      : statusTable(status, { colour: doors.colour, now: doors.now() });
-    return doors.print(text);
+      : statusTable(status, { colour: deps.colour, now: deps.now() });
+    return deps.print(text);
   }
   if (command.kind === "capacity") {
     const report = await cluster.capacity();
-    return doors.print(command.json ? `${JSON.stringify(report, undefined, 2)}\n` : capacityText(report));
+    return deps.print(command.json ? `${JSON.stringify(report, undefined, 2)}\n` : capacityText(report));
   }
   if (command.kind === "heat") {
     const map = await cluster.heat(command.table, command.minutes);
-    return doors.print(command.json ? `${JSON.stringify(map, undefined, 2)}\n` : heatText(map, doors.colour));
+    return deps.print(command.json ? `${JSON.stringify(map, undefined, 2)}\n` : heatText(map, deps.colour));
   }
   if (command.kind === "cost") {
     const [usage, { partitions }] = await Promise.all([cluster.capacity(), cluster.status()]);
-    const report = costReport(usage, partitions, doors.now());
-    return doors.print(command.json ? `${JSON.stringify(report, undefined, 2)}\n` : costText(report));
+    const report = costReport(usage, partitions, deps.now());
+    return deps.print(command.json ? `${JSON.stringify(report, undefined, 2)}\n` : costText(report));
   }
-  if (command.kind === "split") return doors.print(await split(cluster, command.partition, command.at));
+  if (command.kind === "split") return deps.print(await split(cluster, command.partition, command.at));
   if (isFaultCommand(command)) {
-    const { text, isFailure } = await runFaultCommand(cluster.faults, command, doors.now);
+    const { text, isFailure } = await runFaultCommand(cluster.faults, command, deps.now);
     if (isFailure) throw new CommandError(text);
-    return doors.print(`${text}\n`);
+    return deps.print(`${text}\n`);
   }
-  for (const target of command.targets) doors.print(await actOn(cluster, command, target));
+  for (const target of command.targets) deps.print(await actOn(cluster, command, target));
 }
 
 export function findCluster(
-  doors: CommandDoors, { console: named, data }: Where,
+  deps: CommandDeps, { console: named, data }: Where,
 ): { readonly cluster: Cluster; readonly isLocal: boolean } {
-  const console = named ?? (data === undefined ? doors.consoleFromEnvironment : undefined);
+  const console = named ?? (data === undefined ? deps.consoleFromEnvironment : undefined);
   const isLocal = console === undefined;
-  return { isLocal, cluster: isLocal ? localCluster(doors, data) : remoteCluster(doors, console) };
+  return { isLocal, cluster: isLocal ? localCluster(deps, data) : remoteCluster(deps, console) };
 }
 
 async function actOn(cluster: Cluster, command: ActCommand, target: string): Promise<string> {
@@ -172,10 +172,10 @@ async function split(cluster: Cluster, partition: number, wished: string | undef
   return `partition ${partition} ${already}: partition ${child} begins at ${at}\n`;
 }
 
-function localCluster(doors: CommandDoors, directory: string | undefined): Cluster {
-  const cluster = doors.readLocalCluster(directory);
+function localCluster(deps: CommandDeps, directory: string | undefined): Cluster {
+  const cluster = deps.readLocalCluster(directory);
   if (cluster === undefined) {
-    const start = doors.startLine(directory);
+    const start = deps.startLine(directory);
     throw new CommandError(`No local cluster was started here: \`${start}\` does it; --console names one elsewhere.`);
   }
   const sources: Sources = {
@@ -183,17 +183,17 @@ function localCluster(doors: CommandDoors, directory: string | undefined): Clust
     timeoutMs: statusMs,
   };
   const running = async (): Promise<void> => {
-    const reply = await doors.fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: askMs });
+    const reply = await deps.fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: askMs });
     if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
-      throw new CommandError(`The local cluster does not run; \`${doors.startLine(directory)}\` starts it.`);
+      throw new CommandError(`The local cluster does not run; \`${deps.startLine(directory)}\` starts it.`);
     }
   };
   const status = async (): Promise<ClusterStatus> => {
     await running();
-    return gatherStatus(doors.fetchJson, sources, doors.now());
+    return collectStatus(deps.fetchJson, sources, deps.now());
   };
   const nodeSources = { nodes: cluster.nodes, healthTimeoutMs: statusMs, timeoutMs: actMs };
-  const faultDoors = { fetchJson: doors.fetchJson, status };
+  const faultDeps = { fetchJson: deps.fetchJson, status };
   const whenRunning = async (reply: () => Promise<Reply>): Promise<Reply> => {
     await running();
     return reply();
@@ -202,51 +202,51 @@ function localCluster(doors: CommandDoors, directory: string | undefined): Clust
     status,
     async capacity() {
       await running();
-      return gatherCapacity(doors.fetchJson, sources);
+      return collectCapacity(deps.fetchJson, sources);
     },
     async heat(table, minutes) {
       await running();
-      const report = await gatherHeat(doors.fetchJson, sources, table);
-      return heatMap(report, { now: doors.now(), rowsMax: heatRowsMax, minutes });
+      const report = await collectHeat(deps.fetchJson, sources, table);
+      return heatMap(report, { now: deps.now(), rowsMax: heatRowsMax, minutes });
     },
     faults: {
-      strike: (wish) => whenRunning(() => sendFault(faultDoors, { ...sources, timeoutMs: actMs }, wish)),
-      list: () => whenRunning(() => listFaults(faultDoors, sources)),
-      healAll: () => whenRunning(() => endFaults(faultDoors, { ...sources, timeoutMs: actMs })),
+      strike: (wish) => whenRunning(() => sendFault(faultDeps, { ...sources, timeoutMs: actMs }, wish)),
+      list: () => whenRunning(() => listFaults(faultDeps, sources)),
+      healAll: () => whenRunning(() => endFaults(faultDeps, { ...sources, timeoutMs: actMs })),
     },
     nodes: {
-      wish: (name, wish) => whenRunning(() => wishForNode(doors.fetchJson, nodeSources, { name, wish })),
-      copies: () => whenRunning(() => listCopies(doors.fetchJson, nodeSources)),
+      wish: (name, wish) => whenRunning(() => requestNodeAction(deps.fetchJson, nodeSources, { name, wish })),
+      copies: () => whenRunning(() => listCopies(deps.fetchJson, nodeSources)),
     },
     async act({ action, from }, target) {
       await running();
       const { agents, nodes, routers } = cluster;
       const members = [...nodes, ...routers];
-      return actOnProcesses(doors.fetchJson, { agents, members, action, target, from, timeoutMs: actMs });
+      return actOnProcesses(deps.fetchJson, { agents, members, action, target, from, timeoutMs: actMs });
     },
     async split(partition, at) {
       await running();
       const { nodes } = cluster;
-      return splitPartition(doors.fetchJson, { nodes, partition, at, healthTimeoutMs: statusMs, timeoutMs: actMs });
+      return splitPartition(deps.fetchJson, { nodes, partition, at, healthTimeoutMs: statusMs, timeoutMs: actMs });
     },
   };
 }
 
-function remoteCluster(doors: CommandDoors, console: string): Cluster {
+function remoteCluster(deps: CommandDeps, console: string): Cluster {
   const reply = (result: FetchResult): Reply => {
     if (result.kind === "reply") return result;
     throw new CommandError(`No console answers at ${console}: ${result.reason}.`);
   };
   const post = async (path: string, body: unknown): Promise<Reply> =>
-    reply(await doors.fetchJson(`${console}/api/${path}`, { method: "POST", body, timeoutMs: actMs }));
+    reply(await deps.fetchJson(`${console}/api/${path}`, { method: "POST", body, timeoutMs: actMs }));
   return {
     async status() {
-      const { status, body } = reply(await doors.fetchJson(`${console}/api/status`, { timeoutMs: askMs }));
+      const { status, body } = reply(await deps.fetchJson(`${console}/api/status`, { timeoutMs: askMs }));
       if (status === 200 && stringAt(body, "cluster") !== null) return body as ClusterStatus;
       throw new CommandError(`${console} answered ${status}: ${stringAt(body, "error") ?? "it is not a console"}`);
     },
     async capacity() {
-      const { status, body } = reply(await doors.fetchJson(`${console}/api/capacity`, { timeoutMs: askMs }));
+      const { status, body } = reply(await deps.fetchJson(`${console}/api/capacity`, { timeoutMs: askMs }));
       if (status === 200 && Array.isArray((body as { tables?: unknown }).tables)) return body as CapacityReport;
       throw new CommandError(`${console} answered ${status}: ${stringAt(body, "error") ?? "it is an older console"}`);
     },
@@ -259,12 +259,12 @@ function remoteCluster(doors: CommandDoors, console: string): Cluster {
     split: (partition, at) => post("split", { partition, at }),
     faults: {
       strike: (wish) => post("faults", wish),
-      list: async () => reply(await doors.fetchJson(`${console}/api/faults`, { timeoutMs: askMs })),
+      list: async () => reply(await deps.fetchJson(`${console}/api/faults`, { timeoutMs: askMs })),
       healAll: () => post("heal", {}),
     },
     nodes: {
       wish: (name, wish) => post("nodes", { name, wish }),
-      copies: async () => reply(await doors.fetchJson(`${console}/api/nodes`, { timeoutMs: askMs })),
+      copies: async () => reply(await deps.fetchJson(`${console}/api/nodes`, { timeoutMs: askMs })),
     },
   };
 }

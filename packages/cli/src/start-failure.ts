@@ -42,7 +42,7 @@ export class StartLogs {
   failure(name: string, how: string): ProcessEnded {
     const path = this.#path(name);
     const said = existsSync(path) ? readFileSync(path).subarray(this.#sizes.get(name) ?? 0).toString("utf8") : "";
-    const sentence = sentenceFor(said, this.#directory) ?? littleRoom(this.#directory) ??
+    const sentence = sentenceFor(said, this.#directory) ?? littleSpace(this.#directory) ??
       `${name} ended while starting (${how})`;
     return new ProcessEnded(sentence, path, said);
   }
@@ -53,7 +53,7 @@ export class StartLogs {
 }
 
 /** Undefined while there is enough. Some failures for want of room have no name that says so. */
-export function littleRoom(directory: string): string | undefined {
+export function littleSpace(directory: string): string | undefined {
   const { bavail, bsize } = statfsSync(directory);
   const megabytes = Math.floor((bavail * bsize) / 2 ** 20);
   return megabytes >= megabytesNeeded ? undefined

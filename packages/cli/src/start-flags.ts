@@ -4,11 +4,11 @@ import { foldersIn, isS3Endpoint, wrongEndpoint } from "@azimuth/archive/bucket-
 import { partitionUnitsIn } from "@azimuth/capacity/partition-units.ts";
 import { FlagError } from "@azimuth/foundation/flags.ts";
 import { functionSecondsMax, targetsIn, type Targets } from "@azimuth/consumers/functions/function-flags.ts";
-import { type ReadManner, readManners } from "@azimuth/operator/read-manner.ts";
+import { type ReadMode, readModes } from "@azimuth/operator/read-mode.ts";
 import { vpcEndpointsIn } from "@azimuth/operator/vpc-endpoints.ts";
 
 /** What was asked for; undefined leaves it as it was at the last start, or as it is by default. */
-export interface StartWishes {
+export interface StartRequest {
   readonly port: number | undefined;
   readonly consolePort: number | undefined;
   /** Ports by the ids of VPC endpoints. */
@@ -29,7 +29,7 @@ export interface StartWishes {
   readonly noTableWait: boolean;
   readonly noRecord: boolean;
   readonly recogniseRetries: boolean;
-  readonly reads: ReadManner | undefined;
+  readonly reads: ReadMode | undefined;
   readonly readsSeed: number | undefined;
   readonly capacity: Enforcement | undefined;
   /** As "3000,1000". */
@@ -72,7 +72,7 @@ const logLevels: readonly string[] = ["debug", "info", "warn", "error"];
 const dayMs = 86_400_000;
 
 /** Throws a RangeError of one sentence for a value that no cluster can have. */
-export function readStartWishes(values: StartValues): StartWishes {
+export function readStartRequest(values: StartValues): StartRequest {
   const number = (flag: keyof typeof startFlags, least: number, most: number): number | undefined => {
     const given = values[flag];
     if (given === undefined) return undefined;
@@ -84,9 +84,9 @@ export function readStartWishes(values: StartValues): StartWishes {
   if (logLevel !== undefined && !logLevels.includes(logLevel)) {
     throw new RangeError(`--log-level is one of ${logLevels.join(", ")}, not ${logLevel}`);
   }
-  const reads = values.reads === undefined ? undefined : readManners.find((manner) => manner === values.reads);
+  const reads = values.reads === undefined ? undefined : readModes.find((readMode) => readMode === values.reads);
   if (reads !== values.reads) {
-    throw new RangeError(`--reads is one of ${readManners.join(", ")}, not ${values.reads}`);
+    throw new RangeError(`--reads is one of ${readModes.join(", ")}, not ${values.reads}`);
   }
   const capacity = values.capacity === undefined ? undefined : enforcements.find((each) => each === values.capacity);
   if (capacity !== values.capacity) {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { HeatSpan } from "@azimuth/capacity/heat-history.ts";
-import type { HeatReport } from "@azimuth/operator/heat/gather-heat.ts";
+import type { HeatReport } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { heatText } from "../src/capacity/heat-text.ts";
 

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { parseCommandLine } from "../src/command-line.ts";
 import { planLocalCluster, type LocalChoices } from "../src/local-plan.ts";
 import { choosePorts, PortTakenError } from "../src/local-ports.ts";
-import { unmetWishes } from "../src/unmet-wishes.ts";
+import { unappliedOptions } from "../src/unapplied-options.ts";
 
 const choices = (nodesPerZone: number, auth = true): LocalChoices => ({
   sources: "/repository", node: "/node", directory: "/data", cluster: "local", run: "r",
@@ -97,7 +97,7 @@ test("a start says which of its flags a running cluster does not have", () => {
   const wishes = (line: string) => {
     const command = parseCommandLine(["start", ...line.split(" ").filter(Boolean)]);
     assert.ok(command.kind === "start-cluster");
-    return unmetWishes(command.wishes, cluster);
+    return unappliedOptions(command.wishes, cluster);
   };
   assert.deepEqual(wishes(""), []);
   assert.deepEqual(wishes("--port 8000 --region eu-west-1 --partition-mb 1 --ttl-sweep-ms 60000 --log-level info"), []);
@@ -115,7 +115,7 @@ test("nodes and routers are told the buckets, and a running cluster says which i
   }
   const wished = parseCommandLine(["start", "--bucket", "exports=/srv/out", "--bucket", "others=/srv"]);
   assert.ok(wished.kind === "start-cluster");
-  assert.deepEqual(unmetWishes(wished.wishes, cluster), ["--bucket others=/srv (it has no such bucket)"]);
+  assert.deepEqual(unappliedOptions(wished.wishes, cluster), ["--bucket others=/srv (it has no such bucket)"]);
   assert.deepEqual(parseCommandLine(["start", "--bucket", "exports"]), {
     kind: "mistake",
     message: '--bucket is NAME=DIR, where NAME has 3 to 63 small letters, digits, dots and hyphens, not "exports".',

@@ -18,7 +18,7 @@ import type { NodeNames } from "./map/node-names.ts";
 import { Routes } from "./map/routes.ts";
 import { expectMapDelta, mapTopic } from "./map/watch.ts";
 
-export interface ConnectionDoors {
+export interface ConnectionDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly transport: Transport;
@@ -36,12 +36,12 @@ export interface ConnectionDoors {
 export class ClusterConnection {
   readonly controlClient: ControlClient;
   readonly syncMap: SyncMap;
-  readonly #doors: ConnectionDoors;
+  readonly #deps: ConnectionDeps;
   readonly #watch: MapWatchClient;
 
-  constructor(doors: ConnectionDoors) {
-    const { clock, log, requester, follower, names, outOfReach } = doors;
-    this.#doors = doors;
+  constructor(deps: ConnectionDeps) {
+    const { clock, log, requester, follower, names, outOfReach } = deps;
+    this.#deps = deps;
     this.controlClient = createControlClient({
       clock, requester, candidates: names.controlNames, nameOfNode: names.nameOf, ...(outOfReach && { outOfReach }),
     });
@@ -52,7 +52,7 @@ export class ClusterConnection {
 
   /** `others` gets every message but answers and changes of the map. */
   start(others: Partial<TransportHandlers>): void {
-    const { transport, requester, follower, members } = this.#doors;
+    const { transport, requester, follower, members } = this.#deps;
     const routes = new Routes(transport, members);
     transport.start({
       message: (from, message) => {
@@ -88,7 +88,7 @@ export class ClusterConnection {
       expectMapDelta(body);
     } catch (error) {
       if (!(error instanceof MalformedBody)) throw error;
-      this.#doors.log.warn("a notice cannot be read", { topic: mapTopic, reason: error.message });
+      this.#deps.log.warn("a notice cannot be read", { topic: mapTopic, reason: error.message });
       return;
     }
     this.#watch.handleNotice(body);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodeBody } from "@azimuth/rpc/body-codec.ts";
-import type { Patience, RequestFields, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
+import type { Timeouts, RequestFields, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
 import { createControlClient, type ControlResult, type ControlSendOptions } from "@azimuth/cluster/control/control-client.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 
@@ -21,7 +21,7 @@ function send(
   const clock = new ManualClock();
   const sent: RequestFields[] = [];
   const requester = {
-    request(to: string, fields: RequestFields, { silenceMs }: Patience, done: (result: RequestResult) => void) {
+    request(to: string, fields: RequestFields, { silenceMs }: Timeouts, done: (result: RequestResult) => void) {
       sent.push(fields);
       const result = answerOf(to, sent.length);
       clock.after(result.kind === "timeout" ? silenceMs : 1, () => done(result));

@@ -76,7 +76,7 @@ function sendWrite(random = createSeededRandom(1), isSilent = (_name: string): b
   const command = { kind: "write", tableId: 1, position: { token: "0".repeat(16) } } as unknown as WriteCommand;
   const context = {
     trace: "t", deadline: 5000, requestToken: Buffer.from("sixteen bytes ok"), firstAttempt: 0,
-    hindered: () => pauses.push(clock.now()),
+    onRetry: () => pauses.push(clock.now()),
   };
   dispatcher.write(command, context, (result) => results.push(result));
   return { clock, sent, results, map, pauses, requestToken: context.requestToken };

@@ -11,7 +11,7 @@ import type { Lease, Leases } from "./leases.ts";
 import { pollMs, retryMs } from "./limits.ts";
 import { oldest, type Entry } from "./stream-source.ts";
 
-export interface ShardReaderDoors {
+export interface ShardReaderDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly leases: Leases;
@@ -20,7 +20,7 @@ export interface ShardReaderDoors {
 }
 
 export class ShardReader {
-  readonly #doors: ShardReaderDoors;
+  readonly #deps: ShardReaderDeps;
   readonly #consumer: Consumer;
   readonly #handler: ShardHandler;
   #lease: Lease;
@@ -31,8 +31,8 @@ export class ShardReader {
   #isStopped = false;
   #isLost = false;
 
-  constructor(doors: ShardReaderDoors, consumer: Consumer, lease: Lease) {
-    this.#doors = doors;
+  constructor(deps: ShardReaderDeps, consumer: Consumer, lease: Lease) {
+    this.#deps = deps;
     this.#consumer = consumer;
     this.#lease = lease;
     this.#next = lease.position;
@@ -50,14 +50,14 @@ export class ShardReader {
       const moves = this.#lease.moves;
       const pauseMs = await this.#step().catch((error: unknown) => {
         const fields = { consumer: this.#consumer.id, shard: this.#lease.shard };
-        logJobFailure(this.#doors.log, error, { source: "consumer", warning: "a shard is not read on", fields });
+        logJobFailure(this.#deps.log, error, { source: "consumer", warning: "a shard is not read on", fields });
         return error instanceof DynamoDbException ? retryMs : backoff.next();
       });
       if (this.#lease.moves > moves) backoff.reset();
       if (this.#lease.position === undefined) return;
-      if (pauseMs > 0) await new Promise<void>((resolve) => void this.#doors.clock.after(pauseMs, resolve));
+      if (pauseMs > 0) await new Promise<void>((resolve) => void this.#deps.clock.after(pauseMs, resolve));
     }
-    if (!this.#isLost && this.#doors.isValid()) await this.#doors.leases.release(this.#lease).catch(ignoreRefusal);
+    if (!this.#isLost && this.#deps.isValid()) await this.#deps.leases.release(this.#lease).catch(ignoreRefusal);
   }
 
   /** After what is being handed over. */
@@ -66,7 +66,7 @@ export class ShardReader {
   }
 
   #isHeld(): boolean {
-    return !this.#isLost && this.#doors.isValid();
+    return !this.#isLost && this.#deps.isValid();
   }
 
   /** Gives how long to wait before the next one. */
@@ -96,7 +96,7 @@ export class ShardReader {
       this.#next = page.next;
       return page.entries.length > 0;
     }
-    this.#doors.log.warn("records were dropped for their age before they were read", { consumer: id, shard });
+    this.#deps.log.warn("records were dropped for their age before they were read", { consumer: id, shard });
     this.#next = page.kind === "gone" ? undefined : oldest;
     return page.kind === "trimmed";
   }
@@ -106,13 +106,13 @@ export class ShardReader {
     const lease = { ...this.#lease, position, moves: this.#lease.moves + 1 };
     for (;;) {
       try {
-        if (await this.#doors.leases.move(lease)) this.#lease = lease;
+        if (await this.#deps.leases.move(lease)) this.#lease = lease;
         else this.#isLost = true;
         return;
       } catch (error) {
         if (!(error instanceof DynamoDbException)) throw error;
         if (!this.#isHeld()) return void (this.#isLost = true);
-        await new Promise<void>((resolve) => void this.#doors.clock.after(retryMs, resolve));
+        await new Promise<void>((resolve) => void this.#deps.clock.after(retryMs, resolve));
       }
     }
   }

@@ -15,7 +15,7 @@ import { beatMs, beatsPerDiscovery } from "./limits.ts";
 import { Sessions } from "./sessions.ts";
 import { ShardReader } from "./shard-reader.ts";
 
-export interface WorkerDoors {
+export interface WorkerDeps {
   /** Goes on while the process stands still: leases depend on it. */
   readonly clock: Clock;
   readonly log: Logger;
@@ -33,7 +33,7 @@ interface Served {
 }
 
 export class Worker {
-  readonly #doors: WorkerDoors;
+  readonly #deps: WorkerDeps;
   readonly #sessions: Sessions;
   readonly #served = new Map<string, Served>();
   /** By consumer and shard; also those that end after what they are handing over. */
@@ -41,15 +41,15 @@ export class Worker {
   #timer: Timer | undefined;
   #isBeating = false;
 
-  constructor(doors: WorkerDoors) {
-    this.#doors = doors;
-    this.#sessions = new Sessions(doors.clock, doors.table, doors.name);
+  constructor(deps: WorkerDeps) {
+    this.#deps = deps;
+    this.#sessions = new Sessions(deps.clock, deps.table, deps.name);
   }
 
   add(consumer: Consumer): void {
-    const leases = new Leases(this.#doors.table, consumer.id);
+    const leases = new Leases(this.#deps.table, consumer.id);
     this.#served.set(consumer.id, { consumer, leases, discoverIn: 0, isLooking: false });
-    this.#timer ??= this.#doors.clock.every(beatMs, () => void this.#look());
+    this.#timer ??= this.#deps.clock.every(beatMs, () => void this.#look());
   }
 
   /** Ends its readers after what they are handing over. */
@@ -85,14 +85,14 @@ export class Worker {
       await work();
     } catch (error) {
       const warning = "the shards of change streams are not shared out";
-      logJobFailure(this.#doors.log, error, { source: "consumer", warning });
+      logJobFailure(this.#deps.log, error, { source: "consumer", warning });
     }
   }
 
   /** Begins with shards whose turn it is, and gives up those that another worker is to read. */
   async #share(served: Served): Promise<void> {
     const { consumer: { id }, leases } = served;
-    const { name } = this.#doors;
+    const { name } = this.#deps;
     const all = served.discoverIn-- > 0 ? await leases.all() : await this.#discover(served);
     const isUnread = new Set(all.filter(({ position }) => position !== undefined).map(({ shard }) => shard));
     const workers = this.#sessions.serving(id);
@@ -126,7 +126,7 @@ export class Worker {
   }
 
   #read(served: Served, lease: Lease): void {
-    const { clock, log } = this.#doors;
+    const { clock, log } = this.#deps;
     const { consumer, leases } = served;
     const key = `${consumer.id}/${lease.shard}`;
     const reader = new ShardReader({ clock, log, leases, isValid: () => this.#sessions.isValid() }, consumer, lease);

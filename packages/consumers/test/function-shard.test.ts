@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
-import type { Answer, FunctionDoor } from "../src/functions/function-door.ts";
+import type { Answer, FunctionInvoker } from "../src/functions/function-invoker.ts";
 import { FunctionShard } from "../src/functions/function-shard.ts";
 import { defaults, type Mapping } from "../src/functions/mapping.ts";
 import type { Entry } from "../src/stream-source.ts";
@@ -28,7 +28,7 @@ class Bench {
 
   constructor(settings: Partial<Mapping> = {}) {
     this.mapping = { ...defaults, uuid: "u", functionName: "f", streamArn, startsAt: "LATEST", changedAt: 0, ...settings };
-    const door: FunctionDoor = {
+    const invoker: FunctionInvoker = {
       functions: ["f"], destinations: ["lost"],
       call: async (_name, { event }) => {
         const numbers = (JSON.parse(event) as { Records: Record[] }).Records.map(({ dynamodb }) => Number(dynamodb.SequenceNumber));
@@ -41,7 +41,7 @@ class Bench {
       },
     };
     this.shard = new FunctionShard({
-      clock: this.clock, door, shard: "shard", place: { region: "us-east-1", accountId: "000000000000" },
+      clock: this.clock, invoker, shard: "shard", place: { region: "us-east-1", accountId: "000000000000" },
       newRequestId: () => "r", noted: (error) => void this.errors.push(error), mapping: () => this.mapping,
       waits: (age) => void (this.age = age),
     });

@@ -6,13 +6,13 @@
 // One entry is under way at a time; commands that come meanwhile wait and share the next one. So a decision always
 // sees everything before it, applied, and nothing that could still be lost: what a batch decides for its later
 // commands is kept in a copy of the state that is dropped with the batch. Control commands are rare; a pipeline would
-// buy nothing. One about a table that is about to be ready may wait for that (patience.ts).
+// buy nothing. One about a table that is about to be ready may wait for that (wait-queue.ts).
 //
 // A batch without effects (reads, refusals) is answered once ReadIndex has confirmed that this replica still leads; a
 // refusal in a batch with effects, once those have committed.
 import type { Grants } from "@azimuth/capacity/draw.ts";
 import { tableLimit } from "@azimuth/capacity/table-limit.ts";
-import { TokenKeeper } from "@azimuth/capacity/token-keeper.ts";
+import { TokenBuckets } from "@azimuth/capacity/token-buckets.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -40,10 +40,10 @@ import { keptArchives, type KeptArchive } from "./state/kept-archives.ts";
 import { clusterMapOf, deltaSince } from "./state/map-view.ts";
 import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { planCapacity, type Traffic } from "./scaling/plan-capacity.ts";
-import { patienceOf, WaitingRoom, type PatientCommand } from "./patience.ts";
+import { waitTimeoutOf, WaitQueue, type WaitingCommand } from "./wait-queue.ts";
 import type { MapDelta, MapSource } from "@azimuth/cluster/map/watch.ts";
 
-export interface ControlPlaneDoors {
+export interface ControlPlaneDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -84,7 +84,7 @@ const scalePeriodMs = 10_000;
 /** Commands decided into one entry. */
 const batchMax = 64;
 
-interface Waiting extends PatientCommand {
+interface Waiting extends WaitingCommand {
   readonly identity: CommandIdentity | undefined;
   readonly done: (answer: ControlAnswer) => void;
 }
@@ -94,21 +94,21 @@ interface Decided {
   readonly outcome: ControlOutcome;
 }
 
-export function createControlPlane(doors: ControlPlaneDoors, config: ControlPlaneConfig): ControlPlane {
-  return new GroupZero(doors, config);
+export function createControlPlane(deps: ControlPlaneDeps, config: ControlPlaneConfig): ControlPlane {
+  return new GroupZero(deps, config);
 }
 
 class GroupZero implements ControlPlane {
-  readonly #doors: ControlPlaneDoors;
+  readonly #deps: ControlPlaneDeps;
   readonly #config: ControlPlaneConfig;
   readonly #machine: ControlMachine;
   readonly #autoadmin: Autoadmin;
-  readonly #tokens = new TokenKeeper();
+  readonly #tokens = new TokenBuckets();
   readonly #timer: Timer;
   readonly #scaleTimer: Timer;
   readonly #listeners = new Set<() => void>();
   #queue: Waiting[] = [];
-  readonly #waitingRoom: WaitingRoom<Waiting>;
+  readonly #waitQueue: WaitQueue<Waiting>;
   #inFlight = false;
   #pumpScheduled = false;
   #planScheduled = false;
@@ -116,19 +116,19 @@ class GroupZero implements ControlPlane {
   #closed = false;
   #announcedRevision = 0;
 
-  constructor(doors: ControlPlaneDoors, config: ControlPlaneConfig) {
-    this.#doors = doors;
+  constructor(deps: ControlPlaneDeps, config: ControlPlaneConfig) {
+    this.#deps = deps;
     this.#config = config;
-    this.#machine = new ControlMachine(doors.engine);
+    this.#machine = new ControlMachine(deps.engine);
     this.#autoadmin = createAutoadmin({
-      clock: doors.clock,
-      log: doors.log,
+      clock: deps.clock,
+      log: deps.log,
       run: (command, done) => this.handle(command, done),
-      instruct: (node, instruction) => doors.instruct(node, instruction),
+      instruct: (node, instruction) => deps.instruct(node, instruction),
     }, config.autoadmin);
-    this.#timer = doors.clock.every(config.autoadmin.planPeriodMs, () => this.#plan());
-    this.#scaleTimer = doors.clock.every(scalePeriodMs, () => this.#scale());
-    this.#waitingRoom = new WaitingRoom(doors.clock, (waiting) => this.#enqueue(waiting));
+    this.#timer = deps.clock.every(config.autoadmin.planPeriodMs, () => this.#plan());
+    this.#scaleTimer = deps.clock.every(scalePeriodMs, () => this.#scale());
+    this.#waitQueue = new WaitQueue(deps.clock, (waiting) => this.#enqueue(waiting));
   }
 
   apply(entry: AppliedEntry, batch: WriteOperation[]): unknown {
@@ -142,7 +142,7 @@ class GroupZero implements ControlPlane {
 
   roleChanged(role: Role, _leader: number, term: number): void {
     if (role === "leader" || !this.#leading) return;
-    this.#doors.log.info("no longer leads the control plane", { term });
+    this.#deps.log.info("no longer leads the control plane", { term });
     this.#leading = false;
     this.#autoadmin.stop();
     if (this.#inFlight) probe("the control plane's leader changed with commands under way");
@@ -150,7 +150,7 @@ class GroupZero implements ControlPlane {
   }
 
   leaderReady(term: number): void {
-    this.#doors.log.info("leads the control plane", { term });
+    this.#deps.log.info("leads the control plane", { term });
     this.#leading = true;
     this.#tokens.clear();
     this.#autoadmin.start();
@@ -159,7 +159,7 @@ class GroupZero implements ControlPlane {
 
   #bootstrapIfNew(): void {
     if (this.#machine.state.meta !== undefined || this.#queue.length > 0) return;
-    const voters = this.#doors.host.status(controlGroup)?.config.voters;
+    const voters = this.#deps.host.status(controlGroup)?.config.voters;
     assert(voters !== undefined, "a leader knows its group's members");
     const { foundingNodes = [], isEncrypted = false } = this.#config;
     this.handle({ operation: "Bootstrap", voters, foundingNodes, isEncrypted }, () => {});
@@ -188,13 +188,13 @@ class GroupZero implements ControlPlane {
     if (this.#closed) return done({ status: "unavailable", reason: "shutting down" });
     if (!this.#leading) return done(this.#notLeader());
     if (command.operation === "DrawCapacity") return done({ status: "ok", outcome: { grants: this.#draw(command) } });
-    if (this.#queue.length + this.#waitingRoom.size >= queueMax) {
+    if (this.#queue.length + this.#waitQueue.size >= queueMax) {
       return done({ status: "unavailable", reason: "too many commands wait" });
     }
     if (this.#machine.state.meta === undefined && command.operation !== "Bootstrap") {
       return done({ status: "unavailable", reason: "the cluster is being set up" });
     }
-    this.#enqueue({ command, done, identity, patientUntil: this.#doors.clock.now() + patienceOf(command) });
+    this.#enqueue({ command, done, identity, waitUntil: this.#deps.clock.now() + waitTimeoutOf(command) });
   }
 
   /** At once: what a deposed leader grants too much is half a second's part. */
@@ -203,12 +203,12 @@ class GroupZero implements ControlPlane {
     return this.#tokens.draw(router, draws, ({ tableId, owner, direction }) => {
       const table = state.tables.get(tableId);
       return table && tableLimit(table, owner, direction);
-    }, this.#doors.clock.now());
+    }, this.#deps.clock.now());
   }
 
   #scale(): void {
     if (!this.#leading || this.#closed) return;
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     const traffic: Traffic = (owner, direction) => this.#tokens.traffic(owner, direction, clock.now());
     for (const command of planCapacity(this.#machine.state.tables.values(), traffic, clock.wallNow())) {
       this.handle(command, () => {});
@@ -226,8 +226,8 @@ class GroupZero implements ControlPlane {
 
   archives(done: (archives: readonly KeptArchive[]) => void): void {
     if (!this.#leading || this.#closed) return;
-    this.#doors.host.readIndex(controlGroup, (result) => {
-      if (result.kind === "confirmed") done(keptArchives(this.#machine.state, this.#doors.clock.wallNow()));
+    this.#deps.host.readIndex(controlGroup, (result) => {
+      if (result.kind === "confirmed") done(keptArchives(this.#machine.state, this.#deps.clock.wallNow()));
     });
   }
 
@@ -258,14 +258,14 @@ class GroupZero implements ControlPlane {
 
   /** Everything that has not been decided. */
   #takeAll(): readonly Waiting[] {
-    return [...this.#waitingRoom.empty(), ...this.#queue.splice(0)];
+    return [...this.#waitQueue.empty(), ...this.#queue.splice(0)];
   }
 
   /** Decides at the end of the turn, so that commands which arrive together share an entry. */
   #schedulePump(): void {
     if (this.#pumpScheduled || this.#inFlight) return;
     this.#pumpScheduled = true;
-    this.#doors.clock.defer(() => {
+    this.#deps.clock.defer(() => {
       this.#pumpScheduled = false;
       this.#pump();
     });
@@ -278,11 +278,11 @@ class GroupZero implements ControlPlane {
     this.#inFlight = true;
     const { decided, effects } = this.#decideAll(batch);
     if (effects.length === 0) {
-      this.#doors.host.readIndex(controlGroup, (result) =>
+      this.#deps.host.readIndex(controlGroup, (result) =>
         this.#finish(decided, result.kind === "confirmed" ? undefined : this.#notLeader()));
       return;
     }
-    this.#doors.host.propose(controlGroup, encodeEffects(effects), (result) =>
+    this.#deps.host.propose(controlGroup, encodeEffects(effects), (result) =>
       this.#finish(decided, this.#failureOf(result)));
   }
 
@@ -294,13 +294,13 @@ class GroupZero implements ControlPlane {
       if (next === undefined) break;
       const answerNow = (): ControlOutcome =>
         this.#decideFor(next, () => decide(state, next.command, this.#decisionContext())).outcome;
-      if (!this.#waitingRoom.takes(next, state, answerNow)) batch.push(next);
+      if (!this.#waitQueue.takes(next, state, answerNow)) batch.push(next);
     }
     return batch;
   }
 
   #decisionContext(): DecisionContext {
-    const { clock, random } = this.#doors;
+    const { clock, random } = this.#deps;
     const { state } = this.#machine;
     return {
       now: clock.wallNow(), random, options: this.#config,
@@ -335,7 +335,7 @@ class GroupZero implements ControlPlane {
       return decision();
     } catch (error) {
       if (identity === undefined && !("patienceMs" in command)) throw error;
-      this.#doors.log.unexpected("request", error, { operation: command.operation });
+      this.#deps.log.unexpected("request", error, { operation: command.operation });
       const { type, message } = internalError();
       return refused(type, message);
     }
@@ -374,7 +374,7 @@ class GroupZero implements ControlPlane {
   }
 
   #notLeader(): ControlAnswer {
-    const leader = this.#doors.host.status(controlGroup)?.leader ?? 0;
+    const leader = this.#deps.host.status(controlGroup)?.leader ?? 0;
     return { status: "not-leader", leader: nodeOfReplica(leader) };
   }
 
@@ -382,7 +382,7 @@ class GroupZero implements ControlPlane {
     const { revision } = this.#machine.history;
     if (revision === this.#announcedRevision) return;
     this.#announcedRevision = revision;
-    for (const waiting of this.#waitingRoom.empty()) this.#enqueue(waiting);
+    for (const waiting of this.#waitQueue.empty()) this.#enqueue(waiting);
     for (const listener of [...this.#listeners]) listener();
     if (this.#leading) this.#schedulePlan();
   }
@@ -390,7 +390,7 @@ class GroupZero implements ControlPlane {
   #schedulePlan(): void {
     if (this.#planScheduled) return;
     this.#planScheduled = true;
-    this.#doors.clock.after(this.#config.autoadmin.planDelayMs, () => {
+    this.#deps.clock.after(this.#config.autoadmin.planDelayMs, () => {
       this.#planScheduled = false;
       this.#plan();
     });

@@ -3,14 +3,14 @@
 import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
-import type { Mistake } from "./mistakes/mistake.ts";
-import type { JudgedClaim } from "./verdict/claims.ts";
-import type { Debt } from "./owed/debt.ts";
+import type { Finding } from "./findings/finding.ts";
+import type { JudgedAssertion } from "./verdict/assertions.ts";
+import type { Guarantee } from "./guarantees/guarantee.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
 import type { Sight } from "./verdict/what-it-saw.ts";
 import type { Moment } from "./verdict/moments.ts";
 
-export interface StruckFault {
+export interface InjectedFault {
   /** In words: "kill az-2". */
   readonly fault: string;
   readonly processes: readonly string[];
@@ -30,16 +30,16 @@ export interface DrillVerdict {
   readonly outcome: "passed" | "failed" | "none";
   readonly why: string | null;
   readonly times: DrillTimes;
-  readonly faults: readonly StruckFault[];
+  readonly faults: readonly InjectedFault[];
   readonly sight: Sight;
   /** Findings that certainly happened and changed data. */
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly Finding[];
   /** Findings that only look suspicious. */
-  readonly warnings: readonly Mistake[];
+  readonly warnings: readonly Finding[];
   /** Null if the drill did not run the application. */
   readonly application: ApplicationResult | null;
-  readonly debts: readonly Debt[];
-  readonly claims: readonly JudgedClaim[];
+  readonly debts: readonly Guarantee[];
+  readonly claims: readonly JudgedAssertion[];
   readonly moments: readonly Moment[];
   readonly events: readonly TimedEvent[];
   /** Sentences on what limits the verdict. */

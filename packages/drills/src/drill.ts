@@ -1,8 +1,8 @@
 // A drill: an experiment with a cluster that says beforehand what must hold, breaks something under load, and ends with
 // a verdict. Drill files (YAML) are read into this form, and the runner, the reports and the console all work from it.
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CommandLine } from "@azimuth/operator/programs/program.ts";
-import type { IgnoreRule } from "./mistakes/group-mistakes.ts";
+import type { IgnoreRule } from "./findings/group-findings.ts";
 
 export interface Drill {
   readonly name: string;
@@ -24,17 +24,17 @@ export interface Drill {
   readonly steps: readonly DrillStep[];
   /** How long it is watched after the last fault has ended. */
   readonly recoveryMs: number;
-  readonly claims: readonly Claim[];
+  readonly claims: readonly Assertion[];
 }
 
 export interface DrillStep {
   /** From the end of the steady time; undefined: when the step before it has ended. */
   readonly atMs: number | undefined;
-  readonly fault: FaultWish;
+  readonly fault: FaultSpec;
 }
 
 /** What the drill's author says will hold. */
-export type Claim =
+export type Assertion =
   /** Of all calls, after their retries, at most so many percent fail for good. */
   | { readonly kind: "errors"; readonly percentMax: number }
   /** The given percentile of the calls' latency, measured over the whole drill. */

@@ -3,7 +3,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
-import type { DrillDoors } from "./drill-doors.ts";
+import type { DrillDeps } from "./drill-deps.ts";
 
 export interface LoggedFault {
   /** In words: "az-2 is killed". */
@@ -19,7 +19,7 @@ export interface LoggedFault {
 }
 
 export class FaultLog {
-  readonly #doors: Pick<DrillDoors, "listFaults">;
+  readonly #deps: Pick<DrillDeps, "listFaults">;
   readonly #clock: Clock;
   /** Receives a sentence for each fault that the drill did not begin. */
   readonly #onOther: (sentence: string) => void;
@@ -28,8 +28,8 @@ export class FaultLog {
   readonly #added: LoggedFault[] = [];
   #lookedAt: number;
 
-  constructor(doors: Pick<DrillDoors, "listFaults">, clock: Clock, onOther: (sentence: string) => void) {
-    this.#doors = doors;
+  constructor(deps: Pick<DrillDeps, "listFaults">, clock: Clock, onOther: (sentence: string) => void) {
+    this.#deps = deps;
     this.#clock = clock;
     this.#onOther = onOther;
     this.#lookedAt = clock.wallNow();
@@ -52,7 +52,7 @@ export class FaultLog {
   async look(): Promise<void> {
     const [before, now] = [this.#lookedAt, this.#clock.wallNow()];
     this.#lookedAt = now;
-    const current = (await this.#doors.listFaults()).filter(({ id }) => !this.#own.has(id));
+    const current = (await this.#deps.listFaults()).filter(({ id }) => !this.#own.has(id));
     for (const [key, known] of this.#others) {
       if (known.until > now && !current.some((fault) => keyOf(fault) === key)) {
         this.#others.set(key, { ...known, until: now });

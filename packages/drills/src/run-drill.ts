@@ -4,13 +4,13 @@
 // Whatever happens, the faults are healed before it ends: at the end of the last fault, when it is stopped, and when
 // something goes wrong.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { seedMax } from "@azimuth/faults/parse-fault.ts";
 import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { Application, runSetup } from "./application.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
-import type { DrillDoors } from "./drill-doors.ts";
+import type { DrillDeps } from "./drill-deps.ts";
 import type { DrillEvent, DrillPhase, TimedEvent } from "./drill-events.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
@@ -52,13 +52,13 @@ const randomSeeds = 1_000_000;
 const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
 /** Gives a fault that chooses requests by chance a seed, unless it has one. `position` counts a drill's faults. */
-export function withSeed(fault: FaultWish, seed: number, position: number): FaultWish {
+export function withSeed(fault: FaultSpec, seed: number, position: number): FaultSpec {
   const isRandom = fault.kind === "answers" && fault.percent !== undefined && fault.seed === undefined;
   return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;
 }
 
-export function startDrill(doors: DrillDoors, drill: Drill, options: DrillOptions = {}): RunningDrill {
-  const run = new DrillRun(doors, drill, options);
+export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions = {}): RunningDrill {
+  const run = new DrillRun(deps, drill, options);
   const verdict = run.run();
   return {
     seed: run.seed,
@@ -72,7 +72,7 @@ export function startDrill(doors: DrillDoors, drill: Drill, options: DrillOption
 }
 
 class DrillRun {
-  readonly #doors: DrillDoors;
+  readonly #deps: DrillDeps;
   readonly #drill: Drill;
   readonly #options: DrillOptions;
   readonly #traffic: TrafficReader;
@@ -86,17 +86,17 @@ class DrillRun {
   #application: Application | undefined;
   readonly seed: number;
 
-  constructor(doors: DrillDoors, drill: Drill, options: DrillOptions) {
-    this.#doors = doors;
+  constructor(deps: DrillDeps, drill: Drill, options: DrillOptions) {
+    this.#deps = deps;
     this.#drill = drill;
     this.#options = options;
-    this.seed = drill.seed ?? doors.random.integer(randomSeeds);
-    this.#traffic = new TrafficReader(doors, doors.clock, () => void this.#keepRequests());
-    this.#faults = new FaultLog(doors, doors.clock, (sentence) => this.#note(sentence));
+    this.seed = drill.seed ?? deps.random.integer(randomSeeds);
+    this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
+    this.#faults = new FaultLog(deps, deps.clock, (sentence) => this.#note(sentence));
   }
 
   async run(): Promise<DrillVerdict> {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     const following = new Ending();
     const times = { began: clock.wallNow(), faultsBegan: Infinity, faultsEnded: Infinity, ended: Infinity };
     let load: RunningLoad | undefined;
@@ -109,7 +109,7 @@ class DrillRun {
       this.#enter("steady", `Watching for ${durationText(this.#drill.steadyMs)} what is normal.`);
       await sleep(clock, this.#drill.steadyMs, this.ending);
       times.faultsBegan = clock.wallNow();
-      await this.#strikeAll();
+      await this.#injectAll();
       await this.#faults.look();
       await this.#heal();
       times.faultsEnded = clock.wallNow();
@@ -132,7 +132,7 @@ class DrillRun {
     following.end();
     await followed;
     const now = clock.wallNow();
-    const verdict = await judge(this.#doors, {
+    const verdict = await judge(this.#deps, {
       drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
       isOpenEnded: this.#options.meanwhile !== undefined,
       events: this.events, remarks: this.#remarks,
@@ -149,7 +149,7 @@ class DrillRun {
 
   async #prepare(): Promise<RunningLoad | undefined> {
     const { load, setup, run } = this.#drill;
-    const { clock, startApplication = refuseCommand } = this.#doors;
+    const { clock, startApplication = refuseCommand } = this.#deps;
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
@@ -159,7 +159,7 @@ class DrillRun {
     for (const problem of await this.#keepRequests()) this.#remark(problem);
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
-    if (run === undefined) return load && startLoad(this.#doors, this.#doors.service, load, this.seed);
+    if (run === undefined) return load && startLoad(this.#deps, this.#deps.service, load, this.seed);
     this.#application = new Application(clock, startApplication, run, (sentence) => this.#note(sentence));
     await this.#application.untilFirstRequest(async () => {
       await this.#traffic.read();
@@ -178,12 +178,12 @@ class DrillRun {
     const { steadyMs, steps, recoveryMs } = this.#drill;
     const lastMs = this.#options.meanwhile === undefined ? lastEndMs(steps) : keepingMsMax;
     const neededMs = steadyMs + lastMs + recoveryMs + keepingReserveMs;
-    return this.#doors.keepRequests(Math.min(keepingMsMax, neededMs));
+    return this.#deps.keepRequests(Math.min(keepingMsMax, neededMs));
   }
 
   /** Resolves when the last fault has ended. */
-  async #strikeAll(): Promise<void> {
-    const { clock } = this.#doors;
+  async #injectAll(): Promise<void> {
+    const { clock } = this.#deps;
     const { steps } = this.#drill;
     const { meanwhile } = this.#options;
     if (steps.length > 0) {
@@ -202,15 +202,15 @@ class DrillRun {
   }
 
   /** Resolves when the fault has ended. */
-  async #strike(wish: FaultWish): Promise<void> {
-    const { clock } = this.#doors;
+  async #strike(wish: FaultSpec): Promise<void> {
+    const { clock } = this.#deps;
     const { forMs = 0, ...fault } = wish;
     const isSingle = fault.kind === "answers" && (fault.nth ?? fault.times) !== undefined;
     const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
     const words = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
     const began = clock.wallNow();
     this.#faults.own(nameOf(fault));
-    const { hasBegun, faults, problems } = await this.#doors.strike(wish);
+    const { hasBegun, faults, problems } = await this.#deps.strike(wish);
     if (!hasBegun) {
       this.#refusal ??= problems.join(" ");
       this.#note(problems.join(" "));
@@ -229,13 +229,13 @@ class DrillRun {
   }
 
   async #heal(): Promise<void> {
-    await sleep(this.#doors.clock, healAfterMs, this.ending);
-    for (const problem of await this.#doors.heal()) this.#remark(problem);
+    await sleep(this.#deps.clock, healAfterMs, this.ending);
+    for (const problem of await this.#deps.heal()) this.#remark(problem);
   }
 
   /** Reads the record, and tells each second what was in it. */
   async #follow(ending: Ending): Promise<void> {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     let told = 0;
     const ticking = clock.every(tellEveryMs, () => {
       void this.#faults.look();
@@ -264,7 +264,7 @@ class DrillRun {
   }
 
   #tell(event: DrillEvent): void {
-    const timed: TimedEvent = { at: this.#doors.clock.wallNow(), event };
+    const timed: TimedEvent = { at: this.#deps.clock.wallNow(), event };
     this.events.push(timed);
     this.#options.watch?.(timed);
   }

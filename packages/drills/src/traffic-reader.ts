@@ -3,7 +3,7 @@
 // requests.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { DrillDoors } from "./drill-doors.ts";
+import type { DrillDeps } from "./drill-deps.ts";
 import { sleep, type Ending } from "./sleep.ts";
 import { aheadOf, type Reading } from "./traffic/router-clock.ts";
 
@@ -23,7 +23,7 @@ export interface Silence {
 }
 
 export class TrafficReader {
-  readonly #doors: Pick<DrillDoors, "readRequests">;
+  readonly #deps: Pick<DrillDeps, "readRequests">;
   readonly #clock: Clock;
   readonly #after: Record<string, number> = {};
   readonly #runs = new Map<string, string>();
@@ -51,8 +51,8 @@ export class TrafficReader {
   readonly #restarted: () => void;
 
   /** `restarted`: told of each router that has been started anew, and forgot what it was asked for. */
-  constructor(doors: Pick<DrillDoors, "readRequests">, clock: Clock, restarted: () => void = () => {}) {
-    this.#doors = doors;
+  constructor(deps: Pick<DrillDeps, "readRequests">, clock: Clock, restarted: () => void = () => {}) {
+    this.#deps = deps;
     this.#clock = clock;
     this.#restarted = restarted;
   }
@@ -82,7 +82,7 @@ export class TrafficReader {
   async read(): Promise<void> {
     for (;;) {
       const asked = this.#clock.wallNow();
-      const replies = await this.#doors.readRequests(this.#after);
+      const replies = await this.#deps.readRequests(this.#after);
       const heard = this.#clock.wallNow();
       const restartsBefore = this.#restarts;
       for (const reply of replies) this.#take(reply, { asked, heard });

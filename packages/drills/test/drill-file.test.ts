@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDrillFile } from "../src/file/drill-file.ts";
-import { isIgnored } from "../src/mistakes/group-mistakes.ts";
+import { isIgnored } from "../src/findings/group-findings.ts";
 
 test("a file says what breaks when, under which load, and what must hold", () => {
   const file = `name: shop

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { DrillVerdict } from "../src/drill-verdict.ts";
-import { findMistakes } from "../src/mistakes/find-mistakes.ts";
+import { detectFindings } from "../src/findings/detect-findings.ts";
 import { reportHtml } from "../src/report/report-html.ts";
 import { reportJunit } from "../src/report/report-junit.ts";
 import { verdictText } from "../src/report/report-text.ts";
@@ -20,7 +20,7 @@ test("equal findings are one group with one fix, and every report has the seed",
     version: 1, seed: 4711, warnings: [], application: null,
     outcome: "failed", why: null, times, faults: [], debts: [], claims: [], events: [], remarks: [],
     drill: { name: "test", description: "", load: undefined, steadyMs: 0, recoveryMs: 0, steps: [], claims: [] },
-    sight: describeSight(calls, times), mistakes: findMistakes(traffic(requests)), moments: describeMoments(calls, times),
+    sight: describeSight(calls, times), mistakes: detectFindings(traffic(requests)), moments: describeMoments(calls, times),
   };
   assert.equal(verdict.mistakes.length, 3);
   for (const report of [verdictText(verdict, { colour: false }), reportHtml(verdict)]) {

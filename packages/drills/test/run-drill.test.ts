@@ -3,18 +3,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import type { CurrentFault, FaultWish } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { ProgramExit } from "@azimuth/operator/programs/program.ts";
-import { doorsOfConsole } from "../src/cluster-doors.ts";
+import { depsOfConsole } from "../src/cluster-deps.ts";
 import type { Drill } from "../src/drill.ts";
-import type { DrillDoors } from "../src/drill-doors.ts";
+import type { DrillDeps } from "../src/drill-deps.ts";
 import { startDrill, withSeed, type DrillOptions } from "../src/run-drill.ts";
 import { key, request, start } from "./made-up.ts";
 
-const kill = (target: string, forMs: number): FaultWish => ({ kind: "kill", target, forMs });
+const kill = (target: string, forMs: number): FaultSpec => ({ kind: "kill", target, forMs });
 const drillOf = (...steps: Drill["steps"]): Drill => ({
   name: "test", description: "", load: undefined, steadyMs: 1_000, recoveryMs: 2_000, steps,
   claims: [{ kind: "errors", percentMax: 0 }],
@@ -40,7 +40,7 @@ interface Troubles {
   readonly diesAt?: number;
   /** From this time on, the client is gone before its response. */
   readonly cutOffAt?: number;
-  readonly startApplication?: DrillDoors["startApplication"];
+  readonly startApplication?: DrillDeps["startApplication"];
   readonly error?: string | null;
   readonly refusal?: string;
   /** Whether the service fails to answer the judge at this time. */
@@ -67,7 +67,7 @@ function cluster({
     if (failsAt(clock.now(), operation)) return { kind: "reply", status: 500, body: { __type: "x#InternalServerError" } };
     return { kind: "reply", status: 200, body: replies[operation] ?? {} };
   };
-  const doors: DrillDoors = {
+  const deps: DrillDeps = {
     clock, fetchJson, random: createRealRandom(), runCommand: undefined,
     service, startApplication,
     async strike({ forMs: _for, ...fault }) {
@@ -90,7 +90,7 @@ function cluster({
     },
   };
   const run = async (drill: Drill, options: DrillOptions & { readonly stopAt?: number } = {}) => {
-    const running = startDrill(doors, drill, options);
+    const running = startDrill(deps, drill, options);
     let isOver = false;
     void running.verdict.then(() => (isOver = true));
     while (!isOver) {
@@ -146,7 +146,7 @@ test("a cluster that refuses a fault is told from one that does a part of it", a
     const fetchJson: FetchJson = async (url) =>
       ({ kind: "reply", status: 200, body: url.endsWith("/faults") ? body : { nodes: [], routers: [] } });
     const outside = { clock: new ManualClock(), random: createRealRandom(), fetchJson, runCommand: undefined };
-    return doorsOfConsole(outside, "http://console", service).strike({ kind: "restart", target: "az-1" });
+    return depsOfConsole(outside, "http://console", service).strike({ kind: "restart", target: "az-1" });
   };
   assert.deepEqual(await strike({ error: "No." }), { hasBegun: false, faults: [], problems: ["No."] });
   assert.equal((await strike({ faults: [], problems: [] })).hasBegun, true);
@@ -231,7 +231,7 @@ test("an application that dies at the first fault fails outage and recovery", as
 });
 
 test("a fault that touched no request, and a recovery without a fault, are untested and do not pass", async () => {
-  const unused: FaultWish = { kind: "answers", disturbance: "lost", table: "Others", forMs: 1_000 };
+  const unused: FaultSpec = { kind: "answers", disturbance: "lost", table: "Others", forMs: 1_000 };
   const missed = await cluster().run(drillOf({ atMs: 0, fault: unused }, { atMs: 0, fault: kill("az-1", 1_000) }));
   assert.deepEqual([missed.outcome, missed.faults.map(({ touched }) => touched === 0)], ["none", [true, false]]);
   assert.match(missed.why ?? "", /^Untested: the fault ".* on Others .*" touched no request\.$/);
@@ -240,7 +240,7 @@ test("a fault that touched no request, and a recovery without a fault, are untes
 });
 
 test("a drill gives its seed to the faults that choose by chance", () => {
-  const lost: FaultWish = { kind: "answers", disturbance: "lost", percent: 20 };
+  const lost: FaultSpec = { kind: "answers", disturbance: "lost", percent: 20 };
   assert.deepEqual([withSeed(lost, 7, 0), withSeed(lost, 7, 1)], [{ ...lost, seed: 7 }, { ...lost, seed: 1_000_007 }]);
   for (const fault of [{ ...lost, seed: 3 }, kill("az-1", 1)]) assert.equal(withSeed(fault, 7, 0), fault);
 });

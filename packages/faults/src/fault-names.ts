@@ -13,7 +13,7 @@ const nodes = ["storage-node"];
 const routers = ["request-router"];
 
 /** The kinds of processes that it can strike; undefined: all. */
-export function kindsStruckBy(kind: FaultKind): readonly string[] | undefined {
+export function kindsInjectedBy(kind: FaultKind): readonly string[] | undefined {
   switch (kind) {
     case "kill": case "pause": case "stop": case "restart":
       return undefined;

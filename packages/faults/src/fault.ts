@@ -84,7 +84,7 @@ export type Fault = ProcessFault | NetworkFault | DiskFault | ClockFault | Servi
 export type FaultKind = Fault["kind"];
 
 /** A fault as it is asked for. A target is a process, a zone, or "leader of TABLE". */
-export type FaultWish = Fault & {
+export type FaultSpec = Fault & {
   /** It ends by itself after so long. */
   readonly forMs?: number;
 };

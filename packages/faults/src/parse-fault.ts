@@ -1,6 +1,6 @@
 // Checks a fault that came as JSON, from a command, a page, a drill file or an agent, and says in one sentence what is
 // wrong with it. The table of fields below is also what the command line's flags are made of.
-import { disturbances, type FaultKind, type FaultWish } from "./fault.ts";
+import { disturbances, type FaultKind, type FaultSpec } from "./fault.ts";
 
 export type Field =
   | { readonly type: "text" }
@@ -50,7 +50,7 @@ export const faultShapes: Readonly<Record<FaultKind, FaultShape>> = {
 };
 
 export type ParsedFault =
-  | { readonly kind: "wish"; readonly wish: FaultWish }
+  | { readonly kind: "wish"; readonly wish: FaultSpec }
   | { readonly kind: "mistake"; readonly sentence: string };
 
 export function parseFault(value: unknown): ParsedFault {
@@ -72,7 +72,7 @@ export function parseFault(value: unknown): ParsedFault {
   }
   if (rest["disturbance"] === "late" && rest["ms"] === undefined) return mistake("Late answers need \"ms\": how late.");
   if (forMs !== undefined && !fits(duration, forMs)) return mistake(`"forMs" is ${wordsFor(duration)}.`);
-  return { kind: "wish", wish: value as FaultWish };
+  return { kind: "wish", wish: value as FaultSpec };
 }
 
 export function isSeed(value: unknown): value is number {

@@ -5,7 +5,7 @@
 // decider is set, so a site is one comparison and never fires.
 //
 // A site must be correct whenever it fires: it may cost time, never correctness. Its name is a constant
-// sentence, used once (packages/simulation/src/faults/mischief.ts lists them).
+// sentence, used once (packages/simulation/src/faults/seeded-buggify.ts lists them).
 
 let decide: ((site: string) => boolean) | undefined;
 

@@ -1,5 +1,5 @@
 // Begins and heals faults. The form is made of the vocabulary's own table of fields, so it has every fault there is.
-import { describeFault, kindsStruckBy, nameOf } from "@azimuth/faults/fault-names.ts";
+import { describeFault, kindsInjectedBy, nameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultKind } from "@azimuth/faults/fault.ts";
 import { faultShapes, parseFault, type Field as Shape } from "@azimuth/faults/parse-fault.ts";
 import { useState } from "preact/hooks";
@@ -54,7 +54,7 @@ export function BreakPanel({ view }: { view: View }) {
     if (shape.type === "yes or no") return [["", "no"] as const, "yes"];
     if (name !== "target" && name !== "from") return undefined;
     const struck = processesOf(view.settings.nodes)
-      .filter((process) => kindsStruckBy(kind)?.some((one) => one.endsWith(process.kind)) ?? true);
+      .filter((process) => kindsInjectedBy(kind)?.some((one) => one.endsWith(process.kind)) ?? true);
     const first = name in required ? `leader of ${tableName}` : ["", "all"] as const;
     return [first, ...zones, ...struck.map((process) => process.name).toSorted()];
   };

@@ -1,6 +1,6 @@
 // The picture of the cluster: three zones, each with its router above and its nodes below, and the network between
 // them.
-import type { ReplicaState } from "../src/film/film.ts";
+import type { ReplicaState } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
 import { zones } from "../src/run/experiment.ts";
 import { processesOf, type LabProcess } from "../src/run/processes.ts";

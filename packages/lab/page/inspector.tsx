@@ -1,6 +1,6 @@
 // The card that explains the thing last clicked, and offers what can be done to it.
 import { nameOf } from "@azimuth/faults/fault-names.ts";
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
 import { linksOf } from "../src/run/processes.ts";
@@ -9,7 +9,7 @@ import { faultsOnLink } from "../src/view/picture.ts";
 import { Moments } from "./calls.tsx";
 import { act, select } from "./store.ts";
 
-type Offer = readonly [words: string, fault: FaultWish];
+type Offer = readonly [words: string, fault: FaultSpec];
 
 const slowLinkMs = 50;
 const quickFaults = [["kill", "Kill"], ["pause", "Freeze"], ["cut", "Cut off"]] as const;

@@ -2,7 +2,7 @@
 // moving them on from the last view. When it stands still they are buttons, which a keyboard and a screen reader
 // reach.
 import { useEffect, useRef } from "preact/hooks";
-import type { Message, MessageKind } from "../src/film/film.ts";
+import type { Message, MessageKind } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
 import { linksOf, type LabProcess } from "../src/run/processes.ts";
 import { faultsOnLink } from "../src/view/picture.ts";

@@ -1,6 +1,6 @@
 // The ring of hashes: the partitions of a table outside, those of its index inside, in the colours of their leaders'
 // zones.
-import type { PartitionState } from "../src/film/film.ts";
+import type { PartitionState } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
 import { processesOf } from "../src/run/processes.ts";
 import { leaderOf } from "../src/view/picture.ts";

@@ -19,8 +19,8 @@ const folder = join(import.meta.dirname, "..");
 const settingsOf = (...path: string[]): Settings => parseLesson(readFileSync(join(folder, ...path), "utf8")).settings;
 
 async function play(settings: Settings) {
-  const { film, at } = await playLesson(settings);
-  return { stop: film.stops.at(-1), ...judge(film, at) };
+  const { recording, at } = await playLesson(settings);
+  return { stop: recording.stops.at(-1), ...judge(recording, at) };
 }
 
 async function assertEndsWell(settings: Settings): Promise<void> {

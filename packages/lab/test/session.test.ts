@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { faultShapes } from "@azimuth/faults/parse-fault.ts";
-import { Film, latest } from "../src/film/film.ts";
+import { Recording, latest } from "../src/recording/recording.ts";
 import { parseLesson } from "../src/lessons/lesson.ts";
 import { Session } from "../src/player/session.ts";
 import { gapEventsMin } from "../src/player/spares.ts";
-import { defaultSettings as settings, loadNames, Mistake, parseAction, type Request } from "../src/run/experiment.ts";
+import { defaultSettings as settings, loadNames, Finding, parseAction, type Request } from "../src/run/experiment.ts";
 import { LabRun } from "../src/run/lab-run.ts";
 import { formatLink, parseLink } from "../src/run/link.ts";
 import { get, put } from "../src/run/requests.ts";
@@ -29,12 +29,12 @@ test("a run that went back and on by a spare is the run of its link, at every mo
   const seen = [];
   while (!(await session.prepare(() => false))) {
     await session.goTo(session.at + 333.25);
-    seen.push(structuredClone(pictureAt(session.film, session.at)));
+    seen.push(structuredClone(pictureAt(session.recording, session.at)));
   }
   await session.act({ kind: "fault", fault: { kind: "kill", target: "az-1" } });
   await session.goTo(session.at + 500);
   await session.prepare(() => false);
-  for (const picture of seen.slice(0, -1)) assert.deepEqual(pictureAt(session.film, picture.at), picture);
+  for (const picture of seen.slice(0, -1)) assert.deepEqual(pictureAt(session.recording, picture.at), picture);
 
   await session.goTo(1500.5);
   await session.act({ kind: "fault", fault: { kind: "kill", target: "node-2" } });
@@ -43,14 +43,14 @@ test("a run that went back and on by a spare is the run of its link, at every mo
   assert.equal(link.actions.length, 2);
   const again = await Session.open(link);
   await again.goTo(link.at);
-  for (let at = 0; at <= link.at; at += 47) assert.deepEqual(pictureAt(again.film, at), pictureAt(session.film, at));
-  assert.deepEqual(judge(again.film, link.at), judge(session.film, link.at));
-  assert.notEqual(session.film.fingerprintAt(6 * 333.25), seen[5]?.fingerprint);
+  for (let at = 0; at <= link.at; at += 47) assert.deepEqual(pictureAt(again.recording, at), pictureAt(session.recording, at));
+  assert.deepEqual(judge(again.recording, link.at), judge(session.recording, link.at));
+  assert.notEqual(session.recording.fingerprintAt(6 * 333.25), seen[5]?.fingerprint);
 });
 
 test("a spare first comes near the moment shown, and in the end one is near every moment", async () => {
   const session = await open();
-  const eventsAt = (at: number): number => latest(session.film.moments, at)?.events ?? 0;
+  const eventsAt = (at: number): number => latest(session.recording.moments, at)?.events ?? 0;
   const eventsToAct = async (): Promise<number> => {
     let from = session.at;
     await session.act({ kind: "heal", name: "all" }, (moment) => (from = Math.min(from, moment)));
@@ -74,7 +74,7 @@ for (const load of loadNames) {
       await session.goTo(session.at + 400);
       const fault = { kind, forMs: 300, ...Object.fromEntries(samples.filter(([name]) => name in required)) };
       await session.act(parseAction({ kind: "fault", fault }));
-      const picture = pictureAt(session.film, session.at);
+      const picture = pictureAt(session.recording, session.at);
       assert.equal(picture.faults.at(-1)?.fault.kind, kind);
       const things: Thing[] = [
         ...picture.messages.map(({ id }): Thing => ({ kind: "message", id })),
@@ -83,9 +83,9 @@ for (const load of loadNames) {
         ...picture.replicas.flatMap(({ node, group, last }): Thing[] =>
           [{ kind: "replica", node, group }, { kind: "entry", node, group, index: last }]),
       ];
-      for (const thing of things) assert.doesNotMatch(String(explain(session.film, picture, thing)?.sentences), /undefined|NaN/);
+      for (const thing of things) assert.doesNotMatch(String(explain(session.recording, picture, thing)?.sentences), /undefined|NaN/);
     }
-    const { verdict, sentences } = judge(session.film, session.at);
+    const { verdict, sentences } = judge(session.recording, session.at);
     assert.notEqual(verdict, "violated", sentences.join(" "));
     assert.match(sentences.join(" "), /Checked: \d\d+ /);
   });
@@ -94,19 +94,19 @@ for (const load of loadNames) {
 test("a write is followed to its entry, its commit and the index, and a strong read to its confirmation", async () => {
   const session = await open();
   await send(session, put("cart", 7, { colour: "red" }), get("cart", "strongly"));
-  const { film } = session;
-  const picture = pictureAt(film, session.at);
-  const [write = "", read = ""] = [0, 1].map((id) => JSON.stringify(explain(film, picture, { kind: "call", id })?.story));
+  const { recording } = session;
+  const picture = pictureAt(recording, session.at);
+  const [write = "", read = ""] = [0, 1].map((id) => JSON.stringify(explain(recording, picture, { kind: "call", id })?.story));
   const [, group, node = "", index] = /for P(\d+).*sends it.*acknowledges.*(node-\d) commits entry (\d+).*ends: ok/.exec(write) ?? [];
-  const entry = explain(film, picture, { kind: "entry", node, group: Number(group), index: Number(index) });
+  const entry = explain(recording, picture, { kind: "entry", node, group: Number(group), index: Number(index) });
   assert.match(String(entry?.sentences), /stores .*cart.* queues a change for the index.*committed and applied/);
   assert.match(read, /whether it still leads.*confirms it.*ends: ok: 7/);
-  assert.ok(film.messages.some(({ kind }) => kind === "copy"));
+  assert.ok(recording.messages.some(({ kind }) => kind === "copy"));
 });
 
 test("a refused call says why, and so does a new leader that cannot serve yet", async () => {
   const session = await open();
-  const told = (id: number) => JSON.stringify(explain(session.film, pictureAt(session.film, session.at), { kind: "call", id }));
+  const told = (id: number) => JSON.stringify(explain(session.recording, pictureAt(session.recording, session.at), { kind: "call", id }));
   await send(session, put("cart", "abc"));
   assert.match(told(0), /The answer says: [^"]*abc/);
   await session.act({ kind: "load", load: "one hot item", perSecond: 300 });
@@ -115,7 +115,7 @@ test("a refused call says why, and so does a new leader that cannot serve yet", 
   await session.act({ kind: "fault", fault: { kind: "slow-disk", target: "az-3", ms: 100 } });
   await session.act({ kind: "fault", fault: { kind: "kill", target: "node-1" } });
   await session.goTo(session.at + 2000);
-  assert.match(session.film.calls.slice(0, 100).map(({ id }) => told(id)).join(), /not-leader \(it is elected, but serves only/);
+  assert.match(session.recording.calls.slice(0, 100).map(({ id }) => told(id)).join(), /not-leader \(it is elected, but serves only/);
 });
 
 test("killing the leader twice kills two nodes, and says which", async () => {
@@ -124,18 +124,18 @@ test("killing the leader twice kills two nodes, and says which", async () => {
     await session.act({ kind: "fault", fault: { kind: "kill", target: "leader of Things" } });
     await session.goTo(until);
   }
-  const targets = (): string => pictureAt(session.film, session.at).faults.map(({ fault }) => fault.target).join();
+  const targets = (): string => pictureAt(session.recording, session.at).faults.map(({ fault }) => fault.target).join();
   assert.match(targets(), /^node-\d,node-\d$/);
   await session.act({ kind: "heal", name: "kill leader of Things" });
   assert.equal(targets(), "");
 });
 
 test("an error of the simulator itself ends the run and is kept in its film", async () => {
-  const film = new Film();
-  const run = await LabRun.start({ settings, actions: [] }, film);
+  const recording = new Recording();
+  const run = await LabRun.start({ settings, actions: [] }, recording);
   run.world.wake(10, () => assert.fail("the world spins"));
   await run.advance(100);
-  assert.match(String(judge(film, run.now).sentences), /At 0.010 s an invariant broke: the world spins/);
+  assert.match(String(judge(recording, run.now).sentences), /At 0.010 s an invariant broke: the world spins/);
 });
 
 test("the cluster's own sources have no switch for a bug", async () => {
@@ -160,5 +160,5 @@ test("a link or a lesson that makes no sense is refused in one sentence", () => 
     [lesson("send: get a strongly, until: Anne succeeds"), /^Step 2: No step before it is sent by Anne/],
     [lesson("ask: Well?"), /"choices"/],
   ];
-  for (const [make, sentence] of mistakes) assert.throws(make, (error) => error instanceof Mistake && sentence.test(error.message));
+  for (const [make, sentence] of mistakes) assert.throws(make, (error) => error instanceof Finding && sentence.test(error.message));
 });

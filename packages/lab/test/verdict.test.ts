@@ -36,21 +36,21 @@ const strongReadsOf = (id: string): readonly Request[] => [
 async function bench() {
   const session = await Session.open({ settings, actions: [] });
   const verdict = (): string => {
-    const judgement = judge(session.film, session.at);
+    const judgement = judge(session.recording, session.at);
     return [judgement.verdict, ...judgement.sentences].join(" ");
   };
   /** Returns the answer's body. */
   const send = async (request: Request, outcome = "ok"): Promise<string> => {
     await session.act({ kind: "request", zone: "az-2", ...request });
-    await session.goTo(Infinity, () => session.film.calls.at(-1)?.end !== undefined);
+    await session.goTo(Infinity, () => session.recording.calls.at(-1)?.end !== undefined);
     await session.goTo(session.at + (request.operation.endsWith("Table") ? 3000 : 200));
-    const end = session.film.calls.at(-1)?.end;
+    const end = session.recording.calls.at(-1)?.end;
     assert.equal(end?.outcome, outcome, end?.body);
     return end?.body ?? "";
   };
   /** The verdict if the last call had ended otherwise. */
   const verdictWith = (forged: object): string => {
-    const end = session.film.calls.at(-1)?.end ?? {};
+    const end = session.recording.calls.at(-1)?.end ?? {};
     const real = { ...end };
     assert.match(verdict(), /^ok/);
     Object.assign(end, forged);
@@ -136,7 +136,7 @@ test("a sound cluster is not accused, whatever is sent at once and under faults"
       await session.goTo(session.at + random.integer(60));
     }
     for (const at of [session.at / 2, session.at]) {
-      const { verdict, sentences } = judge(session.film, at);
+      const { verdict, sentences } = judge(session.recording, at);
       assert.notEqual(verdict, "violated", `seed ${seed}: ${sentences.join(" ")}`);
       assert.match(sentences.join(" "), /Checked: \d\d+ calls/);
     }
@@ -151,10 +151,10 @@ test("writes that pile up on one item are judged while nobody reads it, and the 
     await session.act({ kind: "fault", fault: { kind: "cut", target, forMs: 1500 } });
     await session.goTo(session.at + 2000);
   }
-  assert.equal(judge(session.film, session.at).verdict, "ok");
+  assert.equal(judge(session.recording, session.at).verdict, "ok");
   await session.act({ kind: "request", zone: "az-1", ...get("hot", "strongly") });
   await session.goTo(session.at + 2000);
-  const { verdict, sentences } = judge(session.film, session.at);
+  const { verdict, sentences } = judge(session.recording, session.at);
   assert.equal(verdict, "unknown");
   assert.match(sentences.join(" "), /Not decided: hot, because/);
 });

@@ -22,7 +22,7 @@ export type NewTable =
   & Omit<TableDefinition, "tableId" | "uuid" | "status" | "createdAt" | "indexes" | "streams">
   & { readonly newIndexes?: readonly NewIndex[]; readonly streamView?: StreamView };
 
-/** How long a command may wait for a table on its way to another state (control-plane/src/patience.ts). */
+/** How long a command may wait for a table on its way to another state (control-plane/src/wait-queue.ts). */
 export interface MayWait {
   /** Absent: it is decided as things are. */
   readonly patienceMs?: number | undefined;

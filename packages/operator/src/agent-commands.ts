@@ -1,6 +1,6 @@
 // The commands that a host agent takes and its answers: the contract between the agent and its callers, the
 // console and the command line.
-import type { CurrentFault, FaultWish } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { failure } from "./http.ts";
 
 export type ProcessState = "running" | "paused" | "stopped" | "killed" | "exited";
@@ -46,7 +46,7 @@ export interface ProcessesReply {
 }
 
 /** A fault as an agent takes it. It knows only its own processes, so the operator's tools find out who is meant. */
-export type AgentWish = FaultWish & {
+export type AgentRequest = FaultSpec & {
   /** Names of the processes that it strikes, also those of other hosts; those of its target when left out. */
   readonly processes?: readonly string[];
   /** Those on the other side, for faults of the network. */

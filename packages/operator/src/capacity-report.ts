@@ -88,7 +88,7 @@ function addCounts(left: Usage["over"], right: Usage["over"]): Usage["over"] {
   return sums;
 }
 
-export async function gatherCapacity(
+export async function collectCapacity(
   fetchJson: FetchJson, { routers, nodes, timeoutMs }: CapacitySources,
 ): Promise<CapacityReport> {
   const problems: string[] = [];

@@ -1,5 +1,5 @@
 // The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth
-// status --json`. gather-status.ts makes it from the reports of the processes and of their agents.
+// status --json`. collect-status.ts makes it from the reports of the processes and of their agents.
 import type { ReplicaStatus } from "@azimuth/replication/host-api.ts";
 
 /** The process states of the host agent, and two for what an agent cannot know. */

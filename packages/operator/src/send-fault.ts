@@ -1,16 +1,16 @@
 // Passes wishes for faults on to the agents that own the processes, and combines what each of them lists. An agent
 // knows only its own processes, so this finds out which ones a fault strikes, which are on the other side of a broken
 // network, and which node leads a table.
-import type { CurrentFault, FaultKind, FaultWish } from "@azimuth/faults/fault.ts";
-import { kindsStruckBy, mergeFaults } from "@azimuth/faults/fault-names.ts";
+import type { CurrentFault, FaultKind, FaultSpec } from "@azimuth/faults/fault.ts";
+import { kindsInjectedBy, mergeFaults } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
-import { isProcessAction, type ActedReport, type AgentWish } from "./agent-commands.ts";
+import { isProcessAction, type ActedReport, type AgentRequest } from "./agent-commands.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
-import type { Sources } from "./gather-status.ts";
+import type { Sources } from "./collect-status.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import { listAt, stringAt } from "./json-fields.ts";
 
-export interface FaultDoors {
+export interface FaultDeps {
   readonly fetchJson: FetchJson;
   readonly status: () => Promise<ClusterStatus>;
 }
@@ -40,29 +40,29 @@ const networkFaults: readonly FaultKind[] = ["cut", "delay", "loss"];
 const leaderPattern = /^leader of (.+)$/;
 
 /** 200 with what began; 400 or 404 with a sentence for a wrong wish, 502 when an agent failed. */
-export async function sendFault(doors: FaultDoors, sources: FaultSources, value: unknown): Promise<HttpReply> {
+export async function sendFault(deps: FaultDeps, sources: FaultSources, value: unknown): Promise<HttpReply> {
   const parsed = parseFault(value);
   if (parsed.kind === "mistake") return failure(400, parsed.sentence);
-  const wish = await addressed(doors, sources, parsed.wish);
+  const wish = await addressed(deps, sources, parsed.wish);
   if (typeof wish === "string") return failure(404, wish);
-  const { replies, problems } = await askAgents(doors, sources, { method: "POST", path: "/faults", body: wish });
+  const { replies, problems } = await askAgents(deps, sources, { method: "POST", path: "/faults", body: wish });
   if (replies.length === 0 && problems.length === 0) return failure(404, unknownPlace(wish.target, sources));
   const reply: FaultsReply = { faults: mergeFaults(replies.map(faultsIn)), problems };
   return { status: problems.length > 0 ? 502 : 200, body: reply };
 }
 
-export async function listFaults(doors: Pick<FaultDoors, "fetchJson">, sources: FaultSources): Promise<HttpReply> {
-  const { replies, problems } = await askAgents(doors, sources, { method: "GET", path: "/faults" });
+export async function listFaults(deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources): Promise<HttpReply> {
+  const { replies, problems } = await askAgents(deps, sources, { method: "GET", path: "/faults" });
   return { status: 200, body: { faults: mergeFaults(replies.map(faultsIn)), problems } satisfies FaultsReply };
 }
 
 /** Ends every fault, or the one of this id. */
 export async function endFaults(
-  doors: Pick<FaultDoors, "fetchJson">, sources: FaultSources, id?: unknown,
+  deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources, id?: unknown,
 ): Promise<HttpReply> {
   if (id !== undefined && typeof id !== "string") return failure(400, '"id" is the id of a fault that is listed.');
   const body = id === undefined ? {} : { id };
-  const { replies, problems } = await askAgents(doors, sources, { method: "POST", path: "/heal", body });
+  const { replies, problems } = await askAgents(deps, sources, { method: "POST", path: "/heal", body });
   const processes = replies.flatMap((reply) => listAt(reply, "processes") as readonly ActedReport[]);
   const reply: HealedReply = { faults: mergeFaults(replies.map(faultsIn)), processes, problems };
   if (id !== undefined && reply.faults.length === 0 && problems.length === 0) {
@@ -77,8 +77,8 @@ function faultsIn(reply: unknown): readonly CurrentFault[] {
 
 /** What the agents need to know beside the wish, or a sentence on why it strikes nothing. */
 async function addressed(
-  { status }: FaultDoors, sources: FaultSources, wish: FaultWish,
-): Promise<AgentWish | string> {
+  { status }: FaultDeps, sources: FaultSources, wish: FaultSpec,
+): Promise<AgentRequest | string> {
   const places = [
     ...sources.nodes.map(({ name, zone }): Place => ({ name, zone, kind: "storage-node" })),
     ...sources.routers.map(({ name, zone }): Place => ({ name, zone, kind: "request-router" })),
@@ -97,7 +97,7 @@ async function addressed(
   if (isProcessAction(wish.kind) && !isLed) return wish;
   const there = within(target);
   if (there.length === 0) return unknownPlace(target, sources);
-  const kinds = kindsStruckBy(wish.kind);
+  const kinds = kindsInjectedBy(wish.kind);
   const struck = there.filter(({ kind }) => kinds?.includes(kind) ?? true).map(({ name }) => name);
   if (struck.length === 0) {
     const isProcess = there.some(({ name }) => name === target);
@@ -128,7 +128,7 @@ function unknownPlace(place: string | undefined, { nodes, routers }: FaultSource
 
 /** An agent that knows none of the processes concerned answers 404, which is no problem. */
 async function askAgents(
-  { fetchJson }: Pick<FaultDoors, "fetchJson">, { agents, timeoutMs }: FaultSources,
+  { fetchJson }: Pick<FaultDeps, "fetchJson">, { agents, timeoutMs }: FaultSources,
   { method, path, body }: { readonly method: "GET" | "POST"; readonly path: string; readonly body?: unknown },
 ): Promise<{ readonly replies: readonly unknown[]; readonly problems: readonly string[] }> {
   const replies: unknown[] = [];

@@ -1,6 +1,6 @@
 // Asks the cluster to split a partition. It asks through one storage node only: one that falls silent may have passed
 // the request on already, and through a second node the partition would be split again.
-import { firstWell } from "./first-well.ts";
+import { firstHealthy } from "./first-healthy.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import type { Member } from "./members.ts";
 
@@ -20,7 +20,7 @@ export async function splitPartition(fetchJson: FetchJson, options: SplitOptions
   const { partition, at, timeoutMs } = options;
   if (!Number.isSafeInteger(partition)) return failure(400, 'Say which partition: { "partition": 7 }.');
   if (at !== undefined && at !== null && typeof at !== "string") return failure(400, "A token is a text.");
-  const node = await firstWell(fetchJson, options);
+  const node = await firstHealthy(fetchJson, options);
   if (node === undefined) return failure(502, "No storage node answers.");
   const where = typeof at === "string" ? `&at=${encodeURIComponent(at)}` : "";
   const url = `http://${node.http}/split?partition=${partition}${where}`;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { HeatCell, HeatSpan } from "@azimuth/capacity/heat-history.ts";
-import { gatherHeat, type HeatReport } from "../src/heat/gather-heat.ts";
+import { collectHeat, type HeatReport } from "../src/heat/collect-heat.ts";
 import { heatMap } from "../src/heat/heat-map.ts";
 import type { FetchJson } from "../src/http.ts";
 
@@ -77,9 +77,9 @@ test("of each minute the node is believed that knows most, and of a split the on
     return body === undefined ? { kind: "unreachable", reason: "ECONNREFUSED" } : { kind: "reply", status: 200, body };
   };
   const nodes = ["one", "two", "three"].map((name) => ({ name, zone: null, http: `${name}:1` }));
-  const gathered = await gatherHeat(fetchJson, { nodes, timeoutMs: 1 }, undefined);
+  const gathered = await collectHeat(fetchJson, { nodes, timeoutMs: 1 }, undefined);
   assert.deepEqual(gathered, { ...report, spans: [whole] });
   assert.ok(asked.includes("http://two:1/heat?table=Orders"), "the table with the most traffic");
-  const nobody = await gatherHeat(fetchJson, { nodes: nodes.slice(2), timeoutMs: 1 }, "Orders");
+  const nobody = await collectHeat(fetchJson, { nodes: nodes.slice(2), timeoutMs: 1 }, "Orders");
   assert.equal(nobody.problems.length, 1);
 });

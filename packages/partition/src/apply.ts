@@ -10,16 +10,16 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import type { ConfigState } from "@azimuth/raft/types.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
-import { birthKey } from "@azimuth/storage/keys/birth-key.ts";
+import { pendingChildKey } from "@azimuth/storage/keys/pending-child-key.ts";
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { indexQueueKey } from "@azimuth/storage/keys/index-queue-key.ts";
 import { partitionStatisticsKey } from "@azimuth/storage/keys/partition-statistics-key.ts";
 import { applyArchiveWork, splitArchive } from "./archiving/apply-archive-work.ts";
-import type { PartitionDoors } from "./doors.ts";
+import type { PartitionDeps } from "./deps.ts";
 import { decodeEntry, encodeChange, type IndexWork, type PartitionEntry } from "./entry-codec.ts";
 import type { IndexQueue } from "./indexes/index-queue.ts";
 import type { ReplicaState } from "./replica-state.ts";
-import { childOf, divide, encodeBirth, maySplit, parentAfter, type Split } from "./splits/split.ts";
+import { childOf, divide, encodePendingChild, maySplit, parentAfter, type Split } from "./splits/split.ts";
 import type { Splitter } from "./splits/splitter.ts";
 import { encodeStatistics, withDeltas, withGeneration, type PartitionStatistics } from "./statistics.ts";
 import { idempotencyRanges } from "./stored-ranges.ts";
@@ -52,7 +52,7 @@ class StatisticsWrite {
 }
 
 export class EntryApplier {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #indexQueue: IndexQueue;
@@ -62,9 +62,9 @@ export class EntryApplier {
   #hasQueued = false;
 
   constructor(
-    doors: PartitionDoors, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue, splitter: Splitter,
+    deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue, splitter: Splitter,
   ) {
-    this.#doors = doors;
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
     this.#indexQueue = indexQueue;
@@ -134,7 +134,7 @@ export class EntryApplier {
     }
     batch.push(...effects);
     const descriptor = childOf(state.descriptor, split);
-    const birth = { descriptor, voters: split.voters };
+    const pendingChild = { descriptor, voters: split.voters };
     splitArchive(state, index, state.descriptor, descriptor, batch);
     state.descriptor = parentAfter(state.descriptor, split);
     const { parent, child } = divide(state.statistics, split, state.descriptor, descriptor);
@@ -144,9 +144,9 @@ export class EntryApplier {
     state.statistics = parent;
     const { partition } = descriptor;
     batch.push({ kind: "put", key: partitionStatisticsKey(partition), value: encodeStatistics(child) });
-    batch.push({ kind: "put", key: birthKey(partition), value: encodeBirth(birth) });
+    batch.push({ kind: "put", key: pendingChildKey(partition), value: encodePendingChild(pendingChild) });
     this.#writeStatistics(batch);
-    state.unborn.push({ ...birth, retried: state.retried.copy() });
+    state.unborn.push({ ...pendingChild, retried: state.retried.copy() });
     return "applied";
   }
 
@@ -191,15 +191,15 @@ export class EntryApplier {
   #completeSplits(): void {
     const state = this.#state;
     if (state.unborn.length === 0) return;
-    const births = state.unborn;
+    const pendingChildren = state.unborn;
     state.unborn = [];
     probe("a replica split");
-    if (births.length > 1) probe("a replica split several times at once");
+    if (pendingChildren.length > 1) probe("a replica split several times at once");
     state.locks.keepThrough(state.descriptor.lastToken);
     state.watches.clear();
     state.vectors = undefined;
     this.#splitter.reset();
-    for (const birth of births) this.#doors.born(birth, state.role === "leader");
-    this.#doors.changed();
+    for (const pendingChild of pendingChildren) this.#deps.childCreated(pendingChild, state.role === "leader");
+    this.#deps.changed();
   }
 }

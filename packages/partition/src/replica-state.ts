@@ -10,7 +10,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Role } from "@azimuth/raft/types.ts";
 import { ChangeClock, noArchive, type ArchiveState } from "./archiving/archive-state.ts";
 import { rangeVersionOf, type PartitionDescriptor, type RangeVersion } from "./descriptor.ts";
-import type { Birth } from "./splits/split.ts";
+import type { PendingChild } from "./splits/split.ts";
 import { emptyStatistics, type PartitionStatistics } from "./statistics.ts";
 import { noStreams, type StreamState } from "./streams/stream-state.ts";
 import { ReadWatches } from "./transactions/read-watches.ts";
@@ -65,7 +65,7 @@ export class ReplicaState {
   vectors: VectorRows | undefined = undefined;
 
   /** Children made by splits that are applied and perhaps not visible yet. */
-  unborn: Birth[] = [];
+  unborn: PendingChild[] = [];
   /** Index of the last entry applied, and of the last one that is visible in the engine. */
   appliedIndex = 0;
   visibleIndex = 0;

@@ -5,7 +5,7 @@
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
-import type { PartitionDoors } from "./doors.ts";
+import type { PartitionDeps } from "./deps.ts";
 import { queuedChangesForSweepMax, queueRetryPauseMs, rangeChunkBytes, sweepItemsMax } from "./limits.ts";
 import type { ReplicaState } from "./replica-state.ts";
 import type { WritePath } from "./writes/write-path.ts";
@@ -20,7 +20,7 @@ export interface Sweep {
   done(complete: boolean): void;
 }
 
-export function sweepItems(doors: PartitionDoors, state: ReplicaState, writes: WritePath, sweep: Sweep): void {
+export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: WritePath, sweep: Sweep): void {
   const { tableId, firstToken, lastToken, epoch } = state.descriptor;
   const term = state.readyTerm;
   const range = partitionRange(tableId, firstToken, lastToken);
@@ -29,10 +29,10 @@ export function sweepItems(doors: PartitionDoors, state: ReplicaState, writes: W
   const next = (start: Uint8Array): void => {
     if (isOver()) return sweep.done(false);
     if (state.statistics.queued >= queuedChangesForSweepMax) {
-      doors.clock.after(queueRetryPauseMs, () => next(start));
+      deps.clock.after(queueRetryPauseMs, () => next(start));
       return;
     }
-    const iterator = doors.engine.iterate({ start, end: range.end });
+    const iterator = deps.engine.iterate({ start, end: range.end });
     iterator.next(rangeChunkBytes, (pairs) => {
       const chunk = pairs.slice(0, sweepItemsMax).map(({ key, value }) =>
         ({ key: Uint8Array.from(key), value: Uint8Array.from(value) }));
@@ -53,9 +53,9 @@ export function sweepItems(doors: PartitionDoors, state: ReplicaState, writes: W
     const settle = (): void => {
       if (waiting > 0) return;
       if (!failed) return next(behind);
-      doors.clock.after(queueRetryPauseMs, () => (isOver() ? sweep.done(false) : run(chunk)));
+      deps.clock.after(queueRetryPauseMs, () => (isOver() ? sweep.done(false) : run(chunk)));
     };
-    if (waiting === 0) doors.clock.defer(settle);
+    if (waiting === 0) deps.clock.defer(settle);
     for (const task of tasks) {
       writes.submitTask(task, (reply) => {
         waiting--;

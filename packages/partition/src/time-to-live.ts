@@ -8,7 +8,7 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
-import type { PartitionDoors } from "./doors.ts";
+import type { PartitionDeps } from "./deps.ts";
 import type { ReplicaState } from "./replica-state.ts";
 import { sweepItems } from "./sweep.ts";
 import { collectionKeyOf, followDecision } from "./writes/item-changes.ts";
@@ -19,13 +19,13 @@ import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 const fiveYearsSeconds = 5 * 365 * 24 * 60 * 60;
 
 export class TimeToLive {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   #sweeping = false;
 
-  constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
   }
@@ -34,16 +34,16 @@ export class TimeToLive {
   sweep(): void {
     const { descriptor, readyTerm } = this.#state;
     if (readyTerm === 0 || this.#sweeping) return;
-    const table = this.#doors.findTable(descriptor.tableId);
+    const table = this.#deps.findTable(descriptor.tableId);
     if (table?.timeToLive === undefined || table.timeToLive === null || table.tableId !== descriptor.tableId) return;
     this.#sweeping = true;
-    sweepItems(this.#doors, this.#state, this.#writes, {
+    sweepItems(this.#deps, this.#state, this.#writes, {
       taskOf: (key, value) => {
-        const isDue = hasExpired(table, value, this.#doors.clock.wallNow());
+        const isDue = hasExpired(table, value, this.#deps.clock.wallNow());
         return isDue ? this.#deletion(table, key) : undefined;
       },
       succeeded: ({ isDeleted }) => {
-        if (isDeleted === true) this.#doors.expired?.(table);
+        if (isDeleted === true) this.#deps.expired?.(table);
       },
       done: () => {
         this.#sweeping = false;
@@ -57,7 +57,7 @@ export class TimeToLive {
     const task = ownTask(this.#state.descriptor, keys, (look, current) => {
       const item = look(key);
       if (item === undefined) return nothingToDo({});
-      if (!hasExpired(current, item, this.#doors.clock.wallNow())) {
+      if (!hasExpired(current, item, this.#deps.clock.wallNow())) {
         probe("an item that was to expire had been prolonged");
         return nothingToDo({});
       }

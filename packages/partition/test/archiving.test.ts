@@ -12,7 +12,7 @@ import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { TransactWritePlan } from "@azimuth/operations/transact-plan.ts";
 import { archiveRange } from "@azimuth/storage/keys/archive-key.ts";
-import type { ArchiveDoors } from "../src/doors.ts";
+import type { ArchiveDeps } from "../src/deps.ts";
 import { Partition } from "../src/partition.ts";
 import { itemCommand } from "../src/transactions/transaction-coordinator.ts";
 import { Answer, PartitionBench, table as plainTable } from "./partition-bench.ts";
@@ -20,7 +20,7 @@ import { Answer, PartitionBench, table as plainTable } from "./partition-bench.t
 const archived = (through = 0, number = 1): TableDefinition =>
   ({ ...plainTable, archiving: { number, isOn: true, through } });
 
-function doorsTo(store: ObjectStore): ArchiveDoors & { readonly problems: StoreProblem[] } {
+function depsTo(store: ObjectStore): ArchiveDeps & { readonly problems: StoreProblem[] } {
   const problems: StoreProblem[] = [];
   return { store, problems, failed: (problem) => void problems.push(problem), archived: () => {} };
 }
@@ -38,7 +38,7 @@ async function follow(bench: PartitionBench, ...partitions: readonly Partition[]
 }
 
 async function benchWith(store: ObjectStore = createMemoryObjectStore()): Promise<PartitionBench & { store: ObjectStore }> {
-  const bench = Object.assign(new PartitionBench({ table: archived(), archive: doorsTo(store) }), { store });
+  const bench = Object.assign(new PartitionBench({ table: archived(), archive: depsTo(store) }), { store });
   await follow(bench);
   return bench;
 }
@@ -119,7 +119,7 @@ test("a table is read back as it was at each moment, whatever clocks, leaders an
 
 test("what is written while the items are archived is not lost, whenever it is applied", async () => {
   for (let steps = 0; steps < 40; steps++) {
-    const bench = new PartitionBench({ table: archived(), archive: doorsTo(createMemoryObjectStore()) });
+    const bench = new PartitionBench({ table: archived(), archive: depsTo(createMemoryObjectStore()) });
     const expected: Record<string, string> = {};
     for (let step = 0; step < 60; step++) {
       bench.partition.followTable();
@@ -134,7 +134,7 @@ test("what is written while the items are archived is not lost, whenever it is a
     }
     bench.table = archived(bench.wallNow + 10);
     await follow(bench);
-    const found = await itemsAt(bench.doors.archive!.store, bench.wallNow + 10);
+    const found = await itemsAt(bench.deps.archive!.store, bench.wallNow + 10);
     assert.deepEqual(found, Object.fromEntries(Object.entries(expected).sort()), `after ${steps} steps`);
   }
 });
@@ -150,7 +150,7 @@ test("a split loses nothing of either half, and both go on", async () => {
   assert.ok(bench.partition.split({ child: 9, at: "8000000000000000" }));
   bench.settle();
   bench.apply();
-  const child = new Partition(bench.doors, bench.births[0]!.descriptor);
+  const child = new Partition(bench.deps, bench.pendingChildren[0]!.descriptor);
   bench.others.set(9, child);
   child.load(() => {});
   bench.settle();
@@ -212,7 +212,7 @@ test("a transaction that was prepared before a moment is waited for, and has the
 });
 
 test("a table that is not archived has no records and no times in its entries", async () => {
-  const bench = new PartitionBench({ archive: doorsTo(createMemoryObjectStore()) });
+  const bench = new PartitionBench({ archive: depsTo(createMemoryObjectStore()) });
   write(bench, "a", "1");
   await follow(bench);
   assert.deepEqual([bench.stored(archiveRange(1)), bench.partition.archived], [[], undefined]);
@@ -229,7 +229,7 @@ test("a restored table has the items of its moment, and a new leader goes on whe
     source: plainTable.uuid, sourceName: "users", time: moment, shownTime: moment, isReady: false, isDone: false,
   };
   const target = new PartitionBench({
-    table: { ...plainTable, uuid: "another", status: "CREATING", restored }, archive: doorsTo(source.store),
+    table: { ...plainTable, uuid: "another", status: "CREATING", restored }, archive: depsTo(source.store),
   });
   await follow(target);
   assert.equal(target.partition.statistics.items, 0, "the archive is not complete yet");

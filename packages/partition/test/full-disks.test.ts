@@ -14,7 +14,7 @@ const item = { Item: { id: { S: "a" } } };
 function benchWithout(...refused: readonly Growth[]): PartitionBench {
   const bench = new PartitionBench();
   const fullDisks = (_partition: number, growth: Growth) => (refused.includes(growth) ? `no room for ${growth}` : undefined);
-  Object.assign(bench.doors, { fullDisks });
+  Object.assign(bench.deps, { fullDisks });
   return bench;
 }
 
@@ -23,7 +23,7 @@ test("without room for new data items are only deleted, and conditions are still
   bench.send("PutItem", item);
   bench.settle();
   bench.apply();
-  Object.assign(bench.doors, { fullDisks: (_partition: number, growth: Growth) => `no room for ${growth}` });
+  Object.assign(bench.deps, { fullDisks: (_partition: number, growth: Growth) => `no room for ${growth}` });
   const refused = [bench.send("PutItem", item), bench.send("UpdateItem", key)];
   const late = bench.send("PutItem", { ...item, ConditionExpression: "attribute_not_exists(id)" });
   const deleted = bench.send("DeleteItem", key);
@@ -64,9 +64,9 @@ test("a transaction is not begun without room, and one that has begun is ended",
   };
   const begin = { event: "begin", run: "r", owner: "o", payloadHash: "h", participants } as const;
   assert.equal(send(begin), "full");
-  const { fullDisks } = bench.doors;
-  Object.assign(bench.doors, { fullDisks: undefined });
+  const { fullDisks } = bench.deps;
+  Object.assign(bench.deps, { fullDisks: undefined });
   assert.equal(send(begin), "ok");
-  Object.assign(bench.doors, { fullDisks });
+  Object.assign(bench.deps, { fullDisks });
   assert.deepEqual([send({ event: "commit", run: "r", answers: [] }), send({ event: "finish", run: "r" })], ["ok", "ok"]);
 });

@@ -13,9 +13,9 @@ import type { GroupStatus, ProposalResult, ReadResult, ReplicationHost } from "@
 import type { Engine, EngineReader, KeyValue, WriteOperation } from "@azimuth/storage/engine.ts";
 import { createMemoryEngine } from "@azimuth/storage/memory-engine.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
-import type { IndexDoors, PartitionDoors, TransactionDoors } from "../src/doors.ts";
+import type { IndexDeps, PartitionDeps, TransactionDeps } from "../src/deps.ts";
 import { Partition } from "../src/partition.ts";
-import type { Birth } from "../src/splits/split.ts";
+import type { PendingChild } from "../src/splits/split.ts";
 import type { PartitionReply } from "../src/requests.ts";
 
 export const table: TableDefinition = {
@@ -34,7 +34,7 @@ export const table: TableDefinition = {
 };
 
 /** A ledger in which nothing is committed yet. */
-export const pendingLedger: TransactionDoors = { stateOf: (_lock, done) => done("pending") };
+export const pendingLedger: TransactionDeps = { stateOf: (_lock, done) => done("pending") };
 
 interface Proposal {
   readonly group: number;
@@ -107,17 +107,17 @@ export interface BenchOptions {
   readonly partition?: number;
   /** Ids of those whose entries lie in this partition. */
   readonly localIndexes?: readonly number[];
-  readonly indexes?: IndexDoors;
-  readonly transactions?: TransactionDoors;
-  readonly capacity?: PartitionDoors["capacity"] & {};
-  readonly archive?: PartitionDoors["archive"] & {};
+  readonly indexes?: IndexDeps;
+  readonly transactions?: TransactionDeps;
+  readonly capacity?: PartitionDeps["capacity"] & {};
+  readonly archive?: PartitionDeps["archive"] & {};
 }
 
 export class PartitionBench {
   readonly partition: Partition;
   readonly engine: Engine;
   readonly reads: EngineReads = { keys: [], ranges: 0, open: 0 };
-  readonly doors: PartitionDoors;
+  readonly deps: PartitionDeps;
   readonly #timers: (() => void)[] = [];
   /** What the node's map says of the table, if it has it; a test may change it. */
   table: TableDefinition | undefined;
@@ -125,7 +125,7 @@ export class PartitionBench {
   readonly #waitingReads: ((result: ReadResult) => void)[] = [];
   proposals: Proposal[] = [];
   /** Children of splits. */
-  readonly births: Birth[] = [];
+  readonly pendingChildren: PendingChild[] = [];
   /** Other partitions that lie here, by their numbers: their proposals are applied to them. */
   readonly others = new Map<number, Partition>();
   config: ConfigState = { ...emptyConfig, voters: [4097, 4098, 4099] };
@@ -172,13 +172,13 @@ export class PartitionBench {
     const transactions = options.transactions ?? pendingLedger;
     const tableId = options.tableId ?? (options.table ?? table).tableId;
     const findTable = (id: number) => (id === tableId ? this.table : undefined);
-    this.doors = {
+    this.deps = {
       clock, log: silentLogger, engine: this.engine, host, findTable, indexes, transactions, changed: () => {},
-      born: (birth: Birth) => void this.births.push(birth), rangeReplaced: () => {},
+      childCreated: (pendingChild: PendingChild) => void this.pendingChildren.push(pendingChild), rangeReplaced: () => {},
       ...(options.capacity === undefined ? {} : { capacity: options.capacity }),
       ...(options.archive === undefined ? {} : { archive: options.archive }),
     };
-    this.partition = new Partition(this.doors, {
+    this.partition = new Partition(this.deps, {
       partition: options.partition ?? 1, tableId, firstToken, lastToken, epoch: 1,
       ...(options.localIndexes === undefined ? {} : { localIndexes: options.localIndexes }),
     });

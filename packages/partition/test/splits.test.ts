@@ -51,10 +51,10 @@ function beginSplit(bench: PartitionBench): void {
 
 /** The child as its node would open it. */
 function openChild(bench: PartitionBench): Partition {
-  const [birth] = bench.births;
-  assert.ok(birth !== undefined, "a child was born");
-  const opened = new Partition(bench.doors, birth.descriptor);
-  opened.inherit(birth);
+  const [pendingChild] = bench.pendingChildren;
+  assert.ok(pendingChild !== undefined, "a child was born");
+  const opened = new Partition(bench.deps, pendingChild.descriptor);
+  opened.inherit(pendingChild);
   opened.load(() => {});
   bench.settle();
   return opened;
@@ -74,7 +74,7 @@ test("a split gives the second half to a child with the same voters, and no item
   const { descriptor, statistics } = bench.partition;
   assert.equal(descriptor.lastToken, previousToken(at));
   assert.equal(descriptor.epoch, 2);
-  assert.deepEqual(bench.births.map(({ voters }) => voters), [[4097, 4098, 4099]]);
+  assert.deepEqual(bench.pendingChildren.map(({ voters }) => voters), [[4097, 4098, 4099]]);
   const second = openChild(bench);
   const { partition, firstToken, lastToken, epoch } = second.descriptor;
   assert.deepEqual({ partition, firstToken, lastToken, epoch },
@@ -137,7 +137,7 @@ test("what is written while the child's part is counted is counted, too", () => 
   bench.apply();
   bench.settle();
   bench.apply();
-  assert.equal(bench.births.length, 1);
+  assert.equal(bench.pendingChildren.length, 1);
   assertCounts(bench, bench.partition);
   assertCounts(bench, openChild(bench));
 });
@@ -150,7 +150,7 @@ test("what was applied before a split began and is not visible yet is counted, t
   bench.commit(2);
   beginSplit(bench);
   bench.apply();
-  assert.equal(bench.births.length, 1);
+  assert.equal(bench.pendingChildren.length, 1);
   assertCounts(bench, bench.partition);
   assertCounts(bench, openChild(bench));
 });
@@ -217,7 +217,7 @@ test("a leader that loses its leadership with a split under way lets go", () => 
   bench.settle();
   bench.apply();
   assert.equal(again.status(), "ok");
-  assert.equal(bench.births.length, 0);
+  assert.equal(bench.pendingChildren.length, 0);
 });
 
 test("a sweep that has just read what a split gives away leaves it to the child", () => {
@@ -340,12 +340,12 @@ test("a split waits until the indexes have what was queued for them, and not for
   bench.elapse();
   bench.apply();
   assert.equal(waiting.status(), "ok", "it was held back too long: writes go on");
-  assert.equal(bench.births.length, 0);
+  assert.equal(bench.pendingChildren.length, 0);
   assert.equal(bench.partition.split({ child, at }), false, "nor are they held back again at once");
   assert.ok(bench.partition.splitRests);
   bench.now += sealedInVainPauseMs;
   beginSplit(bench);
-  while (bench.births.length === 0) {
+  while (bench.pendingChildren.length === 0) {
     for (const done of sent.splice(0)) done(true);
     bench.settle();
     assert.notEqual(bench.proposals.length + sent.length, 0, "it goes on");
@@ -388,7 +388,7 @@ test("as many writes as may be under way, held back, do not keep out what they w
   assert.equal(bench.proposals.length, 1, "the queue is emptied");
   bench.apply();
   bench.apply();
-  assert.equal(bench.births.length, 1);
+  assert.equal(bench.pendingChildren.length, 1);
 });
 
 test("a partition of an index gives its child the marks, so that a repeated batch is dropped there as well", () => {
@@ -426,7 +426,7 @@ test("a partition that comes back from its engine has the range it was split to"
   const { descriptor } = bench.partition;
   beginSplit(bench);
   bench.apply();
-  const again = new Partition(bench.doors, descriptor);
+  const again = new Partition(bench.deps, descriptor);
   again.load(() => {});
   bench.settle();
   assert.deepEqual(again.descriptor, bench.partition.descriptor);
@@ -435,7 +435,7 @@ test("a partition that comes back from its engine has the range it was split to"
 
 test("splits that are applied together all bear their children", () => {
   const bench = filled();
-  const twice = new Partition(bench.doors, bench.partition.descriptor);
+  const twice = new Partition(bench.deps, bench.partition.descriptor);
   const batch: WriteOperation[] = [];
   const third = nextToken(tokenOfId(inOrder[9] as string)) as string;
   const entry = (epoch: number, number: number, where: string, index: number) => ({
@@ -450,7 +450,7 @@ test("splits that are applied together all bear their children", () => {
   assert.equal(twice.mayReceive(lastToken), false, "its node has not noted the children");
   twice.appliedThrough(42);
   assert.equal(twice.mayReceive(lastToken), true);
-  assert.deepEqual(bench.births.map(({ descriptor: { partition, firstToken, lastToken } }) => [partition, firstToken, lastToken]),
+  assert.deepEqual(bench.pendingChildren.map(({ descriptor: { partition, firstToken, lastToken } }) => [partition, firstToken, lastToken]),
     [[20, at, "f".repeat(16)], [21, third, previousToken(at)]]);
 });
 

@@ -224,7 +224,7 @@ test("a split closes the shard and opens one in each half, with larger sequence 
   assert.ok(bench.partition.split({ child: 9, at }));
   bench.settle();
   bench.apply();
-  const child = new Partition(bench.doors, bench.births[0]!.descriptor);
+  const child = new Partition(bench.deps, bench.pendingChildren[0]!.descriptor);
   child.load(() => {});
   bench.settle();
   child.roleChanged("leader", 4097, 2);

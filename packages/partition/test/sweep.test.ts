@@ -24,7 +24,7 @@ test("a sweep ends once, when all tasks are done, tries again what failed, and l
   const descriptor = { ...bench.partition.descriptor, firstToken, lastToken };
   const state = { descriptor, readyTerm: 2, statistics: { queued: 0 } };
   const ends: boolean[] = [];
-  sweepItems(bench.doors, state as unknown as ReplicaState, writes as unknown as WritePath, {
+  sweepItems(bench.deps, state as unknown as ReplicaState, writes as unknown as WritePath, {
     taskOf: (key) => ownTask(descriptor, [key], () => assert.fail("nothing is decided here")),
     done: (complete) => void ends.push(complete),
   });

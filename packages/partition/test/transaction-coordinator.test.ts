@@ -182,8 +182,8 @@ for (let messages = 0; messages <= messagesOfARun; messages++) {
       } as LedgerCommand);
     } else if (record?.state === "committed") {
       const deliver = (command: WriteCommand) => Promise.resolve(cluster.deliver(command));
-      const doors = { clock: { now: () => 0 } as Clock, random: createSeededRandom("x"), deliver, wasDeleted: () => false };
-      assert.equal(await commitAll(doors, { id, ledger, deadline: 5000 }, record), undefined);
+      const deps = { clock: { now: () => 0 } as Clock, random: createSeededRandom("x"), deliver, wasDeleted: () => false };
+      assert.equal(await commitAll(deps, { id, ledger, deadline: 5000 }, record), undefined);
     }
     const isCommitted = cluster.record?.state === "done";
     assert.match(cluster.state(), isCommitted ? /^111 with 0/ : /^000/);
@@ -204,10 +204,10 @@ test("one item whose table is not known here keeps the transaction unfinished, o
       operation === "TransactionCommit" && Buffer.from(position.key).includes("c", 8);
     const deliver = (command: WriteCommand): Promise<DeliveryResult> =>
       Promise.resolve(isGone(command) ? { kind: "gone" } : cluster.deliver(command));
-    const doors = {
+    const deps = {
       clock: { now: () => 0 } as Clock, random: createSeededRandom("x"), deliver, wasDeleted: () => wasDeleted,
     };
-    assert.equal((await commitAll(doors, { id, ledger, deadline: 5000 }, record)) === undefined, wasDeleted);
+    assert.equal((await commitAll(deps, { id, ledger, deadline: 5000 }, record)) === undefined, wasDeleted);
     assert.equal(cluster.record?.state, wasDeleted ? "done" : "committed");
   }
 });
@@ -216,11 +216,11 @@ test("one item whose table is not known here keeps the transaction unfinished, o
 function runWith(cluster: Cluster, deliver: (command: WriteCommand) => DeliveryResult): Promise<TransactionResult> {
   const { payloadHash, parts } = planOf(addOne);
   const clock = { now: () => 0, wallNow: () => cluster.wallNow, after: () => assert.fail("nobody is waited for") };
-  const doors = {
+  const deps = {
     clock: clock as unknown as Clock, random: createSeededRandom("x"), wasDeleted: () => false,
     deliver: (command: WriteCommand) => Promise.resolve(deliver(command)),
   };
-  return runTransaction(doors, { id, ledger, payloadHash, parts, deadline: 5000 });
+  return runTransaction(deps, { id, ledger, payloadHash, parts, deadline: 5000 });
 }
 
 test("a coordinator whose transaction others have ended releases what it has prepared", async () => {
@@ -266,11 +266,11 @@ test("a retry waits for its first attempt, and another request with its id does 
         return { cancel() {} };
       },
     } as unknown as Clock;
-    const doors = {
+    const deps = {
       clock, random: createSeededRandom("x"), wasDeleted: () => false,
       deliver: (command: WriteCommand) => Promise.resolve(cluster.deliver(command)),
     };
-    const result = await runTransaction(doors, {
+    const result = await runTransaction(deps, {
       id, ledger, payloadHash: plan.payloadHash, parts: plan.parts, deadline: 2 * takeOverAfterMs,
       attempt: { call: "one", number: isRetry ? 1000 : 0 },
     });
@@ -300,11 +300,11 @@ for (const [what, offsetMs, expected, waits] of ages) {
     };
     const clock = { now: () => 0, wallNow: () => cluster.wallNow, after } as unknown as Clock;
     const plan = planOf(addOne);
-    const doors = {
+    const deps = {
       clock, random: createSeededRandom("x"), wasDeleted: () => false,
       deliver: (command: WriteCommand) => Promise.resolve(cluster.deliver(command)),
     };
-    const result = await runTransaction(doors, {
+    const result = await runTransaction(deps, {
       id, ledger, payloadHash: plan.payloadHash, parts: plan.parts, deadline: 5000,
     });
     assert.equal(result.kind, expected);

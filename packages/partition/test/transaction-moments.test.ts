@@ -11,7 +11,7 @@ import type { PointReadPlan, WritePlan } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { TransactGetPlan, TransactWritePlan } from "@azimuth/operations/transact-plan.ts";
 import { decideLedger, type LedgerCommand, type LedgerRecord } from "@azimuth/operations/transactions/transaction-ledger.ts";
-import type { TransactionDoors } from "../src/doors.ts";
+import type { TransactionDeps } from "../src/deps.ts";
 import type { PartitionReply } from "../src/requests.ts";
 import { runTransaction, type DeliveryResult } from "../src/transactions/transaction-coordinator.ts";
 import { readTransaction } from "../src/transactions/transaction-reader.ts";
@@ -52,7 +52,7 @@ class Cluster {
 
   constructor(seed: string) {
     this.random = createSeededRandom(seed);
-    const transactions: TransactionDoors = { stateOf: (lock, done) => this.#later(() => done(this.#stateOf(lock))) };
+    const transactions: TransactionDeps = { stateOf: (lock, done) => this.#later(() => done(this.#stateOf(lock))) };
     this.#benches = new Map(names.map((name) => [name, new PartitionBench({ transactions })]));
     for (const [name, bench] of this.#benches) {
       bench.send("PutItem", { Item: { id: { S: name }, amount: { N: String(start) } } });
@@ -65,7 +65,7 @@ class Cluster {
     this.#events.push({ due: this.#steps + this.random.pick(delays), run });
   }
 
-  #stateOf({ id, run }: Parameters<TransactionDoors["stateOf"]>[0]): "pending" | "committed" | "over" {
+  #stateOf({ id, run }: Parameters<TransactionDeps["stateOf"]>[0]): "pending" | "committed" | "over" {
     const record = this.#ledger.get(Buffer.from(id).toString("hex"));
     if (record?.run !== run) return "over";
     return record.state === "pending" || record.state === "committed" ? record.state : "over";
@@ -115,8 +115,8 @@ class Cluster {
     const change = this.#begin([from, to]);
     const TransactItems = [{ Update: this.#update(change, from, -1) }, { Update: this.#update(change, to, 1) }];
     const { parts, payloadHash } = routerOperations.get("TransactWriteItems")!.parse({ TransactItems }, context) as TransactWritePlan;
-    const doors = { clock: this.#clock, random: this.random, deliver: this.#deliver, wasDeleted: () => false };
-    const { kind } = await runTransaction(doors, { id: Buffer.from(change.padEnd(16)), ledger: 99, payloadHash, parts, deadline: 5000 });
+    const deps = { clock: this.#clock, random: this.random, deliver: this.#deliver, wasDeleted: () => false };
+    const { kind } = await runTransaction(deps, { id: Buffer.from(change.padEnd(16)), ledger: 99, payloadHash, parts, deadline: 5000 });
     if (kind === "done") this.told.add(change);
   }
 

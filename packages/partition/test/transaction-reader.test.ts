@@ -22,7 +22,7 @@ const verdict = (unchanged: boolean): DeliveryResult => ({ kind: "ok", outcome: 
 async function read(answer: Answer): Promise<{ result: TransactionReadResult; steps: string[]; watches: Set<string> }> {
   const steps: string[] = [];
   const watches = new Set<string>();
-  const doors = {
+  const deps = {
     clock: {} as Clock,
     random: createSeededRandom("reader"),
     read: (sent: PointReadCommand): Promise<DeliveryResult> => {
@@ -32,7 +32,7 @@ async function read(answer: Answer): Promise<{ result: TransactionReadResult; st
       return Promise.resolve(answer(command, Math.floor((steps.length - 1) / (2 * parts.length))));
     },
   };
-  return { result: await readTransaction(doors, parts, 5000), steps, watches };
+  return { result: await readTransaction(deps, parts, 5000), steps, watches };
 }
 
 test("every item is looked at before any is verified", async () => {

@@ -7,7 +7,7 @@ import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { TransactGetPlan, TransactWritePlan } from "@azimuth/operations/transact-plan.ts";
 import { firstToken, lastToken } from "@azimuth/placement/token.ts";
 import { lockRange } from "@azimuth/storage/keys/lock-key.ts";
-import type { TransactionDoors } from "../src/doors.ts";
+import type { TransactionDeps } from "../src/deps.ts";
 import { itemCommand } from "../src/transactions/transaction-coordinator.ts";
 import type { TransactionReadCommand } from "../src/transactions/transaction-reads.ts";
 import type { TransactionCommand } from "../src/transactions/transaction-writes.ts";
@@ -265,7 +265,7 @@ test("strong reads look for locks from the first transaction on, and not before"
 test("a strong read of a locked item shows what the ledger says of the transaction, or nothing", () => {
   const states = { pending: "without amount", committed: "with amount" } as const;
   for (const [state, seen] of Object.entries(states)) {
-    const stateOf: TransactionDoors["stateOf"] = (_lock, done) => done(state as keyof typeof states);
+    const stateOf: TransactionDeps["stateOf"] = (_lock, done) => done(state as keyof typeof states);
     const bench = benchWithItem({ transactions: { stateOf } });
     step(bench, "Prepare");
     bench.apply();

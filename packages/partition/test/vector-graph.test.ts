@@ -13,7 +13,7 @@ import type { SearchCommand } from "@azimuth/operations/vectors/vector-search.ts
 import { firstToken, lastToken } from "@azimuth/placement/token.ts";
 import { partitionRange, tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import { createMemoryEngine } from "@azimuth/storage/memory-engine.ts";
-import type { PartitionDoors, VectorDoors } from "../src/doors.ts";
+import type { PartitionDeps, VectorDeps } from "../src/deps.ts";
 import { graphRowsMin, vectorsIdleMs } from "../src/limits.ts";
 import { ReplicaState } from "../src/replica-state.ts";
 import { RecallGauge } from "../src/vectors/recall-gauge.ts";
@@ -28,7 +28,7 @@ const ids = Array.from({ length: graphRowsMin }, (_, id) => id);
 const number = (value: number): AttributeValue => ({ type: "N", value: String(value) });
 
 /** A partition with a vector for each of `ids`. */
-function createIndex(distance: DistanceFunction, settings: Partial<VectorDoors> = {}) {
+function createIndex(distance: DistanceFunction, settings: Partial<VectorDeps> = {}) {
   const draw = topicalVectors(createSeededRandom(distance), dimensions);
   const vector = { attribute: "v", dimensions, distance, schema: [{ name: "id", type: "N", role: "INLINE_FILTER" }] };
   const table = { indexes: [{ indexId: tableId, vector }] } as unknown as TableDefinition;
@@ -37,8 +37,8 @@ function createIndex(distance: DistanceFunction, settings: Partial<VectorDoors> 
   const state = new ReplicaState(clock, { tableId, firstToken, lastToken } as ReplicaState["descriptor"]);
   state.statistics = { ...state.statistics, items: ids.length };
   const ways: string[] = [];
-  const vectors: VectorDoors = { memory: new VectorMemory(2 ** 30), exactVectorsMax: 0, searched: (way) => ways.push(way), ...settings };
-  const reads = createVectorReads({ clock, engine, vectors } as unknown as PartitionDoors, state);
+  const vectors: VectorDeps = { memory: new VectorMemory(2 ** 30), exactVectorsMax: 0, searched: (way) => ways.push(way), ...settings };
+  const reads = createVectorReads({ clock, engine, vectors } as unknown as PartitionDeps, state);
   const vectorById = new Map<number, Float32Array>();
 
   /** `next` gives undefined to delete. */

@@ -20,7 +20,7 @@ import type { Plain } from "@azimuth/rpc/messages.ts";
 import type { Engine, EngineSnapshot, WriteOperation } from "@azimuth/storage/engine.ts";
 import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import { createMemoryEngine } from "@azimuth/storage/memory-engine.ts";
-import type { PartitionDoors } from "../src/doors.ts";
+import type { PartitionDeps } from "../src/deps.ts";
 import { Partition } from "../src/partition.ts";
 import { pendingLedger } from "./partition-bench.ts";
 
@@ -36,7 +36,7 @@ export class WholeTable {
   readonly #table: TableDefinition;
   readonly #deferred: (() => void)[] = [];
   readonly #engine;
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #partitions = new Map<number, readonly Partition[]>();
   /** Tokens at which something lies, by the table or the global index. */
   readonly tokens = new Map<number, string[]>();
@@ -61,10 +61,10 @@ export class WholeTable {
       readIndex: (_group: number, done: (result: object) => void) => done({ kind: "confirmed", index: 0 }),
       status: () => status,
     } as unknown as ReplicationHost;
-    this.#doors = {
+    this.#deps = {
       clock, log: silentLogger, engine, host, findTable: () => table,
       indexes: { locate: () => undefined, deliver: () => {} }, transactions: pendingLedger,
-      changed() {}, born() {}, rangeReplaced() {},
+      changed() {}, childCreated() {}, rangeReplaced() {},
     };
     for (const id of this.#ids()) this.cut(id, []);
   }
@@ -91,7 +91,7 @@ export class WholeTable {
     const partitions = sorted.map((end, position) => {
       const first = position === 0 ? firstToken : nextToken(sorted[position - 1]!)!;
       const descriptor = { partition: position + 1, tableId: id, firstToken: first, lastToken: end, epoch: 1 };
-      const partition = new Partition(this.#doors, descriptor);
+      const partition = new Partition(this.#deps, descriptor);
       partition.roleChanged("leader", 4097, 2);
       partition.leaderReady(2);
       return partition;

@@ -225,7 +225,7 @@ test("what a replica holds is found whole when its state is not loaded, and nobo
   assert.deepEqual(bench.partition.statistics.generations, [1, 2, 3]);
   const other = idempotencyKey(table.tableId + 1, 2, firstToken, new Uint8Array(16));
   bench.engine.write([{ kind: "put", key: other, value: Buffer.of(1) }], () => {});
-  const closed = new Partition(bench.doors, bench.partition.descriptor);
+  const closed = new Partition(bench.deps, bench.partition.descriptor);
   closed.remainsIn(bench.engine, (ranges) => {
     bench.engine.write(ranges.map((range) => ({ kind: "delete-range", ...range })), () => {});
   });

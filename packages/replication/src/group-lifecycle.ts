@@ -125,13 +125,13 @@ export class GroupLifecycle {
    * left, and the creation may never be requested again. Nothing is deleted after the log has lost records, because a
    * group that it does not know may exist all the same.
    */
-  forgetUnborn(isRunning: () => boolean): void {
+  forgetPending(isRunning: () => boolean): void {
     const { engine, logStore } = this.#context;
     if (logStore.lostRecords !== undefined) return;
-    const isUnborn = (group: number): boolean =>
+    const isPendingChild = (group: number): boolean =>
       logStore.group(group) === undefined && !this.#machines.has(group) && !this.#closedReasons.has(group);
     walkRange(engine, { ...appliedRange(), chunkBytes: appliedChunkBytes }, (pairs) => {
-      const unborn = pairs.map(({ key }) => decodeAppliedKey(key)).filter(isUnborn);
+      const unborn = pairs.map(({ key }) => decodeAppliedKey(key)).filter(isPendingChild);
       if (unborn.length === 0 || !isRunning()) return;
       probe("a replica was forgotten that had not come into being");
       engine.write(unborn.map((group): WriteOperation => ({ kind: "delete", key: appliedKey(group) })), () => {});

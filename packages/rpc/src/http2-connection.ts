@@ -145,8 +145,8 @@ export class Http2Connection {
     const reset = controlFrame(frameType.resetStream, 0, this.#stream, number32(errorCode.cancel));
     const farewell = controlFrame(frameType.goAway, 0, 0, Buffer.concat([number32(this.#stream), number32(code)]));
     this.#socket.end(role === "client" ? Buffer.concat([reset, farewell]) : farewell);
-    const patience = clock.after(limits.farewellMs, () => this.#socket.destroy());
-    this.#socket.on("close", () => patience.cancel());
+    const timeouts = clock.after(limits.farewellMs, () => this.#socket.destroy());
+    this.#socket.on("close", () => timeouts.cancel());
   }
 
   #end(): void {

@@ -19,8 +19,8 @@ export interface MemoryNetwork {
   heal(left: Address, right: Address): void;
 }
 
-export function createMemoryNetwork(doors: { readonly clock: Clock }): MemoryNetwork {
-  return new Network(doors.clock);
+export function createMemoryNetwork(deps: { readonly clock: Clock }): MemoryNetwork {
+  return new Network(deps.clock);
 }
 
 /**

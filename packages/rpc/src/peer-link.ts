@@ -26,7 +26,7 @@ export interface Connection {
   destroy(): void;
 }
 
-export interface PeerLinkDoors {
+export interface PeerLinkDeps {
   readonly peer: string;
   readonly clock: Clock;
   readonly log: Logger;
@@ -40,7 +40,7 @@ export interface PeerLinkDoors {
 const silentLooksMax = 4;
 
 export class PeerLink {
-  readonly #doors: PeerLinkDoors;
+  readonly #deps: PeerLinkDeps;
   readonly #writer = new ProtobufWriter();
   #frames: Buffer[] = [];
   #frameBytes = 0;
@@ -67,8 +67,8 @@ export class PeerLink {
   /** Since when it cannot be reached, though it was before or should be. */
   #lostAt: number | undefined;
 
-  constructor(doors: PeerLinkDoors) {
-    this.#doors = doors;
+  constructor(deps: PeerLinkDeps) {
+    this.#deps = deps;
   }
 
   get isConnected(): boolean {
@@ -77,7 +77,7 @@ export class PeerLink {
 
   /** For how long the peer has been out of reach; undefined while connected, and before the first dial. */
   get lostMs(): number | undefined {
-    return this.#lostAt === undefined ? undefined : this.#doors.clock.now() - this.#lostAt;
+    return this.#lostAt === undefined ? undefined : this.#deps.clock.now() - this.#lostAt;
   }
 
   /** Nothing to remember it by: no route, no connection, no dial. */
@@ -105,10 +105,10 @@ export class PeerLink {
     if (this.#refuses(message)) return;
     if (message.kind === "request" || message.kind === "heartbeats") this.#isAwaited = true;
     appendMessage(this.#writer, message);
-    if (this.#writer.length >= this.#doors.limits.frameBytes) this.#cutFrame();
+    if (this.#writer.length >= this.#deps.limits.frameBytes) this.#cutFrame();
     if (!this.#flushScheduled) {
       this.#flushScheduled = true;
-      this.#doors.clock.defer(this.#flushLater);
+      this.#deps.clock.defer(this.#flushLater);
     }
   }
 
@@ -120,7 +120,7 @@ export class PeerLink {
     }
     // A connection opened by the peer leaves our own dial under way.
     if (this.#state === "pausing") this.#endPause();
-    else if (connection.opener !== this.#doors.peer) this.#state = "idle";
+    else if (connection.opener !== this.#deps.peer) this.#state = "idle";
     this.#failedDials = 0;
     this.#lostAt = undefined;
     const superseded = this.#connections.filter(
@@ -133,9 +133,9 @@ export class PeerLink {
     }
     if (this.#current === undefined) {
       this.#current = this.#preferred();
-      const { clock, limits } = this.#doors;
+      const { clock, limits } = this.#deps;
       this.#silenceWatch ??= clock.every(limits.silenceMsMax / silentLooksMax, () => this.#look());
-      this.#doors.up();
+      this.#deps.up();
     }
     const preferred = this.#preferred();
     if (preferred !== this.#current) this.#window = { unwritten: 0 };
@@ -159,13 +159,13 @@ export class PeerLink {
     this.#window = { unwritten: 0 };
     this.#discard();
     if (this.#connections.length === 0) {
-      this.#lostAt = this.#doors.clock.now();
+      this.#lostAt = this.#deps.clock.now();
       this.#endWatch();
     }
-    this.#doors.down();
+    this.#deps.down();
     if (this.#current !== undefined || this.#connections.length === 0) return;
     this.#current = this.#preferred();
-    this.#doors.up();
+    this.#deps.up();
   }
 
   /** Breaks every connection; a new one is made when there is something to send. */
@@ -186,7 +186,7 @@ export class PeerLink {
     if (this.#state !== "dialing") return;
     this.#state = "idle";
     if (this.#current !== undefined) return;
-    const { clock, limits } = this.#doors;
+    const { clock, limits } = this.#deps;
     this.#state = "pausing";
     this.#wanted = false;
     const pauseMs = Math.min(limits.retryPauseMaxMs, limits.retryPauseMinMs * 2 ** this.#failedDials);
@@ -197,7 +197,7 @@ export class PeerLink {
       if (this.#wanted) this.#connecting();
     });
     this.#discard();
-    this.#doors.down();
+    this.#deps.down();
   }
 
   close(): void {
@@ -218,7 +218,7 @@ export class PeerLink {
     if (this.#isMoving && this.#window.unwritten > 0) this.#silentLooks = 0;
     this.#isMoving = false;
     if (!this.#isAwaited || ++this.#silentLooks <= silentLooksMax) return;
-    this.#doors.log.warn("a peer does not answer: breaking the connection", { peer: this.#doors.peer });
+    this.#deps.log.warn("a peer does not answer: breaking the connection", { peer: this.#deps.peer });
     this.heard();
     this.disconnect();
   }
@@ -237,7 +237,7 @@ export class PeerLink {
   #flush(): void {
     const connection = this.#current;
     if (connection === undefined) return;
-    const unwrittenBytesMax = this.#doors.limits.unwrittenBytesMax;
+    const unwrittenBytesMax = this.#deps.limits.unwrittenBytesMax;
     const window = this.#window;
     while (this.queuedBytes > window.unwritten && window.unwritten < unwrittenBytesMax) {
       if (this.#frames.length === 0) this.#cutFrame();
@@ -272,7 +272,7 @@ export class PeerLink {
     if (this.#state === "pausing") this.#wanted = true;
     if (this.#state !== "idle" || this.#endpoint === undefined) return false;
     this.#state = "dialing";
-    this.#doors.dial(this.#endpoint);
+    this.#deps.dial(this.#endpoint);
     return true;
   }
 
@@ -284,7 +284,7 @@ export class PeerLink {
 
   /** True when the queue is too long for this message; far too long, and the connection is broken. */
   #refuses(message: WireMessage): boolean {
-    const { limits, log, peer } = this.#doors;
+    const { limits, log, peer } = this.#deps;
     const queuedBytes = this.queuedBytes;
     if (queuedBytes < limits.queueBytesForRaftMax) {
       this.#droppedMessages = 0;
@@ -311,9 +311,9 @@ export class PeerLink {
   #lose(message: WireMessage): void {
     if (message.kind !== "request" || this.#downScheduled) return;
     this.#downScheduled = true;
-    this.#doors.clock.defer(() => {
+    this.#deps.clock.defer(() => {
       this.#downScheduled = false;
-      if (this.#state !== "closed") this.#doors.down();
+      if (this.#state !== "closed") this.#deps.down();
     });
   }
 

@@ -22,14 +22,14 @@ export type RequestResult =
  * How long to wait for an answer. A peer that says nothing for `silenceMs` is given up. One that answers others is
  * busy, and comes to this request too: to send it again would only give it more to do, so it has `mostMs`.
  */
-export interface Patience {
+export interface Timeouts {
   readonly silenceMs: number;
   readonly mostMs: number;
 }
 
 export interface Requester {
   /** `done` is called once, never before `request` has returned. `timeout`: in milliseconds, whatever is heard. */
-  request(to: Address, fields: RequestFields, timeout: number | Patience, done: (result: RequestResult) => void): void;
+  request(to: Address, fields: RequestFields, timeout: number | Timeouts, done: (result: RequestResult) => void): void;
   /** To be given every response that arrives. One whose request has already ended is ignored. */
   handleResponse(from: Address, message: ResponseMessage): void;
   /** To be given every peerDown: ends all that waits for that peer. */
@@ -44,18 +44,18 @@ const sweepPeriodMs = 25;
 interface Waiting {
   readonly to: Address;
   readonly sentAt: number;
-  readonly patience: Patience;
+  readonly timeouts: Timeouts;
   readonly done: (result: RequestResult) => void;
 }
 
-export interface RequesterDoors {
+export interface RequesterDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-export function createRequester(doors: RequesterDoors): Requester {
-  return new TrackedRequests(doors);
+export function createRequester(deps: RequesterDeps): Requester {
+  return new TrackedRequests(deps);
 }
 
 class TrackedRequests implements Requester {
@@ -67,7 +67,7 @@ class TrackedRequests implements Requester {
   readonly #heardAt = new Map<Address, number>();
   #sweep: Timer | undefined;
 
-  constructor({ transport, clock, random }: RequesterDoors) {
+  constructor({ transport, clock, random }: RequesterDeps) {
     this.#transport = transport;
     this.#clock = clock;
     this.#nextId = 1 + random.integer(2 ** 48);
@@ -77,11 +77,11 @@ class TrackedRequests implements Requester {
     return this.#waitingById.size;
   }
 
-  request(to: Address, fields: RequestFields, timeout: number | Patience, done: (result: RequestResult) => void): void {
+  request(to: Address, fields: RequestFields, timeout: number | Timeouts, done: (result: RequestResult) => void): void {
     const id = this.#nextId++;
     assert(Number.isSafeInteger(id), "request ids are used up");
-    const patience = typeof timeout === "number" ? { silenceMs: timeout, mostMs: timeout } : timeout;
-    this.#waitingById.set(id, { to, sentAt: this.#clock.now(), patience, done });
+    const timeouts = typeof timeout === "number" ? { silenceMs: timeout, mostMs: timeout } : timeout;
+    this.#waitingById.set(id, { to, sentAt: this.#clock.now(), timeouts, done });
     this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#endLate());
     const { method, group, epoch, trace, requestToken, attempt, body } = fields;
     this.#transport.send(to, { kind: "request", id, method, group, epoch, trace, requestToken, attempt, body });
@@ -109,8 +109,8 @@ class TrackedRequests implements Requester {
   #endLate(): void {
     this.#sweep = undefined;
     const now = this.#clock.now();
-    const isLate = ({ to, sentAt, patience }: Waiting): boolean =>
-      now - sentAt >= patience.mostMs || now - Math.max(sentAt, this.#heardAt.get(to) ?? sentAt) >= patience.silenceMs;
+    const isLate = ({ to, sentAt, timeouts }: Waiting): boolean =>
+      now - sentAt >= timeouts.mostMs || now - Math.max(sentAt, this.#heardAt.get(to) ?? sentAt) >= timeouts.silenceMs;
     this.#end(isLate, { kind: "timeout" });
     if (this.#waitingById.size > 0) this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#endLate());
   }

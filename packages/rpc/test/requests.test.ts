@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { RequestMessage } from "@azimuth/rpc/messages.ts";
-import { createRequester, type Patience, type RequestFields, type RequestResult } from "@azimuth/rpc/requests.ts";
+import { createRequester, type Timeouts, type RequestFields, type RequestResult } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import { ManualClock } from "./manual-clock.ts";
 
@@ -26,7 +26,7 @@ function createWorld() {
   } as unknown as Transport;
   const requester = createRequester({ transport, clock, random: createSeededRandom(1) });
   const results: (readonly [string, RequestResult["kind"], string?])[] = [];
-  const ask = (name: string, to: string, timeout: number | Patience = 1000): void =>
+  const ask = (name: string, to: string, timeout: number | Timeouts = 1000): void =>
     requester.request(to, fields, timeout, (result) => {
       results.push(result.kind === "response" ? [name, result.kind, result.status] : [name, result.kind]);
     });
@@ -108,9 +108,9 @@ test("closing ends everything and leaves no timer", () => {
 
 test("a peer that answers others is busy and has more time than one that says nothing", () => {
   const { clock, results, ask, answer } = createWorld();
-  const patience = { silenceMs: 1000, mostMs: 3000 };
-  ask("silent", "node-1", patience);
-  ask("busy", "node-2", patience);
+  const timeouts = { silenceMs: 1000, mostMs: 3000 };
+  ask("silent", "node-1", timeouts);
+  ask("busy", "node-2", timeouts);
   for (let second = 0; second < 4; second++) {
     ask(`other ${second}`, "node-2");
     clock.advance(800);

@@ -1,7 +1,7 @@
 // Runs one simulation, for `npm run sim` and for the tests. A seed draws a cluster, its network, its faults and its
 // load; the load runs through the faults (safety), then a quorum or everything is healed and must make progress
 // within a bounded time (liveness), and the workloads judge what their clients saw. In the end all copies of
-// everything must be there and be the same, and the cluster must be at peace (peace.ts).
+// everything must be there and be the same, and the cluster must be at peace (convergence.ts).
 import type { DrillStep } from "@azimuth/drills/drill.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { setBuggifyDecider } from "@azimuth/foundation/buggify.ts";
@@ -11,15 +11,15 @@ import type { HistoryEvent } from "@azimuth/history/history.ts";
 import { HistoryRecorder, type OpenOperation } from "@azimuth/history/recorder.ts";
 import { anomaliesMax, type Anomaly, type Verdict } from "@azimuth/history/verdict.ts";
 import { checkCopies, waitForCopies } from "./judges/final-checks.ts";
-import { createWorkload, drawOptions, type DrawnOptions } from "./draw-options.ts";
+import { createWorkload, drawOptions, type DrawnOptions } from "./random-options.ts";
 import { Splits } from "./faults/splits.ts";
 import { Nemesis } from "./faults/faults.ts";
-import { WishedFaults } from "./faults/wished-faults.ts";
+import { DrillFaults } from "./faults/drill-faults.ts";
 import { canDoWithout, describeReplicas, isFullyReplicated } from "./judges/health.ts";
 import { Invariants } from "./judges/invariants.ts";
-import { createMischief } from "./faults/mischief.ts";
+import { createBuggify } from "./faults/seeded-buggify.ts";
 import type { Operator } from "./world/operator.ts";
-import { checkPeace } from "./faults/peace.ts";
+import { checkConvergence } from "./faults/convergence.ts";
 import { SimulatedClient } from "./world/simulated-client.ts";
 import { Trace } from "./world/trace.ts";
 import { within } from "./judges/within.ts";
@@ -114,7 +114,7 @@ class Run {
   readonly #clients: SimulatedClient[] = [];
   readonly #loads: Load[];
   readonly #world: World;
-  readonly #wished: WishedFaults;
+  readonly #wished: DrillFaults;
   #nemesis: Nemesis | undefined;
   #stopped = false;
 
@@ -123,9 +123,9 @@ class Run {
     this.#trace = new Trace(options.trace);
     this.#random = createSeededRandom(options.seed);
     this.#drawn = drawOptions(this.#random.split("options"), options);
-    this.mischief = createMischief(this.#random.split("mischief"), this.#drawn.mischief);
+    this.mischief = createBuggify(this.#random.split("mischief"), this.#drawn.mischief);
     this.#world = this.#createWorld();
-    this.#wished = new WishedFaults(this.#world, this.#random.split("wished-faults"));
+    this.#wished = new DrillFaults(this.#world, this.#random.split("wished-faults"));
     this.#loads = this.#drawn.workloads.map((name) => {
       const workload = createWorkload(name);
       return { workload, context: this.#contextOf(workload) };
@@ -168,7 +168,7 @@ class Run {
     if (missing.length > 0) return;
     for (const what of await checkCopies(world, operator)) this.violated(what);
     for (const what of nemesis.departures.findReturned(operator.map())) this.violated(what);
-    await this.#checkPeace(operator, zoneLeftDown > 0);
+    await this.#checkConvergence(operator, zoneLeftDown > 0);
   }
 
   outcome(): SimulationRun {
@@ -231,13 +231,14 @@ class Run {
     if (this.#linesAround.length === 0) this.#linesAround = this.#trace.around(anomaly, history.events);
   }
 
-  async #checkPeace(operator: Operator, zoneIsDown: boolean): Promise<void> {
+  async #checkConvergence(operator: Operator, zoneIsDown: boolean): Promise<void> {
     const world = this.#world;
     const random = this.#random.split("peace");
     const client = new SimulatedClient(world, random.split("client"), "peace", 1);
     this.#clients.push(client);
     const mayFail = zoneIsDown || !this.#isRoomy();
-    for (const what of await checkPeace({ world, operator, random, client, zoneIsDown, mayFail })) this.violated(what);
+    for (const what of await checkConvergence({ world, operator, random, client, zoneIsDown,
+      mayFail })) this.violated(what);
   }
 
   /** Where the draw leaves a request a second, or the nodes room for few messages, some fail without any fault. */
@@ -303,7 +304,7 @@ class Run {
     const world = this.#world;
     world.note("nemesis", `heals all${zoneLeftDown === 0 ? "" : ` but az-${zoneLeftDown}, which stays down`}`);
     world.network.healAll();
-    world.functions.isWell = true;
+    world.functions.isHealthy = true;
     for (const [name, { disk, engineDisk, member }] of world.nodes) {
       disk.setFull(false);
       engineDisk.setFull(false);

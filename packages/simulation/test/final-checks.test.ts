@@ -7,17 +7,17 @@ import { encodeLedgerRecord, ledgerPosition, type LedgerRecord } from "@azimuth/
 import { positionOf } from "@azimuth/operations/request/position.ts";
 import { recordsKeptMs } from "@azimuth/partition/limits.ts";
 import { appliedKey } from "@azimuth/storage/keys/applied-key.ts";
-import { birthKey } from "@azimuth/storage/keys/birth-key.ts";
+import { pendingChildKey } from "@azimuth/storage/keys/pending-child-key.ts";
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { indexQueueKey } from "@azimuth/storage/keys/index-queue-key.ts";
 import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import { lockSpace } from "@azimuth/storage/keys/spaces.ts";
 import { checkCopies, waitForCopies } from "../src/judges/final-checks.ts";
 import { gapsOf } from "../src/judges/health.ts";
-import { checkPeace } from "../src/faults/peace.ts";
+import { checkConvergence } from "../src/faults/convergence.ts";
 import type { CallResult } from "@azimuth/workloads/client.ts";
 import type { SimulatedClient } from "../src/world/simulated-client.ts";
-import { findStrays } from "../src/judges/strays.ts";
+import { findOrphans } from "../src/judges/orphans.ts";
 import { within } from "../src/judges/within.ts";
 import { writeEverywhere } from "../src/judges/write-probes.ts";
 import { lifeOf, plant, type SmallCluster, startSmallCluster } from "./small-cluster.ts";
@@ -33,8 +33,8 @@ function itemKeyOf({ tableId }: SmallCluster, id: string): Uint8Array {
   return Buffer.concat([tablePrefix(tableId), keyOf(id)]);
 }
 
-function strays(cluster: SmallCluster, map = cluster.operator.map(), withRecords = false): Promise<readonly string[]> {
-  return within(cluster.world, 10_000, findStrays(cluster.world, map, withRecords), "no look at the nodes");
+function orphans(cluster: SmallCluster, map = cluster.operator.map(), withRecords = false): Promise<readonly string[]> {
+  return within(cluster.world, 10_000, findOrphans(cluster.world, map, withRecords), "no look at the nodes");
 }
 
 /** Draws the rare checks that are named, and the first of every choice. */
@@ -51,7 +51,7 @@ test("in a cluster in which nothing is wrong nothing is found", async () => {
   assert.deepEqual(await waitForCopies(world, operator, false), []);
   assert.deepEqual(await checkCopies(world, operator), []);
   const random = choosing("records", "failover");
-  assert.deepEqual(await checkPeace({ world, operator, client, random, zoneIsDown: false, mayFail: false }), []);
+  assert.deepEqual(await checkConvergence({ world, operator, client, random, zoneIsDown: false, mayFail: false }), []);
 });
 
 test("a copy that lacks an item, has another value or has an item of its own is told of", async () => {
@@ -124,20 +124,20 @@ test("keys of no replica and work that nobody ends are told of, each by its kind
     [tablePrefix(tableId + 50), /^node-2 holds a key of no replica, 1 times/],
     [appliedKey(77), /a key of no replica/],
     [idempotencyKey(tableId, 1000, firstToken, new Uint8Array(16)), /a key of no replica/],
-    [birthKey(77), /a key of no replica|a child that is to be born/],
+    [pendingChildKey(77), /a key of no replica|a child that is to be born/],
     [lock, /^node-2 holds a lock, 1 times/],
     [indexQueueKey(partition, { index: 5, ordinal: 0 }), /a change for an index/],
   ];
-  assert.deepEqual(await strays(cluster), []);
+  assert.deepEqual(await orphans(cluster), []);
   for (const [key, expected] of kinds) {
     await plant(cluster, ["node-2"], { kind: "put", key, value });
-    const found = await strays(cluster);
+    const found = await orphans(cluster);
     assert.equal(found.length, 1, found.join("\n"));
     assert.match(found[0] as string, expected);
     await plant(cluster, ["node-2"], { kind: "delete", key });
   }
   const map = { ...operator.map(), partitions: operator.map().partitions.filter((each) => each !== record) };
-  assert.deepEqual(await strays(cluster, map), nodes.map((node) => `${node} holds a replica of group ${partition}`));
+  assert.deepEqual(await orphans(cluster, map), nodes.map((node) => `${node} holds a replica of group ${partition}`));
 });
 
 test("a transaction that nobody settles is told of, one that has ended is not", async () => {
@@ -148,7 +148,7 @@ test("a transaction that nobody settles is told of, one that has ended is not", 
   const done = await within(world, 60_000, client.call("TransactWriteItems", transact), "no answer");
   assert.equal(done.kind, "ok");
   await world.advance(world.time.now() + 1000);
-  assert.deepEqual(await strays(cluster), []);
+  assert.deepEqual(await orphans(cluster), []);
   const ledger = operator.map().tables.find(({ name }) => name === "$transactions")?.tableId ?? 0;
   const id = Buffer.alloc(16, 7);
   for (const state of ["pending", "committed"] as const) {
@@ -156,18 +156,18 @@ test("a transaction that nobody settles is told of, one that has ended is not", 
       { run: "run", state, payloadHash: "", owner: "", since: world.wallNow(), participants: [], answers: [] };
     const key = Buffer.concat([tablePrefix(ledger), ledgerPosition(id).key]);
     await plant(cluster, ["node-2"], { kind: "put", key, value: encodeLedgerRecord(id, record) });
-    assert.match((await strays(cluster)).join(), new RegExp(`^node-2 holds a transaction that is ${state}, 1 times`));
+    assert.match((await orphans(cluster)).join(), new RegExp(`^node-2 holds a transaction that is ${state}, 1 times`));
   }
 });
 
 test("records of answered writes are told of when their time is over", async () => {
   const cluster = await startSmallCluster();
   const { world } = cluster;
-  assert.deepEqual(await strays(cluster), []);
-  const found = await strays(cluster, undefined, true);
+  assert.deepEqual(await orphans(cluster), []);
+  const found = await orphans(cluster, undefined, true);
   assert.match(found.join(), /the record of a write answered long ago/);
   await world.advance(world.time.now() + recordsKeptMs + 30_000);
-  assert.deepEqual(await strays(cluster, undefined, true), []);
+  assert.deepEqual(await orphans(cluster, undefined, true), []);
 });
 
 test("a partition that takes no writes is told of, and a transaction that is never done", async () => {
@@ -209,7 +209,7 @@ test("a partition that takes no writes is told of, and a transaction that is nev
 test("an attempt that fails in peace is told of, and a failover that takes its time", async () => {
   const slow = await startSmallCluster({ electionTimeoutTicks: 400 });
   const { world, operator, client } = slow;
-  const late = await checkPeace({ world, operator, client, random: choosing("failover"), zoneIsDown: false, mayFail: false });
+  const late = await checkConvergence({ world, operator, client, random: choosing("failover"), zoneIsDown: false, mayFail: false });
   assert.match(late[0] ?? "", /was not taken within/);
 
   const cluster = await startSmallCluster();
@@ -220,9 +220,9 @@ test("an attempt that fails in peace is told of, and a failover that takes its t
     return call(target, input);
   };
   const peace = { world: cluster.world, operator: cluster.operator, client: failing, random: choosing() };
-  const found = await checkPeace({ ...peace, zoneIsDown: false, mayFail: false });
+  const found = await checkConvergence({ ...peace, zoneIsDown: false, mayFail: false });
   assert.deepEqual([...new Set(found)], ["failed though nothing is wrong: PutItem: HTTP 500"]);
-  assert.deepEqual(await checkPeace({ ...peace, zoneIsDown: false, mayFail: true }), []);
+  assert.deepEqual(await checkConvergence({ ...peace, zoneIsDown: false, mayFail: true }), []);
 });
 
 test("a failed attempt is noticed by the client that made it", async () => {

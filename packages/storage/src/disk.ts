@@ -2,7 +2,7 @@
 // real-disk.ts implements it. Safety does not depend on it: a node whose system cannot tell runs as if there always
 // were room, and ends when a write fails.
 
-export interface DiskRoom {
+export interface DiskSpace {
   /** What this process may still write. */
   readonly freeBytes: number;
   readonly totalBytes: number;
@@ -10,5 +10,5 @@ export interface DiskRoom {
 
 export interface Disk {
   /** One for each disk; none when it cannot be told. `done` runs once. */
-  measure(done: (rooms: readonly DiskRoom[]) => void): void;
+  measure(done: (rooms: readonly DiskSpace[]) => void): void;
 }

@@ -24,7 +24,7 @@ import { readDataKey } from "../src/encryption/real-data-key.ts";
 import { openNodeData, type NodeData } from "../src/encryption/real-node-data.ts";
 import type { Engine, KeyValue } from "../src/engine.ts";
 import type { AppendFile, Files } from "../src/files.ts";
-import { GatheredWrites } from "../src/gather/gathered-writes.ts";
+import { BufferedWrites } from "../src/write-buffer/buffered-writes.ts";
 import { generationsIn, idempotencyKey, idempotencyRange } from "../src/keys/idempotency-key.ts";
 import { createRealFiles } from "../src/real-files.ts";
 import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
@@ -38,9 +38,9 @@ after(() => rmSync(folder, { recursive: true }));
 
 const clusterKey = { file: "the.key", key };
 const everything = { start: Buffer.of(0), end: Buffer.of(0xff) };
-const doors = { random, clock: createRealClock(), log: silentLogger };
+const deps = { random, clock: createRealClock(), log: silentLogger };
 const openNode = (directory: string, given?: ClusterKey) =>
-  new Promise<NodeData>((done, onFatal) => openNodeData({ ...doors, directory, clusterKey: given, onFatal }, done));
+  new Promise<NodeData>((done, onFatal) => openNodeData({ ...deps, directory, clusterKey: given, onFatal }, done));
 const inHex = (pairs: readonly KeyValue[]) => pairs.map((pair) => `${toHex(pair.key)} ${toHex(pair.value)}`);
 
 function inOrder(cipherKey: Uint8Array, plain: readonly Uint8Array[]): readonly Uint8Array[] {
@@ -112,7 +112,7 @@ test("a value is AES in counter mode from the block before it, and no counter is
   // The long ones lie across the pieces of a batch.
   const lengths = [...Array(40).keys(), 30_000, 40_000, 5, 1_100_000, 65_536 - 23, 0];
   const pairs = lengths.map((length, at) => ({ kind: "put", key: Buffer.of(at, 1, 2), value: random.bytes(length) } as const));
-  const writes = new GatheredWrites(pairSpacing);
+  const writes = new BufferedWrites(pairSpacing);
   writes.add(pairs.toReversed());
   const cipher = new PairCipher(key, random);
   const stored = [cipher, cipher, new PairCipher(key, random)].flatMap((each) => {
@@ -153,7 +153,7 @@ test("an outcome of up to 15 bytes is one block of AES in CBC mode from its reco
   const cipher = new EngineCipher(key, 3, random);
   const records = Array.from({ length: 18 }, (_, length) =>
     ({ kind: "put", key: idempotencyKey(5, length, "0123456789abcdef", random.bytes(16)), value: random.bytes(length) } as const));
-  const writes = new GatheredWrites(pairSpacing);
+  const writes = new BufferedWrites(pairSpacing);
   writes.add(records);
   const stored = cipher.encryptWrites(writes).operations as readonly KeyValue[];
   assert.deepEqual(stored.slice(0, 16).map(({ value }) => toHex(value)), records.slice(0, 16).map(({ value }, at) =>
@@ -168,7 +168,7 @@ test("an outcome of up to 15 bytes is one block of AES in CBC mode from its reco
 test("the memory of a batch's encrypted values is used again when the engine behind has them, and no sooner", () => {
   const asked: { operations: KeyValue[]; done: () => void }[] = [];
   const behind = { write: (operations: KeyValue[], done: () => void) => asked.push({ operations, done }) };
-  const engine = encryptEngine(behind as unknown as Engine, key, { ...doors, form: 3 });
+  const engine = encryptEngine(behind as unknown as Engine, key, { ...deps, form: 3 });
   const memoryOfNext = (bytes: number) => {
     engine.write([put("a", "x".repeat(bytes))], () => {});
     return asked.at(-1)!.operations[0]!.value.buffer;
@@ -266,7 +266,7 @@ test("a new directory keeps records short, and finds, lists and drops them by ge
   await close(database);
 
   const path = join(directory, "rocksdb-encrypted");
-  const raw = await new Promise<Engine>((done, onFatal) => openRocksDbEngine({ ...doors, path, onFatal }, done));
+  const raw = await new Promise<Engine>((done, onFatal) => openRocksDbEngine({ ...deps, path, onFatal }, done));
   const stored = await collect(raw, { start: Buffer.of(0), end: Buffer.alloc(3, 0xff) });
   await close(raw);
   assert.deepEqual(stored.slice(1, -1).map((pair) => [pair.key.length, pair.value.length]), kept.map(() => [50, 16]));

@@ -10,8 +10,8 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
 import type { Engine } from "../src/engine.ts";
 import { createMemoryEngineDisk, openMemoryEngine } from "../src/memory-engine.ts";
-import { GatheringEngine } from "../src/gather/gathering-engine.ts";
-import { RecallingEngine } from "../src/recall/recalling-engine.ts";
+import { BufferingEngine } from "../src/write-buffer/buffering-engine.ts";
+import { CachingEngine } from "../src/read-cache/caching-engine.ts";
 import { loadRocksDb } from "../src/rocksdb-binding.ts";
 import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
 import { describeEngine, type EngineUnderTest } from "./engine-conformance.ts";
@@ -56,7 +56,7 @@ describeEngine("memory engine behind those that gather writes and recall what wa
   const disk = createMemoryEngineDisk();
   const random = createSeededRandom("latency");
   return subjectOf(
-    async () => new RecallingEngine(new GatheringEngine(openMemoryEngine(disk, { clock, latencyMs: () => random.integer(2) }), clock)),
+    async () => new CachingEngine(new BufferingEngine(openMemoryEngine(disk, { clock, latencyMs: () => random.integer(2) }), clock)),
     () => undefined,
   );
 });
@@ -68,7 +68,7 @@ const encrypted = (engine: Engine) => encryptEngine(engine, Buffer.alloc(32, 7),
 describeEngine("encrypted RocksDB engine", () => rocksDbBehind(encrypted));
 
 describeEngine("encrypted RocksDB engine behind the one that gathers writes", () =>
-  rocksDbBehind((engine) => new GatheringEngine(encrypted(engine), clock)));
+  rocksDbBehind((engine) => new BufferingEngine(encrypted(engine), clock)));
 
 function rocksDbBehind(wrap: (engine: Engine) => Engine): Promise<EngineUnderTest> {
   const path = mkdtempSync(join(tmpdir(), "azimuth-engine-"));

@@ -4,10 +4,10 @@ import fs, { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { DiskRoom } from "../src/disk.ts";
+import type { DiskSpace } from "../src/disk.ts";
 import { createRealDisk } from "../src/real-disk.ts";
 
-function measure(directories: readonly string[], ...statfs: [] | [typeof fs.statfs]): Promise<readonly DiskRoom[]> {
+function measure(directories: readonly string[], ...statfs: [] | [typeof fs.statfs]): Promise<readonly DiskSpace[]> {
   return new Promise((resolve) => createRealDisk(directories, ...statfs).measure(resolve));
 }
 

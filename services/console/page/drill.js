@@ -4,7 +4,7 @@ import { act } from "./actions.js";
 import { element } from "./dom.js";
 import { durationText } from "./words.js";
 
-/** @typedef {import("../src/drill-desk.ts").DrillView} DrillView */
+/** @typedef {import("../src/drill-manager.ts").DrillView} DrillView */
 /** @typedef {{ drills: { name: string, description: string }[], loads: string[] }} Offer */
 
 const outcomes = {

@@ -5,11 +5,11 @@
 //   --endpoint-port 8000             where the routers listen for clients, if they tell clients another port
 // Nothing is opened here, so code that writes such a command line can check it with this parser.
 import { maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
-import { loginFlags, loginIn, type LoginWish } from "@azimuth/foundation/tls/real-login.ts";
+import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
 import {
   type CertificateFiles, certificateFlags, certificateIn, type PortTls, portTlsFlags, portTlsIn,
 } from "@azimuth/foundation/tls/tls-flags.ts";
-import type { Sources } from "@azimuth/operator/gather-status.ts";
+import type { Sources } from "@azimuth/operator/collect-status.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
 
 export interface ConsoleArguments {
@@ -18,7 +18,7 @@ export interface ConsoleArguments {
   readonly sources: Omit<Sources, "timeoutMs">;
   readonly plan: string | undefined;
   readonly endpointPort: number | undefined;
-  readonly login: LoginWish;
+  readonly login: LoginOptions;
   readonly tls: PortTls;
   readonly certificate: CertificateFiles | undefined;
 }

@@ -5,11 +5,11 @@ import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
-import { gatherRequests } from "@azimuth/operator/gather-requests.ts";
+import { collectRequests } from "@azimuth/operator/collect-requests.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
-import type { DrillView } from "./drill-desk.ts";
+import type { DrillView } from "./drill-manager.ts";
 import { EventLog, type LoggedEvent, type SeenFault } from "./event-log.ts";
 import { TrafficLine, type TrafficMoment } from "./traffic-line.ts";
 
@@ -30,7 +30,7 @@ export interface ToldFault extends CurrentFault {
   readonly sentence: string;
 }
 
-export interface WatchDoors {
+export interface WatchDeps {
   readonly clock: Clock;
   readonly fetchJson: FetchJson;
   readonly status: () => Promise<ClusterStatus>;
@@ -45,7 +45,7 @@ const watchedMs = 10_000;
 const roundsMax = 3;
 
 export class ClusterWatch {
-  readonly #doors: WatchDoors;
+  readonly #deps: WatchDeps;
   readonly #sources: FaultSources;
   readonly #traffic = new TrafficLine();
   readonly log = new EventLog();
@@ -57,14 +57,14 @@ export class ClusterWatch {
   #askedAt = -Infinity;
   #isAgainPlanned = false;
 
-  constructor(doors: WatchDoors, sources: FaultSources) {
-    this.#doors = doors;
+  constructor(deps: WatchDeps, sources: FaultSources) {
+    this.#deps = deps;
     this.#sources = sources;
   }
 
   /** Those who ask at the same time share one round. */
   now(): Promise<ClusterNow> {
-    this.#askedAt = this.#doors.clock.now();
+    this.#askedAt = this.#deps.clock.now();
     return this.#look();
   }
 
@@ -74,9 +74,9 @@ export class ClusterWatch {
   }
 
   async #gather(): Promise<ClusterNow> {
-    const { clock, status: askStatus } = this.#doors;
+    const { clock, status: askStatus } = this.#deps;
     const [status, listed] = await Promise.all([
-      askStatus(), listFaults(this.#doors, this.#sources), this.#readTraffic(),
+      askStatus(), listFaults(this.#deps, this.#sources), this.#readTraffic(),
     ]);
     this.#runningRouters = status.routers.filter(({ state }) => state === "running").map(({ name }) => name);
     const faults = listAt(listed.body, "faults") as readonly CurrentFault[];
@@ -87,7 +87,7 @@ export class ClusterWatch {
     const shownSince = traffic[0]?.from ?? 0;
     const seenFaults = this.log.faults.filter(({ ended }) => ended === null || ended >= shownSince);
     const told = faults.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) }));
-    return { status, faults: told, seenFaults, events: this.log.events, traffic, drill: this.#doors.drill() };
+    return { status, faults: told, seenFaults, events: this.log.events, traffic, drill: this.#deps.drill() };
   }
 
   /** Asks a router only when there are tables that the last status had not. */
@@ -96,7 +96,7 @@ export class ClusterWatch {
     this.#tables = tables;
     const router = this.#sources.routers.find(({ name }) => this.#runningRouters?.includes(name));
     if (before === undefined || router === undefined || tables.every((name) => before.includes(name))) return new Map();
-    const reply = await this.#doors.fetchJson(`http://${router.http}/status`, { timeoutMs: this.#sources.timeoutMs });
+    const reply = await this.#deps.fetchJson(`http://${router.http}/status`, { timeoutMs: this.#sources.timeoutMs });
     const known = reply.kind === "reply" ? listAt(reply.body, "tables") : [];
     return new Map(known.flatMap((table) => {
       const [name, at] = [stringAt(table, "name"), numberAt(table, "createdAt")];
@@ -105,11 +105,11 @@ export class ClusterWatch {
   }
 
   async #readTraffic(): Promise<void> {
-    const { clock, fetchJson } = this.#doors;
+    const { clock, fetchJson } = this.#deps;
     const routers = this.#sources.routers.filter(({ name }) => this.#runningRouters?.includes(name) ?? true);
     for (let round = 0; round < roundsMax; round++) {
       const asked = clock.wallNow();
-      const replies = await gatherRequests(fetchJson, { ...this.#sources, routers }, this.#traffic.after);
+      const replies = await collectRequests(fetchJson, { ...this.#sources, routers }, this.#traffic.after);
       const heard = clock.wallNow();
       for (const reply of replies) this.#traffic.take(reply, heard, asked);
       if (replies.every(({ requests }) => requests.length === 0)) return;
@@ -117,7 +117,7 @@ export class ClusterWatch {
   }
 
   #lookAgain(): void {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     if (this.#isAgainPlanned || clock.now() - this.#askedAt > watchedMs) return;
     this.#isAgainPlanned = true;
     clock.after(quickLookMs, () => {

@@ -16,24 +16,26 @@
 //                      { forMs } has them keep whole requests for so long → { problems }
 //   POST /api/requests { operation, input } → DynamoDB's answer to a request on a table or its items, signed here
 // Requests for the status that arrive together share one round of requests to the processes.
-import { gatherCapacity } from "@azimuth/operator/capacity-report.ts";
+import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacitySentences } from "@azimuth/operator/capacity-sentences.ts";
-import { gatherHeat } from "@azimuth/operator/heat/gather-heat.ts";
-import { gatherRequests, keepRequests, type RecordSources } from "@azimuth/operator/gather-requests.ts";
+import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
+import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azimuth/operator/http.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
-import { gatherStatus, type Sources } from "@azimuth/operator/gather-status.ts";
+import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { endFaults, listFaults, sendFault, type FaultSources } from "@azimuth/operator/send-fault.ts";
-import { listCopies, wishForNode, type NodeSources, type NodeWishBody } from "@azimuth/operator/node-wishes.ts";
+import {
+  listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
+} from "@azimuth/operator/node-actions.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
-import { DrillDesk, type DrillDeskDoors } from "./drill-desk.ts";
+import { DrillManager, type DrillManagerDeps } from "./drill-manager.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
 
-export interface ConsoleDoors extends DrillDeskDoors {
+export interface ConsoleDeps extends DrillManagerDeps {
   /** A file of the page by its name; undefined when there is none. */
   readonly pageFile: (name: string) => Uint8Array | undefined;
   /** Absent: there is no lab. */
@@ -65,16 +67,16 @@ export const pageHeaders = {
   "referrer-policy": "no-referrer",
 };
 
-export function createConsole(doors: ConsoleDoors, config: ConsoleConfig): HttpHandler {
+export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHandler {
   let gathering: Promise<ClusterStatus> | undefined;
   const status = (): Promise<ClusterStatus> => {
-    gathering ??= gatherStatus(doors.fetchJson, config, doors.clock.wallNow()).finally(() => (gathering = undefined));
+    gathering ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow()).finally(() => (gathering = undefined));
     return gathering;
   };
-  const access = new ServiceAccess({ ...doors, status }, config.routers, config.endpointPort);
-  const drills = new DrillDesk(doors, config, access);
+  const access = new ServiceAccess({ ...deps, status }, config.routers, config.endpointPort);
+  const drills = new DrillManager(deps, config, access);
 
-  const watch = new ClusterWatch({ ...doors, status, drill: () => drills.view }, config);
+  const watch = new ClusterWatch({ ...deps, status, drill: () => drills.view }, config);
   const { agents, routers, actionTimeoutMs } = config;
   const faultSources: FaultSources = {
     agents, routers, timeoutMs: actionTimeoutMs,
@@ -86,24 +88,24 @@ export function createConsole(doors: ConsoleDoors, config: ConsoleConfig): HttpH
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });
   const actions: Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>> = {
-    "/api/faults": (body) => sendFault({ fetchJson: doors.fetchJson, status }, faultSources, body),
+    "/api/faults": (body) => sendFault({ fetchJson: deps.fetchJson, status }, faultSources, body),
     "/api/split": (body) => {
       const { partition, at } = (body ?? {}) as { readonly partition?: unknown; readonly at?: unknown };
       const { timeoutMs: healthTimeoutMs, actionTimeoutMs: timeoutMs } = config;
-      return splitPartition(doors.fetchJson, { nodes: config.nodes, partition, at, healthTimeoutMs, timeoutMs });
+      return splitPartition(deps.fetchJson, { nodes: config.nodes, partition, at, healthTimeoutMs, timeoutMs });
     },
-    "/api/nodes": (body) => wishForNode(doors.fetchJson, nodeSources(), (body ?? {}) as NodeWishBody),
+    "/api/nodes": (body) => requestNodeAction(deps.fetchJson, nodeSources(), (body ?? {}) as NodeActionBody),
     "/api/requests": (body) => sendRequest(access, body),
-    "/api/heat": (body) => answerHeat(doors, config, body),
-    "/api/record": (body) => answerRecord(doors.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
+    "/api/heat": (body) => answerHeat(deps, config, body),
+    "/api/record": (body) => answerRecord(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
     "/api/drills": (body) => drills.start(body),
     "/api/drills/judge": () => drills.judge(),
     "/api/drills/stop": () => drills.stop(),
   };
   const act = (path: string, body: unknown): Promise<HttpReply> => {
     const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
-    if (path === "/api/heal" && target === undefined) return endFaults(doors, faultSources, id);
-    return actOnProcesses(doors.fetchJson, {
+    if (path === "/api/heal" && target === undefined) return endFaults(deps, faultSources, id);
+    return actOnProcesses(deps.fetchJson, {
       agents, members: [...config.nodes, ...routers], action: path.slice("/api/".length), target, from,
       timeoutMs: config.actionTimeoutMs,
     });
@@ -112,19 +114,19 @@ export function createConsole(doors: ConsoleDoors, config: ConsoleConfig): HttpH
     "/api/now": async () => ({ status: 200, body: await watch.now() }),
     "/api/status": async () => ({ status: 200, body: await status() }),
     "/api/capacity": async () => {
-      const report = await gatherCapacity(doors.fetchJson, config);
+      const report = await collectCapacity(deps.fetchJson, config);
       return { status: 200, body: { ...report, sentences: capacitySentences(report) } };
     },
-    "/api/faults": () => listFaults(doors, faultSources),
-    "/api/nodes": () => listCopies(doors.fetchJson, nodeSources()),
+    "/api/faults": () => listFaults(deps, faultSources),
+    "/api/nodes": () => listCopies(deps.fetchJson, nodeSources()),
     "/api/drills": () => drills.list(),
     "/api/drills/report": () => drills.report(),
     "/health": () => ({ status: 200, body: { status: "ok" } }),
     "/metrics": async () =>
-      ({ status: 200, body: await doors.metrics(), contentType: "text/plain; version=0.0.4; charset=utf-8" }),
+      ({ status: 200, body: await deps.metrics(), contentType: "text/plain; version=0.0.4; charset=utf-8" }),
   };
 
-  const lab = doors.labFiles && createLabRoute(doors.labFiles, contentTypes);
+  const lab = deps.labFiles && createLabRoute(deps.labFiles, contentTypes);
 
   return async (request) => {
     const { method, path, body } = request;
@@ -133,18 +135,18 @@ export function createConsole(doors: ConsoleDoors, config: ConsoleConfig): HttpH
     if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
     // The console's page is the way to the lab. Scripts and health checks do not ask for HTML.
     if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();
-    return ownOf(answers, path)?.() ?? pageReply(doors, path === "/" ? "index.html" : path.slice(1));
+    return ownOf(answers, path)?.() ?? pageReply(deps, path === "/" ? "index.html" : path.slice(1));
   };
 }
 
 async function answerHeat(
-  { fetchJson, clock }: ConsoleDoors, config: ConsoleConfig, body: unknown,
+  { fetchJson, clock }: ConsoleDeps, config: ConsoleConfig, body: unknown,
 ): Promise<HttpReply> {
   const { table, minutes } = (body ?? {}) as { readonly table?: unknown; readonly minutes?: unknown };
   if (minutes !== undefined && !heatMinutes.includes(minutes as number)) {
     return failure(400, `"minutes" is one of ${heatMinutes.join(", ")}.`);
   }
-  const report = await gatherHeat(fetchJson, config, typeof table === "string" ? table : undefined);
+  const report = await collectHeat(fetchJson, config, typeof table === "string" ? table : undefined);
   const view = { now: clock.wallNow(), rowsMax: heatRowsMax, minutes: minutes as number | undefined };
   return { status: 200, body: heatMap(report, view) };
 }
@@ -156,7 +158,7 @@ async function answerRecord(fetchJson: FetchJson, sources: RecordSources, body: 
     return { status: 200, body: { problems: await keepRequests(fetchJson, sources, "full", forMs) } };
   }
   if (typeof after !== "object" || after === null) return failure(400, 'Say { "after": { "router-1": 17 } }.');
-  const records = await gatherRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
+  const records = await collectRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
   return { status: 200, body: { records } };
 }
 
@@ -164,8 +166,8 @@ function ownOf<Value>(record: Readonly<Record<string, Value>>, name: string): Va
   return Object.hasOwn(record, name) ? record[name] : undefined;
 }
 
-function pageReply(doors: ConsoleDoors, name: string): HttpReply {
-  const file = /^[a-z0-9-]+\.[a-z]+$/.test(name) ? doors.pageFile(name) : undefined;
+function pageReply(deps: ConsoleDeps, name: string): HttpReply {
+  const file = /^[a-z0-9-]+\.[a-z]+$/.test(name) ? deps.pageFile(name) : undefined;
   const contentType = contentTypes[name.slice(name.lastIndexOf(".") + 1)];
   if (file === undefined || contentType === undefined) return failure(404, "There is no such page.");
   return { status: 200, body: file, contentType };

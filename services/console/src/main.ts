@@ -18,7 +18,7 @@ import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts"
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { parseConsoleArguments, type ConsoleArguments } from "./arguments.ts";
 import { createConsole, pageHeaders, type ConsoleConfig } from "./console.ts";
-import type { DrillText } from "./drill-desk.ts";
+import type { DrillText } from "./drill-manager.ts";
 import { followPlan, type PlanFile } from "./planned-nodes.ts";
 
 /** On a busy machine a healthy process may take a second. */

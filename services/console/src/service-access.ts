@@ -11,7 +11,7 @@ import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import { consoleAgent } from "./traffic-line.ts";
 
-export interface AccessDoors {
+export interface AccessDeps {
   readonly clock: Clock;
   readonly fetchJson: FetchJson;
   readonly status: () => Promise<ClusterStatus>;
@@ -22,21 +22,21 @@ const askMs = 5_000;
 const requestMs = 60_000;
 
 export class ServiceAccess {
-  readonly #doors: AccessDoors;
+  readonly #deps: AccessDeps;
   readonly #routers: readonly Member[];
   readonly #endpointPort: number | undefined;
   #endpoint = "";
   #calls = 0;
 
-  constructor(doors: AccessDoors, routers: readonly Member[], endpointPort?: number) {
-    this.#doors = doors;
+  constructor(deps: AccessDeps, routers: readonly Member[], endpointPort?: number) {
+    this.#deps = deps;
     this.#routers = routers;
     this.#endpointPort = endpointPort;
   }
 
   /** A service whose endpoint is that of a router that ran at the last look; or a sentence on why there is none. */
   async open(): Promise<Service | string> {
-    const status = await this.#doors.status();
+    const status = await this.#deps.status();
     this.follow(status);
     if (this.#endpoint === "") return "No router runs, so no request gets in.";
     const credentials = await this.#readCredentials(status);
@@ -60,12 +60,12 @@ export class ServiceAccess {
   async call(operation: string, input: object): Promise<HttpReply> {
     const service = await this.open();
     if (typeof service === "string") return failure(503, service);
-    const now = this.#doors.clock.wallNow();
+    const now = this.#deps.clock.wallNow();
     const call = { input, now, headers: { [callHeader]: `${now}-${++this.#calls}` } };
     const { url, ...request } = operation === "ListEventSourceMappings" ? mappingsRequest(service, call)
       : tableRequest(service, operation, call);
     const headers = { ...request.headers, "user-agent": consoleAgent };
-    const result = await this.#doors.fetchJson(url, { ...request, headers, timeoutMs: requestMs, isPublic: true });
+    const result = await this.#deps.fetchJson(url, { ...request, headers, timeoutMs: requestMs, isPublic: true });
     if (result.kind === "unreachable") return failure(502, `The router does not answer: ${result.reason}.`);
     if (result.status === 200) return { status: 200, body: result.body };
     const name = stringAt(result.body, "__type")?.split("#").at(-1) ?? `status ${result.status}`;
@@ -79,7 +79,7 @@ export class ServiceAccess {
     let why = "No router runs.";
     for (const { name, http } of running) {
       const url = `http://${http}/bootstrap-credentials`;
-      const reply = await this.#doors.fetchJson(url, { timeoutMs: askMs });
+      const reply = await this.#deps.fetchJson(url, { timeoutMs: askMs });
       if (reply.kind === "unreachable") continue;
       const accessKeyId = stringAt(reply.body, "accessKeyId");
       const secretAccessKey = stringAt(reply.body, "secretAccessKey");

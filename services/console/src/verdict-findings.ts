@@ -1,7 +1,7 @@
 // The verdict of a drill in a few sentences, for those who watch the page. The report has the rest.
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
-import { groupMistakes } from "@azimuth/drills/mistakes/group-mistakes.ts";
+import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
 import { recoveryText, timesText } from "@azimuth/drills/report/report-wording.ts";
 
 export interface Finding {
@@ -23,7 +23,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
   const reason = why === null ? [] : [finding("plain", why)];
   if (calls === 0) return [...reason, finding("plain", "No application called while it ran.")];
   const longestMs = Math.max(...[before, during, after].map((each) => each.longestMs ?? 0));
-  const groups = [mistakes, warnings].flatMap(groupMistakes);
+  const groups = [mistakes, warnings].flatMap(groupFindings);
   const longest = `, the slowest took ${durationText(longestMs)}`;
   return [
     ...reason,
@@ -40,7 +40,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
       : finding("plain", `Warning: ${title}, ${timesText(more.length + 1)}.`))),
     ...(groups.length > groupsShown
       ? [finding("plain", `${groups.length - groupsShown} more are in the report.`)] : []),
-    ...debts.filter((debt) => debt.verdict !== "unknown").map(({ promise, verdict: result, sentence }) =>
+    ...debts.filter((guarantee) => guarantee.verdict !== "unknown").map(({ promise, verdict: result, sentence }) =>
       finding(result === "kept" ? "good" : "bad", `${promise}: ${sentence}.`)),
     ...claims.filter(({ result }) => result !== "untested")
       .filter(({ claim, holds }) => (holds ? isAboutBooks.test(claim) : !isAboutFailures.test(claim)))

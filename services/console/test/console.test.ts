@@ -6,11 +6,11 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { FetchJson, FetchOptions, FetchResult } from "@azimuth/operator/http.ts";
 import type { ActionReply } from "@azimuth/operator/act-on-processes.ts";
 import { createConsole } from "../src/console.ts";
-import type { DrillView } from "../src/drill-desk.ts";
+import type { DrillView } from "../src/drill-manager.ts";
 import { formatMembers, parseMembers } from "@azimuth/operator/members.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 
-const doors = { clock: createRealClock(), random: createSeededRandom("1"), readyDrills: () => [] };
+const deps = { clock: createRealClock(), random: createSeededRandom("1"), readyDrills: () => [] };
 
 /** Two agents as in containers: each knows one process. */
 function setUp() {
@@ -24,7 +24,7 @@ function setUp() {
     return { kind: "reply", status: 200, body: { processes: [{ name, state: "killed" }] } };
   };
   const handler = (agents: readonly string[]) => createConsole({
-    ...doors, fetchJson, metrics: async () => "metrics",
+    ...deps, fetchJson, metrics: async () => "metrics",
     pageFile: (name) => (name === "index.html" ? new TextEncoder().encode("<html>") : undefined),
   }, { cluster: "c", nodes: [], routers: [], agents, timeoutMs: 1, actionTimeoutMs: 1 });
   const post = (agents: readonly string[], path: string, target: unknown) =>
@@ -55,7 +55,7 @@ test("a cut names all that is on its other side, or what was asked for, and a he
     return { kind: "reply", status: 200, body: { processes: [{ name: "node-2", state: "running" }] } };
   };
   const handler = createConsole({
-    ...doors, fetchJson, metrics: async () => "", pageFile: () => undefined,
+    ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined,
   }, {
     cluster: "c", nodes: parseMembers("node-1=az-1=a:1,node-2=az-2=b:1,node-3=az-3=c:1"), agents: ["agent:1"],
     routers: parseMembers("router-1==r:1,router-2=az-2=s:1"), timeoutMs: 1, actionTimeoutMs: 1,
@@ -96,7 +96,7 @@ test("a split goes to one node that is well, and its answer comes back as it is"
     return answers[url] ?? { kind: "unreachable", reason: "ECONNREFUSED" };
   };
   const split = (members: string, body: unknown) => createConsole({
-    ...doors, fetchJson, metrics: async () => "", pageFile: () => undefined,
+    ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined,
   }, { cluster: "c", nodes: parseMembers(members), routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 })(
     { method: "POST", path: "/api/split", headers: {}, body });
   const all = "a=z=dead:1,b=z=ill:1,c=z=well:1";
@@ -154,7 +154,7 @@ test("a drill by hand runs until its verdict is asked for, one at a time, and it
     return reply({ router: "router-1", run: "1", detail: "full", now: Date.now(), missed: 0, requests: [] });
   };
   const handler = createConsole({
-    ...doors, fetchJson, metrics: async () => "", pageFile: () => undefined,
+    ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined,
     readyDrills: () => [{ name: "one", text: "name: one\ndescription: It rests." }, { name: "wrong", text: "name: 1: 2" }],
   }, {
     cluster: "c", nodes: [], agents: ["agent:1"], routers: parseMembers("router-1==router:1"), timeoutMs: 100,
@@ -184,7 +184,7 @@ test("a drill elsewhere reads the record of all routers here, and has them keep 
     return url.startsWith("http://r:") ? { kind: "reply", status: 200, body: { router: "router-1" } }
       : { kind: "unreachable", reason: "ECONNREFUSED" };
   };
-  const handler = createConsole({ ...doors, fetchJson, metrics: async () => "", pageFile: () => undefined }, {
+  const handler = createConsole({ ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined }, {
     cluster: "c", nodes: [], agents: [], routers: parseMembers("router-1==r:1,router-2==s:1"), timeoutMs: 1, actionTimeoutMs: 1,
   });
   const post = (body: unknown) => handler({ method: "POST", path: "/api/record", headers: {}, body });
@@ -205,7 +205,7 @@ test("a request on a table is signed and sent to a router that runs; others are 
     sent.push({ url, options });
     return reply({ __type: "com.amazonaws#ResourceNotFoundException", message: "Not there" }, 400);
   };
-  const handler = createConsole({ ...doors, fetchJson, metrics: async () => "", pageFile: () => undefined }, {
+  const handler = createConsole({ ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined }, {
     cluster: "c", nodes: [], agents: [], routers: parseMembers("router-1==gone:1,router-2==there:1"), timeoutMs: 100,
     actionTimeoutMs: 100,
   });
@@ -222,7 +222,7 @@ test("a request on a table is signed and sent to a router that runs; others are 
 test("the lab is built once, when a browser opens the console's page, and again only after a failure", async () => {
   let builds = 0;
   const handler = createConsole({
-    ...doors, fetchJson: () => assert.fail("nobody is asked"), metrics: async () => "", pageFile: () => new Uint8Array(),
+    ...deps, fetchJson: () => assert.fail("nobody is asked"), metrics: async () => "", pageFile: () => new Uint8Array(),
     labFiles: async () => (++builds === 1 ? assert.fail("no bundler") : { "index.html": "the lab" }),
   }, { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 });
   const get = (path: string, accept: string) => handler({ method: "GET", path, headers: { accept }, body: undefined });

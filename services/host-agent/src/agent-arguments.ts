@@ -6,7 +6,7 @@
 // their AZIMUTH_* variables.
 import { parseArgs } from "node:util";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
-import { loginFlags, loginIn, type LoginWish } from "@azimuth/foundation/tls/real-login.ts";
+import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
 import { type PortTls, portTlsFlags, portTlsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { ProcessSpec } from "./processes.ts";
 
@@ -22,7 +22,7 @@ export interface AgentArguments {
   readonly listen: string;
   readonly stopLimitMs: number;
   readonly tls: PortTls;
-  readonly login: LoginWish;
+  readonly login: LoginOptions;
   readonly source: { readonly manifest: string } | { readonly processes: readonly ProcessSpec[] };
 }
 

@@ -24,14 +24,14 @@ import {
 } from "@azimuth/operator/agent-commands.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import type { Manifest } from "./agent-arguments.ts";
-import { FaultDesk, toldFaultsMax } from "./fault-desk.ts";
+import { FaultManager, toldFaultsMax } from "./fault-manager.ts";
 import type { ProcessSpec } from "./processes.ts";
-import { readWish, type ReadWish } from "./read-wish.ts";
+import { readFaultRequest, type FaultRequest } from "./read-fault-request.ts";
 import { createSupervisor, type Supervisor } from "./supervisor.ts";
-import type { SupervisorConfig, SupervisorDoors } from "./supervisor.ts";
+import type { SupervisorConfig, SupervisorDeps } from "./supervisor.ts";
 import { createTelling } from "./telling.ts";
 
-export interface HostAgentDoors extends SupervisorDoors {
+export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
   /** What is in the agent's manifest now. Absent: it has none. */
   readonly readManifest?: () => Pick<Manifest, "run" | "processes">;
@@ -59,33 +59,33 @@ const cannotPause = failure(501, "This system cannot pause a process; `kill` and
 const tooMany = failure(409, `There are ${toldFaultsMax} faults already: end some first.`);
 
 /** `ended` runs after a shutdown that was asked for over HTTP, once it has been answered. */
-export function createHostAgent(doors: HostAgentDoors, config: HostAgentConfig, ended: () => void): HostAgent {
-  return new Agent(doors, config, ended);
+export function createHostAgent(deps: HostAgentDeps, config: HostAgentConfig, ended: () => void): HostAgent {
+  return new Agent(deps, config, ended);
 }
 
 class Agent implements HostAgent {
-  readonly #doors: HostAgentDoors;
+  readonly #deps: HostAgentDeps;
   readonly #config: HostAgentConfig;
   readonly #ended: () => void;
   readonly #supervisor: Supervisor;
-  readonly #desk: FaultDesk;
+  readonly #manager: FaultManager;
   /** Where processes answer operators, by name. */
   #adminOf: ReadonlyMap<string, string | undefined>;
 
-  constructor(doors: HostAgentDoors, config: HostAgentConfig, ended: () => void) {
-    const { clock, log, fetchJson } = doors;
-    this.#doors = doors;
+  constructor(deps: HostAgentDeps, config: HostAgentConfig, ended: () => void) {
+    const { clock, log, fetchJson } = deps;
+    this.#deps = deps;
     this.#config = config;
     this.#ended = ended;
     this.#adminOf = adminOf(config.specs);
-    const faultsOf = (name: string) => this.#desk.toldTo(name);
+    const faultsOf = (name: string) => this.#manager.toldTo(name);
     const { tell } = createTelling({ clock, fetchJson, faultsOf, pagesOf: (name) => this.#pagesOf(name) });
-    this.#desk = new FaultDesk({
+    this.#manager = new FaultManager({
       clock, log, tell,
       reportOf: (name) => this.#supervisor.report(name),
       revive: (name) => this.#revive(name),
     });
-    this.#supervisor = createSupervisor(doors, {
+    this.#supervisor = createSupervisor(deps, {
       ...config,
       // An empty variable counts as none.
       environmentOf: (name) => {
@@ -104,17 +104,17 @@ class Agent implements HostAgent {
   }
 
   list(): readonly AgentReport[] {
-    return this.#supervisor.list().map((report) => ({ ...report, cutFrom: this.#desk.cutFrom(report.name) }));
+    return this.#supervisor.list().map((report) => ({ ...report, cutFrom: this.#manager.cutFrom(report.name) }));
   }
 
   readonly handler: HttpHandler = async (request) => {
     const { method, path, body } = request;
     if (method === "GET" && (path === "/processes" || path === "/health")) return { status: 200, body: this.#reply() };
-    if (method === "GET" && path === "/faults") return { status: 200, body: { faults: this.#desk.list() } };
+    if (method === "GET" && path === "/faults") return { status: 200, body: { faults: this.#manager.list() } };
     if (method !== "POST") return failure(404, `There is no ${method} ${path} here.`);
     if (path === "/shutdown") {
       await this.shutdown();
-      this.#doors.clock.after(20, this.#ended);
+      this.#deps.clock.after(20, this.#ended);
       return { status: 200, body: this.#reply() };
     }
     if (path === "/faults") return this.#wish(body);
@@ -131,13 +131,13 @@ class Agent implements HostAgent {
 
   /** Callers name no command lines: what a process is started with stands in the file that the agent was given. */
   async #reload(): Promise<HttpReply> {
-    const manifest = this.#doors.readManifest?.();
+    const manifest = this.#deps.readManifest?.();
     if (manifest === undefined) return failure(409, "This agent has no manifest: its process was given to it.");
     if (manifest.run !== this.#config.run) return failure(409, "The manifest belongs to another start.");
     const known = new Set(this.#supervisor.list().map(({ name }) => name));
     const wanted = new Set(manifest.processes.map(({ name }) => name));
     await Promise.all([...known].filter((name) => !wanted.has(name)).map(async (name) => {
-      this.#desk.forget(name);
+      this.#manager.forget(name);
       await this.#supervisor.dismiss(name);
     }));
     this.#adminOf = adminOf(manifest.processes);
@@ -154,22 +154,22 @@ class Agent implements HostAgent {
   }
 
   async #wish(body: unknown): Promise<HttpReply> {
-    const read = readWish(body, this.list().map(({ name, zone }) =>
+    const read = readFaultRequest(body, this.list().map(({ name, zone }) =>
       ({ name, zone, hasPages: this.#adminOf.get(name) !== undefined })));
     if (read.kind === "refusal") return read.reply;
     const refusal = await this.#strike(read.wish);
     if (refusal !== undefined) return refusal;
     const id = nameOf(read.wish.fault);
-    return { status: 200, body: { faults: this.#desk.list().filter((fault) => fault.id === id) } };
+    return { status: 200, body: { faults: this.#manager.list().filter((fault) => fault.id === id) } };
   }
 
-  async #strike(wish: ReadWish): Promise<HttpReply | undefined> {
+  async #strike(wish: FaultRequest): Promise<HttpReply | undefined> {
     const { names, fault: { kind } } = wish;
-    if (kind === "pause" && !this.#doors.processes.canPause) return cannotPause;
-    if (!this.#desk.hasRoomFor(wish.fault)) return tooMany;
+    if (kind === "pause" && !this.#deps.processes.canPause) return cannotPause;
+    if (!this.#manager.hasRoomFor(wish.fault)) return tooMany;
     if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
     if (kind === "restart") await Promise.all(names.map((name) => this.#settled(name)));
-    else await this.#desk.begin(wish);
+    else await this.#manager.begin(wish);
     return undefined;
   }
 
@@ -184,7 +184,7 @@ class Agent implements HostAgent {
     const before = new Map(this.list().map((report) => [report.name, report]));
     const healed = new Set<string>();
     if (action === "heal") {
-      await Promise.all(names.map(async (name) => (await this.#desk.heal(name, peers)) && healed.add(name)));
+      await Promise.all(names.map(async (name) => (await this.#manager.heal(name, peers)) && healed.add(name)));
     } else if (action === "start" || action === "resume") {
       await Promise.all(names.map((name) => this.#supervisor[action](name)));
       if (action === "start") await Promise.all(names.map((name) => this.#settled(name)));
@@ -201,9 +201,9 @@ class Agent implements HostAgent {
   /** Ends every fault, and starts what does not run, whatever had ended it. With an id, ends that fault only. */
   async #healAll(body: unknown): Promise<HttpReply> {
     const { id } = (body ?? {}) as { readonly id?: unknown };
-    const faults = this.#desk.list().filter((fault) => id === undefined || fault.id === id);
+    const faults = this.#manager.list().filter((fault) => id === undefined || fault.id === id);
     const before = new Map(this.list().map((report) => [report.name, report]));
-    await Promise.all(faults.map((fault) => this.#desk.end(fault.id)));
+    await Promise.all(faults.map((fault) => this.#manager.end(fault.id)));
     if (id === undefined) await Promise.all(this.#supervisor.list().map(({ name }) => this.#revive(name)));
     const processes = this.#changesSince(before, new Set()).filter(({ changed }) => changed);
     return { status: 200, body: { faults, processes } satisfies HealReport };
@@ -229,7 +229,7 @@ class Agent implements HostAgent {
    * once.
    */
   async #settled(name: string): Promise<void> {
-    const { clock, fetchJson } = this.#doors;
+    const { clock, fetchJson } = this.#deps;
     const giveUpAt = clock.now() + answerLimitMs;
     for (let pages = this.#pagesOf(name); pages !== undefined && clock.now() < giveUpAt; pages = this.#pagesOf(name)) {
       const answer = await fetchJson(`http://${pages}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });

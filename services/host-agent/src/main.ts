@@ -45,11 +45,11 @@ async function run(config: AgentArguments): Promise<void> {
     holdPorts(latest);
     return latest;
   } : undefined;
-  const doors = {
+  const deps = {
     clock, log, processes: createRealProcesses(), fetchJson: createFetchJson(config.tls),
     ...(readManifest === undefined ? {} : { readManifest }),
   };
-  const agent = createHostAgent(doors, {
+  const agent = createHostAgent(deps, {
     name: config.name,
     run: manifest.run,
     specs: manifest.processes,

@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
-import { lastWordsBytesMax, lastWordsIn } from "./last-words.ts";
+import { lastWordsBytesMax, lastWordsIn } from "./last-stderr-line.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
 
 /** How long the last complaint is waited for: a process of its own may hold the pipe open. */
@@ -40,7 +40,7 @@ function spawnChild(spec: ProcessSpec): Child {
     const child = spawn(spec.command, [...spec.arguments], {
       stdio: ["ignore", "inherit", "pipe"], env, windowsHide: true,
     });
-    return { process: child, lastWords: followComplaints(child) };
+    return { process: child, lastWords: followStderr(child) };
   }
   const output = openLog(logFile);
   try {
@@ -55,7 +55,7 @@ function spawnChild(spec: ProcessSpec): Child {
 }
 
 /** Passes them on and keeps the end. */
-function followComplaints(child: ChildProcess): () => Promise<string | null> {
+function followStderr(child: ChildProcess): () => Promise<string | null> {
   const { stderr } = child;
   let end = "";
   const closed = new Promise<void>((resolve) => stderr?.once("close", () => resolve()));

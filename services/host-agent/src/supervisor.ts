@@ -11,7 +11,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
 
-export interface SupervisorDoors {
+export interface SupervisorDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly processes: Processes;
@@ -68,8 +68,8 @@ interface Entry {
 /** The longest pause is 32 times the first one: short enough for a person who has made room on a full disk. */
 const pauseDoublingsMax = 5;
 
-export function createSupervisor(doors: SupervisorDoors, config: SupervisorConfig): Supervisor {
-  const { clock, log } = doors;
+export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig): Supervisor {
+  const { clock, log } = deps;
   const entries = new Map<string, Entry>();
   const adopt = (spec: ProcessSpec): void => {
     const known = entries.get(spec.name);
@@ -114,7 +114,7 @@ export function createSupervisor(doors: SupervisorDoors, config: SupervisorConfi
     entry.endsAs = "exited";
     entry.starts++;
     const environment = { ...entry.spec.environment, ...config.environmentOf?.(entry.spec.name) };
-    entry.handle = doors.processes.start({ ...entry.spec, environment }, (exit) => ended(entry, exit));
+    entry.handle = deps.processes.start({ ...entry.spec, environment }, (exit) => ended(entry, exit));
     enter(entry, "running");
   };
 

@@ -11,7 +11,7 @@ export interface Telling {
   tell(name: string): Promise<void>;
 }
 
-export interface TellingDoors {
+export interface TellingDeps {
   readonly clock: Clock;
   readonly fetchJson: FetchJson;
   /** host:port of a process's pages; undefined while it does not run, and for one that has none. */
@@ -30,7 +30,7 @@ interface Round {
   ended: number;
 }
 
-export function createTelling({ clock, fetchJson, pagesOf, faultsOf }: TellingDoors): Telling {
+export function createTelling({ clock, fetchJson, pagesOf, faultsOf }: TellingDeps): Telling {
   const retries = new Map<string, Timer>();
   const roundByName = new Map<string, Round>();
 

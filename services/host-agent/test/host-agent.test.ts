@@ -6,11 +6,11 @@ import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import type { ActedReport, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
-import { createHostAgent, type HostAgentDoors } from "../src/host-agent.ts";
+import { createHostAgent, type HostAgentDeps } from "../src/host-agent.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
 import { createFakeProcesses, createManualClock, specOf } from "./fake-processes.ts";
 
-function setUp({ canPause = true, readManifest }: Partial<Pick<HostAgentDoors, "readManifest"> & { canPause: boolean }> = {}) {
+function setUp({ canPause = true, readManifest }: Partial<Pick<HostAgentDeps, "readManifest"> & { canPause: boolean }> = {}) {
   const processes = { ...createFakeProcesses(), canPause };
   const clock = createManualClock();
   let ended = false;

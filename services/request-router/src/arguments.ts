@@ -15,7 +15,7 @@ import { logLevel, type LogLevel } from "@azimuth/foundation/winston-logger.ts";
 import {
   type CertificateFiles, certificateFlags, certificateIn, tlsFlags, type TlsSettings, tlsSettingsIn,
 } from "@azimuth/foundation/tls/tls-flags.ts";
-import { type ReadManner, readManners } from "@azimuth/operator/read-manner.ts";
+import { type ReadMode, readModes } from "@azimuth/operator/read-mode.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import { vpcEndpointsIn } from "@azimuth/operator/vpc-endpoints.ts";
 import { namesIn, networkOf } from "@azimuth/rpc/network-route.ts";
@@ -120,7 +120,7 @@ export function parseRouterArguments(
       authentication: !flags["no-auth"],
       noTableWait: flags["no-table-wait"],
       recognisesRetries: flags["recognise-retries"],
-      reads: oneOf("reads", flags.reads, readManners) as ReadManner,
+      reads: oneOf("reads", flags.reads, readModes) as ReadMode,
       readsSeed: maybeNumber("reads-seed", flags["reads-seed"], 0, Number.MAX_SAFE_INTEGER),
       record: oneOf("record", flags.record, ["outline", "off"] satisfies readonly RecordDetail[]) as RecordDetail,
       capacity: oneOf("capacity", flags.capacity, enforcements) as Enforcement,

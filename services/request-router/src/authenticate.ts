@@ -39,7 +39,7 @@ type Answer = Caller | Promise<Caller>;
 /** `service`, if it is another one than DynamoDB, is the one that the signature has to be for. */
 type Signed = Omit<RouterRequest, "target">;
 
-export interface AuthenticatorDoors {
+export interface AuthenticatorDeps {
   readonly clock: Clock;
   readonly follower: MapFollower;
   readonly region: string;
@@ -59,8 +59,8 @@ export interface AuthenticatorDoors {
 /** Invented keys must not keep the control plane busy. */
 const refreshPauseMs = 100;
 
-export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
-  const { clock, follower, enabled, strictCheck } = doors;
+export function createAuthenticator(deps: AuthenticatorDeps): Authenticate {
+  const { clock, follower, enabled, strictCheck } = deps;
   /** The request that is being verified, and the holder of its key unless that is the root. */
   let current: Signed | undefined;
   let holder: KeyHolder | undefined;
@@ -69,9 +69,9 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
     if (root !== undefined && strictCheck === undefined) return root.secretAccessKey;
     const token = sessionTokenOf(current!.headers, current!.query);
     if (root !== undefined) return token === "" ? root.secretAccessKey : undefined;
-    return (holder = doors.findKey?.(accessKeyId, token))?.secretAccessKey;
+    return (holder = deps.findKey?.(accessKeyId, token))?.secretAccessKey;
   };
-  const strictRegion = (): string | undefined => (holder ?? strictCheck) && doors.region;
+  const strictRegion = (): string | undefined => (holder ?? strictCheck) && deps.region;
   const keys = new SigningKeys();
   const verify = (request: Signed, service = "dynamodb"): VerifyResult => {
     current = request;
@@ -85,7 +85,7 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
     const waited = strictCheck?.(request, verdict.claim);
     return waited?.then(() => callerOf(request, service)) ?? holder ?? { accessKeyId: verdict.accessKeyId };
   };
-  const learnKeys = createKeyLearner(doors);
+  const learnKeys = createKeyLearner(deps);
   return (request, service) => {
     if (!enabled) return { accessKeyId: "anonymous" };
     const verdict = verify(request, service);
@@ -97,8 +97,8 @@ export function createAuthenticator(doors: AuthenticatorDoors): Authenticate {
 }
 
 /** The promise settles when all keys are known that there were at the call; it is rejected when that cannot be told. */
-function createKeyLearner(doors: AuthenticatorDoors): () => Promise<void> {
-  const { clock, follower, refreshMap, syncMap, patienceMs } = doors;
+function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
+  const { clock, follower, refreshMap, syncMap, patienceMs } = deps;
   let next: Promise<void> | undefined;
   let quietUntil = 0;
 

@@ -4,7 +4,7 @@
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { openEncryptedArchive, openRealArchive, openRealBuckets } from "@azimuth/archive/real-buckets.ts";
-import { createStruckClock } from "@azimuth/faults/struck-clock.ts";
+import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
 import { startAdminServer, type AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -42,7 +42,7 @@ function main(): void {
   clusterKey();
   const realClock = createRealClock();
   const faults = new ActiveFaults(realClock);
-  const clock = createStruckClock(realClock, faults);
+  const clock = createFaultyClock(realClock, faults);
   const random = createRealRandom();
   const transport = createGrpcTransport({
     self: name,

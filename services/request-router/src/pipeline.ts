@@ -12,12 +12,12 @@ import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operatio
 import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from "@azimuth/operations/plan.ts";
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { admitRequest, type AdmittedRequest } from "./admission.ts";
-import { withoutAnswer } from "./disturber.ts";
+import { withoutAnswer } from "./response-faults.ts";
 import { errorAnswer, nameReplicas, type HttpAnswer } from "./http-answer.ts";
 import { clientErrorOf } from "./http/unexpected.ts";
 import { failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure } from "./outcomes.ts";
-import type { PipelineDoors } from "./pipeline-doors.ts";
-import { beginPassage, type Passage } from "./record/passage.ts";
+import type { PipelineDeps } from "./pipeline-deps.ts";
+import { createRequestState, type RequestState } from "./record/request-state.ts";
 import { attemptsPerClientAttempt, hasClientToken, newIdentity, requestIdentity } from "./request-token.ts";
 import type { RouterRequest } from "./router-request.ts";
 import { executeControl, needsCurrentMap } from "./table-requests.ts";
@@ -38,73 +38,73 @@ const bytesPerTimeLimit = 2 << 20;
 const attemptsPerPlan = 500;
 assert(2 * attemptsPerPlan <= attemptsPerClientAttempt, "two plans fit into one attempt of a client");
 
-export function createPipeline(doors: PipelineDoors): (request: RouterRequest) => Promise<HttpAnswer> {
+export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => Promise<HttpAnswer> {
   return async (request) => {
-    const passage = beginPassage(doors.stopwatch.now());
+    const requestState = createRequestState(deps.stopwatch.now());
     const operationName = request.target.operation;
     const answeredBy: AnsweringReplica[] = [];
     const recorded = (answer: HttpAnswer, ended: number): HttpAnswer => {
-      const sent = withoutAnswer(answer, passage);
-      doors.recorder?.keep(request, passage, sent, ended);
-      if (passage.admitted !== undefined) doors.gate?.answered(request, passage.admitted, answer);
+      const sent = withoutAnswer(answer, requestState);
+      deps.recorder?.keep(request, requestState, sent, ended);
+      if (requestState.admitted !== undefined) deps.gate?.answered(request, requestState.admitted, answer);
       return sent;
     };
     try {
-      const body = await inTurn(doors, request, passage, answeredBy);
-      if (passage.disturbance !== null) await doors.disturber?.delay(passage);
-      const ended = doors.stopwatch.now();
-      doors.metrics.succeeded(operationName, ended - passage.began, passage);
-      if (doors.log.isDebugging)
-        doors.log.debug("answered", { requestId: request.id, operation: operationName });
+      const body = await inTurn(deps, request, requestState, answeredBy);
+      if (requestState.disturbance !== null) await deps.responseFaults?.delay(requestState);
+      const ended = deps.stopwatch.now();
+      deps.metrics.succeeded(operationName, ended - requestState.began, requestState);
+      if (deps.log.isDebugging)
+        deps.log.debug("answered", { requestId: request.id, operation: operationName });
       return recorded({ status: 200, body, replicas: nameReplicas(answeredBy) }, ended);
     } catch (thrown) {
-      const error = clientErrorOf(thrown, doors.log, { requestId: request.id, operation: operationName });
-      if (passage.disturbance !== null) await doors.disturber?.delay(passage);
-      nameThrottledResources(error, doors.parseContext);
-      passage.error = error.type;
-      doors.metrics.failed(operationName, error, passage);
+      const error = clientErrorOf(thrown, deps.log, { requestId: request.id, operation: operationName });
+      if (requestState.disturbance !== null) await deps.responseFaults?.delay(requestState);
+      nameThrottledResources(error, deps.parseContext);
+      requestState.error = error.type;
+      deps.metrics.failed(operationName, error, requestState);
       const fields = { requestId: request.id, operation: operationName, error: error.type };
-      if (error.status >= 500) doors.log.warn("request failed", { ...fields, reason: error.message });
-      else if (doors.log.isDebugging) doors.log.debug("refused", fields);
-      return recorded({ ...errorAnswer(error), replicas: nameReplicas(answeredBy) }, doors.stopwatch.now());
+      if (error.status >= 500) deps.log.warn("request failed", { ...fields, reason: error.message });
+      else if (deps.log.isDebugging) deps.log.debug("refused", fields);
+      return recorded({ ...errorAnswer(error), replicas: nameReplicas(answeredBy) }, deps.stopwatch.now());
     }
   };
 }
 
 /** Requests wait for their turn before they are read and checked, because that is most of their cost in the router. */
 async function inTurn(
-  doors: PipelineDoors, request: RouterRequest, passage: Passage, answeredBy: AnsweringReplica[],
+  deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: AnsweringReplica[],
 ): Promise<string> {
   const isForItems = itemOperations.has(request.target.operation);
-  const turn = isForItems ? await doors.turnstile.enter(request.body.length) : undefined;
+  const turn = isForItems ? await deps.loadShedder.enter(request.body.length) : undefined;
   try {
-    const admitted = await admitRequest(request, doors.authenticate);
+    const admitted = await admitRequest(request, deps.authenticate);
     const { accessKeyId, operation, input } = admitted;
-    passage.accessKeyId = accessKeyId;
-    passage.admitted = admitted;
-    passage.isRecognised = doors.recognisesRetries;
-    passage.mentioned = operation.tableNames(input);
-    const { token: requestToken, attempt } = doors.recognisesRetries || hasClientToken(operation.name, input)
-      ? requestIdentity(request.headers, accessKeyId, operation.name, request.body, doors.random)
-      : newIdentity(doors.random);
-    const hindered = (): void => {
-      passage.hindrances++;
-      turn?.hindered();
+    requestState.accessKeyId = accessKeyId;
+    requestState.admitted = admitted;
+    requestState.isRecognised = deps.recognisesRetries;
+    requestState.mentioned = operation.tableNames(input);
+    const { token: requestToken, attempt } = deps.recognisesRetries || hasClientToken(operation.name, input)
+      ? requestIdentity(request.headers, accessKeyId, operation.name, request.body, deps.random)
+      : newIdentity(deps.random);
+    const onRetry = (): void => {
+      requestState.hindrances++;
+      turn?.onRetry();
     };
     const trace = request.id;
-    const deadlineMs = doors.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
-    if (!isForItems && needsCurrentMap(operation.name, input)) await doors.syncMap?.(optionalSyncMs);
+    const deadlineMs = deps.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
+    if (!isForItems && needsCurrentMap(operation.name, input)) await deps.syncMap?.(optionalSyncMs);
     // Parts of a batch may be done when a first plan fails: they are found done by the attempts of the second. A
     // transaction that found a table gone is over, and the second plan begins another.
     for (let firstAttempt = attempt; ; firstAttempt += attemptsPerPlan) {
-      const mayPlanAgain = (): boolean => firstAttempt === attempt && isMapOld(doors, passage);
+      const mayPlanAgain = (): boolean => firstAttempt === attempt && isMapOld(deps, requestState);
       try {
-        const lookUp = { trace, deadline: doors.clock.now() + deadlineMs, hindered };
-        await doors.catalog.prepare(passage.mentioned, lookUp, indexNameOf(input));
-        const plan = makePlan(doors, request, admitted, passage);
-        const deadline = doors.clock.now() + deadlineMs;
-        return await execute(doors, plan, {
-          trace, deadline, requestToken, firstAttempt, answeredBy, passage, hindered, mayPlanAgain,
+        const lookUp = { trace, deadline: deps.clock.now() + deadlineMs, onRetry };
+        await deps.catalog.prepare(requestState.mentioned, lookUp, indexNameOf(input));
+        const plan = makePlan(deps, request, admitted, requestState);
+        const deadline = deps.clock.now() + deadlineMs;
+        return await execute(deps, plan, {
+          trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain,
         });
       } catch (error) {
         const isNotFound = error instanceof DynamoDbException && error.type === "ResourceNotFoundException";
@@ -116,21 +116,23 @@ async function inTurn(
   }
 }
 
-function makePlan(doors: PipelineDoors, request: RouterRequest, admitted: AdmittedRequest, passage: Passage): Plan {
+function makePlan(
+  deps: PipelineDeps, request: RouterRequest, admitted: AdmittedRequest, requestState: RequestState,
+): Plan {
   const { operation, input } = admitted;
   const findTable = (name: string): TableDefinition | undefined => {
-    const table = doors.catalog.find(name);
-    if (table !== undefined && !passage.planned.includes(table)) passage.planned.push(table);
+    const table = deps.catalog.find(name);
+    if (table !== undefined && !requestState.planned.includes(table)) requestState.planned.push(table);
     return table;
   };
-  const context = { ...doors.parseContext, now: doors.clock.wallNow(), host: request.headers["host"], findTable };
-  const plan = parseBounded(() => operation.parse(input, doors.gate?.authorize(request, admitted, context) ?? context));
-  passage.plan = plan;
-  return doors.disturber?.disturb(request, plan, passage) ?? plan;
+  const context = { ...deps.parseContext, now: deps.clock.wallNow(), host: request.headers["host"], findTable };
+  const plan = parseBounded(() => operation.parse(input, deps.gate?.authorize(request, admitted, context) ?? context));
+  requestState.plan = plan;
+  return deps.responseFaults?.disturb(request, plan, requestState) ?? plan;
 }
 
 /** The map here may be of a table that is being deleted or was; there may be another one under its name. */
-function isMapOld({ catalog }: PipelineDoors, { planned }: Passage): boolean {
+function isMapOld({ catalog }: PipelineDeps, { planned }: RequestState): boolean {
   return planned.some(({ name, tableId }) => {
     const table = catalog.find(name);
     return table?.tableId !== tableId || table.status === "DELETING";
@@ -141,8 +143,8 @@ function isMapOld({ catalog }: PipelineDoors, { planned }: Passage): boolean {
 interface RequestContext extends DispatchContext {
   /** The replicas that answered so far. */
   readonly answeredBy: AnsweringReplica[];
-  readonly hindered: () => void;
-  readonly passage: Passage;
+  readonly onRetry: () => void;
+  readonly requestState: RequestState;
   /** That a table was not found may be for an old map, and there will be a second plan. */
   mayPlanAgain(): boolean;
 }
@@ -152,60 +154,60 @@ function noted(result: DispatchResult, { answeredBy }: RequestContext): Dispatch
   return result;
 }
 
-function execute(doors: PipelineDoors, plan: Plan, context: RequestContext): Promise<string> {
+function execute(deps: PipelineDeps, plan: Plan, context: RequestContext): Promise<string> {
   switch (plan.kind) {
     case "write":
     case "point-read":
       return new Promise<DispatchResult>((done) => {
-        if (plan.kind === "write") doors.dispatcher.write(plan.command, context, done);
-        else doors.dispatcher.read(plan.command, plan.command.position.token, context, done);
+        if (plan.kind === "write") deps.dispatcher.write(plan.command, context, done);
+        else deps.dispatcher.read(plan.command, plan.command.position.token, context, done);
       }).then((result) => plan.reply(outcomeOf(noted(result, context))));
     case "range-read":
-      return executeRange(doors, plan, context);
+      return executeRange(deps, plan, context);
     case "stream-read":
-      return executeStreamRead(doors, plan, context);
+      return executeStreamRead(deps, plan, context);
     case "search":
-      return executeSearch(doors, plan, context, (result) => noted(result, context));
+      return executeSearch(deps, plan, context, (result) => noted(result, context));
     case "batch":
-      return executeBatch(doors, plan, context);
+      return executeBatch(deps, plan, context);
     case "control":
-      return executeControl(doors, plan, context);
+      return executeControl(deps, plan, context);
     case "transact-write":
-      return executeTransactWrite(doors, plan, context);
+      return executeTransactWrite(deps, plan, context);
     case "transact-get":
-      return executeTransactGet(doors, plan, context);
+      return executeTransactGet(deps, plan, context);
     case "transfer":
-      return doors.transfers.carryOut(plan.request).then((outcome) => plan.reply(outcome));
+      return deps.transfers.carryOut(plan.request).then((outcome) => plan.reply(outcome));
   }
 }
 
 async function executeRange(
-  doors: PipelineDoors,
+  deps: PipelineDeps,
   plan: RangeReadPlan,
   context: RequestContext,
 ): Promise<string> {
-  const outcomes = await readPlan(doors, plan, context);
-  context.passage.returned = (outcomes as PageOutcome[]).reduce((sum, { count = 0 }) => sum + count, 0);
+  const outcomes = await readPlan(deps, plan, context);
+  context.requestState.returned = (outcomes as PageOutcome[]).reduce((sum, { count = 0 }) => sum + count, 0);
   return plan.reply(outcomes);
 }
 
-async function executeStreamRead(doors: PipelineDoors, plan: StreamReadPlan, context: RequestContext): Promise<string> {
-  const outcomes = await readPlan(doors, plan, context);
+async function executeStreamRead(deps: PipelineDeps, plan: StreamReadPlan, context: RequestContext): Promise<string> {
+  const outcomes = await readPlan(deps, plan, context);
   const body = plan.reply(outcomes);
   const { records } = outcomes[0] as StreamRecordsOutcome;
-  if (plan.recordsOf !== undefined) doors.metrics.returnedRecords(plan.recordsOf, records);
+  if (plan.recordsOf !== undefined) deps.metrics.returnedRecords(plan.recordsOf, records);
   return body;
 }
 
 function readPlan(
-  { dispatcher }: PipelineDoors, plan: RangeReadPlan | StreamReadPlan, context: RequestContext,
+  { dispatcher }: PipelineDeps, plan: RangeReadPlan | StreamReadPlan, context: RequestContext,
 ): Promise<readonly Outcome[]> {
   return readAlong<typeof plan.command>(plan, (command, done) =>
     dispatcher.read(command, command.token, context, (result) => done(noted(result, context))));
 }
 
 async function executeBatch(
-  doors: PipelineDoors,
+  deps: PipelineDeps,
   plan: BatchPlan,
   context: RequestContext,
 ): Promise<string> {
@@ -214,9 +216,9 @@ async function executeBatch(
       promised<DispatchResult>((done) => {
         if (command.kind === "write") {
           const requestToken = partToken(context.requestToken, place ?? position);
-          doors.dispatcher.write(command, { ...context, requestToken }, done);
+          deps.dispatcher.write(command, { ...context, requestToken }, done);
         } else {
-          doors.dispatcher.read(command, command.position.token, context, done);
+          deps.dispatcher.read(command, command.position.token, context, done);
         }
       }),
     ),
@@ -245,7 +247,7 @@ function partResult(result: DispatchResult): PartResult {
 
 /** Those that throttle know the table; its ARN has region and account, too. */
 function nameThrottledResources(
-  { members }: DynamoDbException, { region, accountId }: PipelineDoors["parseContext"],
+  { members }: DynamoDbException, { region, accountId }: PipelineDeps["parseContext"],
 ): void {
   const account = `arn:aws:dynamodb:${region}:${accountId}:`;
   const reasons = members["ThrottlingReasons"] ?? members["throttlingReasons"];

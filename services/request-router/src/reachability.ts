@@ -28,7 +28,7 @@ export interface Reachability {
   peerUp(name: string): void;
 }
 
-export interface ReachabilityDoors {
+export interface ReachabilityDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly requester: Requester;
@@ -49,8 +49,8 @@ interface Contact {
   silent: boolean;
 }
 
-export function createReachability(doors: ReachabilityDoors): Reachability {
-  const { clock, random, requester } = doors;
+export function createReachability(deps: ReachabilityDeps): Reachability {
+  const { clock, random, requester } = deps;
   const contacts = new Map<string, Contact>();
   let timer: Timer | undefined;
   let running = false;
@@ -63,14 +63,14 @@ export function createReachability(doors: ReachabilityDoors): Reachability {
 
   const ask = (name: string): void => {
     observed.request(name, { ...question, requestToken: empty, body: takeExpiredBody }, askTimeoutMs, (result) => {
-      if (doors.expired === undefined || result.kind !== "response" || result.status !== "ok") return;
-      for (const [table, items] of decodeBody<ExpiredReport>(result.body).expired ?? []) doors.expired(table, items);
+      if (deps.expired === undefined || result.kind !== "response" || result.status !== "ok") return;
+      for (const [table, items] of decodeBody<ExpiredReport>(result.body).expired ?? []) deps.expired(table, items);
     });
   };
 
   const round = (): void => {
     const names = new Set<string>();
-    for (const { name } of doors.nodes()) names.add(name);
+    for (const { name } of deps.nodes()) names.add(name);
     for (const name of contacts.keys()) if (!names.has(name)) contacts.delete(name);
     for (const name of names) ask(name);
     timer = clock.after(askPeriodMs * (0.8 + 0.4 * random.next()), round);
@@ -118,7 +118,7 @@ export function createReachability(doors: ReachabilityDoors): Reachability {
       const since = clock.now() - lateAfterMs;
       const zones = new Set<string>();
       const reached = new Set<string>();
-      for (const { name, zone } of doors.nodes()) {
+      for (const { name, zone } of deps.nodes()) {
         zones.add(zone);
         if ((contacts.get(name)?.heardAt ?? -Infinity) >= since) reached.add(zone);
       }

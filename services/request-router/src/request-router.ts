@@ -2,7 +2,7 @@
 // requests, sends commands to the partitions' replicas and answers as DynamoDB does. The HTTP server in front
 // of `handle` is separate (http-server.ts), so the simulator runs this same code.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
-import type { FunctionDoor } from "@azimuth/consumers/functions/function-door.ts";
+import type { FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Enforcement } from "@azimuth/capacity/enforcement.ts";
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { createAwakeClock } from "@azimuth/foundation/awake-clock.ts";
@@ -17,7 +17,7 @@ import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { createNodeNames } from "@azimuth/cluster/map/node-names.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
-import type { ReadManner } from "@azimuth/operator/read-manner.ts";
+import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { UsageOfOne } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import { createRequester } from "@azimuth/rpc/requests.ts";
@@ -27,27 +27,27 @@ import { createAccess } from "./access/access.ts";
 import type { OwnHosts } from "./access/strict-signatures.ts";
 import { createAuthenticator } from "./authenticate.ts";
 import { TableAdmission } from "./capacity/table-admission.ts";
-import type { CompanionRequest } from "./companions/companion.ts";
-import { createCompanions } from "./companions/companions.ts";
+import type { ServiceRequest } from "./companions/companion.ts";
+import { createAwsServices } from "./companions/companions.ts";
 import { FunctionMappings } from "./consumers/function-mappings.ts";
 import { KinesisDelivery } from "./consumers/kinesis-delivery.ts";
 import { createStreamReaders, type StreamReaders } from "./consumers/stream-readers.ts";
 import { openKinesis } from "./companions/kinesis/open-kinesis.ts";
-import { createDisturber } from "./disturber.ts";
+import { createResponseFaultInjector } from "./response-faults.ts";
 import type { HttpAnswer } from "./http-answer.ts";
 import { MinuteSeries } from "./metrics/minute-series.ts";
 import { RequestMeter } from "./metrics/request-meter.ts";
 import { createPipeline } from "./pipeline.ts";
 import { createReachability, type KnownNode } from "./reachability.ts";
-import { createMannerlyReads } from "./read-manners.ts";
+import { createEventualReads } from "./eventual-reads.ts";
 import { Recorder } from "./record/recorder.ts";
 import { createRouterMetrics } from "./router-metrics.ts";
 import { createTableCatalog } from "./table-catalog.ts";
 import type { RouterRequest } from "./router-request.ts";
 import { Transfers } from "./transfers/transfers.ts";
-import { createTurnstile } from "./turnstile/turnstile.ts";
+import { createLoadShedder } from "./load-shedding/load-shedder.ts";
 
-export interface RequestRouterDoors {
+export interface RequestRouterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -64,7 +64,7 @@ export interface RequestRouterDoors {
   /** What somebody asked to break here; absent: nothing. */
   readonly faults?: ActiveFaults;
   /** What event source mappings can call; absent: nothing. */
-  readonly functions?: FunctionDoor;
+  readonly functions?: FunctionInvoker;
 }
 
 export interface RequestRouterConfig {
@@ -85,7 +85,7 @@ export interface RequestRouterConfig {
   /** True: an SDK's attempts of one call are carried out once, unlike on the service. */
   readonly recognisesRetries?: boolean | undefined;
   /** How old eventually consistent reads may be; "real" when left out. */
-  readonly reads?: ReadManner;
+  readonly reads?: ReadMode;
   /** From which the ages of reads are drawn in the manner "worst". */
   readonly readsSeed?: number | undefined;
   /** What is noted of each request while no operator asks for something else; an outline when left out. */
@@ -98,7 +98,7 @@ export interface RequestRouter {
   isReady(): boolean;
   handle(request: RouterRequest): Promise<HttpAnswer>;
   /** Of another service than DynamoDB; undefined when none here takes it. */
-  handleOther(request: CompanionRequest): Promise<HttpAnswer> | undefined;
+  handleOther(request: ServiceRequest): Promise<HttpAnswer> | undefined;
   map(): ClusterMap;
   readonly recorder: Recorder;
   readonly readers: StreamReaders;
@@ -109,12 +109,12 @@ export interface RequestRouter {
 
 const defaultDeadlineMs = 5000;
 /** How long requests wait for a table that is being created or deleted. When nothing is wrong, that takes less. */
-const tablePatienceMs = 1000;
+const tableWaitMs = 1000;
 const wholeAtFirstMs = 15_000;
 
-export function createRequestRouter(doors: RequestRouterDoors, config: RequestRouterConfig): RequestRouter {
-  const { random, log, transport, faults } = doors;
-  const clock = createAwakeClock(doors.clock);
+export function createRequestRouter(deps: RequestRouterDeps, config: RequestRouterConfig): RequestRouter {
+  const { random, log, transport, faults } = deps;
+  const clock = createAwakeClock(deps.clock);
   const { deadlineMs = defaultDeadlineMs, region, accountId } = config;
   const follower = new MapFollower();
   const knownNodes = (): Iterable<KnownNode> => nodesKnownTo(follower, config.members);
@@ -132,8 +132,8 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
   });
   const { controlClient, syncMap } = connection;
   const refreshMap = (done: () => void): void => connection.refreshMap(done);
-  const patience = { tablePatienceMs: config.noTableWait === true ? 0 : tablePatienceMs };
-  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, ...patience });
+  const timeouts = { tableWaitMs: config.noTableWait === true ? 0 : tableWaitMs };
+  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, ...timeouts });
   const dispatcher = createDispatcher({
     clock, random: random.split("dispatch"), requester, follower, zone: config.zone, isSilent, outOfReach, refreshMap,
   });
@@ -142,34 +142,35 @@ export function createRequestRouter(doors: RequestRouterDoors, config: RequestRo
   const admission = new TableAdmission({
     clock, follower, controlClient, router: config.name, enforcement: config.capacity ?? "count", meter,
   });
-  const reads = createMannerlyReads(
-    { clock, dispatcher, requester, follower, faults }, { manner: config.reads ?? "real", seed: config.readsSeed ?? 1 },
+  const reads = createEventualReads(
+    { clock, dispatcher, requester, follower, faults },
+    { readMode: config.reads ?? "real", seed: config.readsSeed ?? 1 },
   );
-  const recorder = createRecorder(doors.clock, config);
+  const recorder = createRecorder(deps.clock, config);
   const own = {
-    clock, steadyClock: doors.clock, log, random, follower, controlClient, refreshMap, region, accountId, catalog,
+    clock, steadyClock: deps.clock, log, random, follower, controlClient, refreshMap, region, accountId, catalog,
     dispatcher, router: config.name, syncMap,
   };
   const { authentication: enabled, ownHosts } = config;
-  const access = createAccess({ ...doors, ...own, isEnforced: enabled, ownHosts, buckets: doors.buckets });
+  const access = createAccess({ ...deps, ...own, isEnforced: enabled, ownHosts, buckets: deps.buckets });
   const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, patienceMs: deadlineMs });
   const readers = createStreamReaders(own);
   const kinesis = openKinesis({ ...own, series });
   const delivery = new KinesisDelivery({ ...own, readers, kinesis, series });
-  const { archive, metrics, functions, buckets = { open: () => undefined } } = doors;
+  const { archive, metrics, functions, buckets = { open: () => undefined } } = deps;
   const transfers = new Transfers({ ...own, buckets, archive, metrics });
   const mappings = new FunctionMappings({ ...own, readers, series, metrics, functions });
-  const handleOther = createCompanions({
+  const handleOther = createAwsServices({
     ...own, kinesis, authenticate, series, recorder, importErrors: transfers, readers, mappings, access,
   });
   const handle = createPipeline({
-    transfers, recorder, clock, log, syncMap, authenticate, catalog, controlClient, deadlineMs, ...patience,
-    ...(faults === undefined ? {} : { disturber: createDisturber({ faults, clock, random: random.split("answers") }) }),
-    stopwatch: doors.clock, random: random.split("request-tokens"), gate: access.gate,
-    metrics: createRouterMetrics(doors.metrics, routerOperations.keys(), meter),
+    transfers, recorder, clock, log, syncMap, authenticate, catalog, controlClient, deadlineMs, ...timeouts,
+    ...(faults && { responseFaults: createResponseFaultInjector({ faults, clock, random: random.split("answers") }) }),
+    stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate,
+    metrics: createRouterMetrics(deps.metrics, routerOperations.keys(), meter),
     dispatcher: admission.before(reads.dispatcher),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
-    turnstile: createTurnstile({ ...doors, clock }, deadlineMs),
+    loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true,
     parseContext: { region, accountId, tables: () => follower.map().tables },
   });

@@ -5,10 +5,10 @@ import type { BoundCounter, BoundHistogram, Metrics } from "@azimuth/foundation/
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { FailureMetric, OutcomeMeter } from "./metrics/request-meter.ts";
-import type { Passage } from "./record/passage.ts";
+import type { RequestState } from "./record/request-state.ts";
 
 /** What is counted by table. */
-type Passed = Pick<Passage, "planned" | "plan" | "returned">;
+type Passed = Pick<RequestState, "planned" | "plan" | "returned">;
 
 export interface RouterMetrics extends Pick<OutcomeMeter, "returnedRecords"> {
   /** `operation` is as the client wrote it. */

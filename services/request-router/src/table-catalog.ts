@@ -27,16 +27,16 @@ export interface LookUpContext {
   /** By Clock.now: of the request that needs the tables. */
   readonly deadline: number;
   /** Is told that the request waits for its tables first. */
-  readonly hindered?: () => void;
+  readonly onRetry?: () => void;
 }
 
-export interface TableCatalogDoors {
+export interface TableCatalogDeps {
   readonly clock: Clock;
   readonly follower: MapFollower;
   readonly controlClient: ControlClient;
   refreshMap(done: () => void): void;
   /** How long the control plane holds a question for a table to be ready; 0: what is being made is not waited for. */
-  readonly tablePatienceMs: number;
+  readonly tableWaitMs: number;
 }
 
 /** One question to the control plane, which may hold it for a moment until the table is ready. */
@@ -48,8 +48,8 @@ const comesUpWithinMs = 3000;
 const pauseMs = 10;
 const prepared = Promise.resolve();
 
-export function createTableCatalog(doors: TableCatalogDoors): TableCatalog {
-  const { clock, follower, controlClient, tablePatienceMs } = doors;
+export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
+  const { clock, follower, controlClient, tableWaitMs } = deps;
 
   const find = (name: string): TableDefinition | undefined => {
     const table = follower.tableByName(name);
@@ -78,7 +78,7 @@ export function createTableCatalog(doors: TableCatalogDoors): TableCatalog {
 
   /** The table as the control plane knows it now; undefined when there is none. `isNeeded`: an answer must come. */
   const ask = async (name: string, trace: string, isNeeded = false): Promise<TableDefinition | undefined> => {
-    const command = { operation: "DescribeTable", name, patienceMs: tablePatienceMs } as const;
+    const command = { operation: "DescribeTable", name, patienceMs: tableWaitMs } as const;
     const result = await promised<ControlResult>((done) =>
       controlClient.send(command, { trace, deadlineMs: lookUpWithinMs, repeatable: true }, done));
     if (result.status === "ok") return result.outcome.table;
@@ -101,14 +101,14 @@ export function createTableCatalog(doors: TableCatalogDoors): TableCatalog {
         if (isSame) return;
         throw cannotTell("the map that says where its partitions are did not come in time");
       }
-      await promised<void>((done) => doors.refreshMap(() => void clock.after(pauseMs, done)));
+      await promised<void>((done) => deps.refreshMap(() => void clock.after(pauseMs, done)));
     }
   };
 
   const lookUp = async (name: string, context: LookUpContext, indexName?: string): Promise<void> => {
-    const { trace, deadline, hindered } = context;
-    hindered?.();
-    let waitUntil = tablePatienceMs === 0 ? 0 : Math.min(deadline, clock.now() + comesUpWithinMs);
+    const { trace, deadline, onRetry } = context;
+    onRetry?.();
+    let waitUntil = tableWaitMs === 0 ? 0 : Math.min(deadline, clock.now() + comesUpWithinMs);
     for (;;) {
       const table = await ask(name, trace);
       if (table === undefined) return;
@@ -126,7 +126,7 @@ export function createTableCatalog(doors: TableCatalogDoors): TableCatalog {
   const lookForStream = async (arn: string, { trace }: LookUpContext): Promise<void> => {
     if (hasStream(arn)) return;
     const table = await ask(tableNameOf(arn), trace, true);
-    await promised<void>((done) => doors.refreshMap(done));
+    await promised<void>((done) => deps.refreshMap(done));
     if (table !== undefined) await follow(table, undefined);
   };
 

@@ -1,5 +1,5 @@
 // Sends table operations to the control plane, which carries each out once, however often the client or the router
-// repeats it. They wait a moment for a table that is about to be ready (packages/control-plane, patience.ts). The
+// repeats it. They wait a moment for a table that is about to be ready (packages/control-plane, wait-queue.ts). The
 // cluster's own tables, which no client sees, are made here on first use.
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -8,7 +8,7 @@ import type { CreateTableCommand, TableCommand } from "@azimuth/model/table-comm
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
 import { failureOf, pause, promised } from "./outcomes.ts";
-import type { PipelineDoors } from "./pipeline-doors.ts";
+import type { PipelineDeps } from "./pipeline-deps.ts";
 
 /** Operations that change nothing. */
 const reads: ReadonlySet<string> = new Set([
@@ -26,20 +26,20 @@ export function needsCurrentMap(operation: string, input: unknown): boolean {
 }
 
 export async function executeControl(
-  doors: PipelineDoors, { command, followUp, reply }: ControlPlan, context: DispatchContext,
+  deps: PipelineDeps, { command, followUp, reply }: ControlPlan, context: DispatchContext,
 ): Promise<string> {
-  const result = await send(doors, command, context);
+  const result = await send(deps, command, context);
   if (result.status !== "ok") {
     const isKnown = reads.has(command.operation) || !result.mayHaveHappened;
     throw failureOf({ kind: isKnown ? "unavailable" : "unknown", reason: result.reason });
   }
   let { outcome } = result;
-  if (command.operation === "SetResourcePolicy" && outcome.table) await doors.gate?.followPolicies(outcome.table);
+  if (command.operation === "SetResourcePolicy" && outcome.table) await deps.gate?.followPolicies(outcome.table);
   for (let count = 0; count < followUpsMax; count++) {
     const next = followUp?.(outcome);
     if (next === undefined) break;
-    await pause(doors.clock, next.afterMs);
-    const later = await send(doors, next.command, context);
+    await pause(deps.clock, next.afterMs);
+    const later = await send(deps, next.command, context);
     // The command itself has succeeded, whatever happened since.
     if (later.status !== "ok" || later.outcome.refused !== undefined) break;
     outcome = later.outcome;
@@ -48,7 +48,7 @@ export async function executeControl(
 }
 
 function send(
-  { clock, controlClient, tablePatienceMs: patienceMs, parseContext: { region } }: PipelineDoors,
+  { clock, controlClient, tableWaitMs: patienceMs, parseContext: { region } }: PipelineDeps,
   command: TableCommand,
   { trace, deadline, requestToken, firstAttempt }: DispatchContext,
 ): Promise<ControlResult> {
@@ -62,13 +62,13 @@ function send(
   return promised<ControlResult>((done) => controlClient.send({ ...command, patienceMs, region }, options, done));
 }
 
-export type HiddenTableDoors = Pick<PipelineDoors, "catalog" | "clock" | "controlClient">;
+export type HiddenTableDeps = Pick<PipelineDeps, "catalog" | "clock" | "controlClient">;
 
 const lookAgainMs = 20;
 
 /** A table of the cluster's own; makes it if there is none. */
 export async function hiddenTable(
-  { catalog, clock, controlClient }: HiddenTableDoors,
+  { catalog, clock, controlClient }: HiddenTableDeps,
   wanted: Omit<CreateTableCommand, "operation">,
   { trace, deadline }: Pick<DispatchContext, "trace" | "deadline">,
 ): Promise<TableDefinition> {

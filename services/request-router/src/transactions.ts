@@ -10,7 +10,7 @@ import { ledgerKey, ledgerTableName } from "@azimuth/operations/transactions/tra
 import { runTransaction, type DeliveryResult } from "@azimuth/partition/transactions/transaction-coordinator.ts";
 import { readTransaction } from "@azimuth/partition/transactions/transaction-reader.ts";
 import { failureOf, promised } from "./outcomes.ts";
-import type { PipelineDoors } from "./pipeline-doors.ts";
+import type { PipelineDeps } from "./pipeline-deps.ts";
 import { hiddenTable } from "./table-requests.ts";
 
 const idBytes = 16;
@@ -28,19 +28,19 @@ const ledgerDefinition: NewTable = {
 };
 
 export async function executeTransactWrite(
-  doors: PipelineDoors,
+  deps: PipelineDeps,
   plan: TransactWritePlan,
   context: DispatchContext,
 ): Promise<string> {
-  const { clock, random } = doors;
+  const { clock, random } = deps;
   const { trace, deadline } = context;
-  const { tableId: ledger } = await hiddenTable(doors, { definition: ledgerDefinition }, { trace, deadline });
-  const deliver = (command: Parameters<typeof doors.dispatcher.write>[0], until: number): Promise<DeliveryResult> =>
+  const { tableId: ledger } = await hiddenTable(deps, { definition: ledgerDefinition }, { trace, deadline });
+  const deliver = (command: Parameters<typeof deps.dispatcher.write>[0], until: number): Promise<DeliveryResult> =>
     promised<DispatchResult>((done) =>
-      doors.dispatcher.write(command, { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 }, done));
-  const wasDeleted = (tableId: number): boolean => doors.catalog.wasDeleted(tableId);
+      deps.dispatcher.write(command, { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 }, done));
+  const wasDeleted = (tableId: number): boolean => deps.catalog.wasDeleted(tableId);
   const result = await runTransaction({ clock, random, deliver, wasDeleted }, {
-    id: idOf(doors, plan, context), payloadHash: plan.payloadHash, parts: plan.parts, ledger, deadline,
+    id: idOf(deps, plan, context), payloadHash: plan.payloadHash, parts: plan.parts, ledger, deadline,
     attempt: { call: toHex(context.requestToken), number: context.firstAttempt },
   });
   switch (result.kind) {
@@ -54,15 +54,15 @@ export async function executeTransactWrite(
 }
 
 export async function executeTransactGet(
-  doors: PipelineDoors,
+  deps: PipelineDeps,
   plan: TransactGetPlan,
   context: DispatchContext,
 ): Promise<string> {
-  const { clock, random } = doors;
+  const { clock, random } = deps;
   const read = (command: TransactGetPlan["parts"][number], until: number): Promise<DeliveryResult> =>
     promised<DispatchResult>((done) => {
       const step = { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 };
-      doors.dispatcher.read(command, command.position.token, step, done);
+      deps.dispatcher.read(command, command.position.token, step, done);
     });
   const result = await readTransaction({ clock, random, read }, plan.parts, context.deadline);
   switch (result.kind) {
@@ -76,8 +76,8 @@ export async function executeTransactGet(
 }
 
 /** Of all requests of one client token; without one, of all attempts of one request. */
-function idOf(doors: PipelineDoors, { clientToken }: TransactWritePlan, { requestToken }: DispatchContext): Uint8Array {
+function idOf(deps: PipelineDeps, { clientToken }: TransactWritePlan, { requestToken }: DispatchContext): Uint8Array {
   if (clientToken === undefined) return requestToken;
-  const digest = hash("sha256", `${doors.parseContext.accountId}\n${clientToken}`, "buffer");
+  const digest = hash("sha256", `${deps.parseContext.accountId}\n${clientToken}`, "buffer");
   return Uint8Array.from(digest.subarray(0, idBytes));
 }

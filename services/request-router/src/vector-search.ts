@@ -7,7 +7,7 @@ import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { SearchPlan } from "@azimuth/operations/plan.ts";
 import { firstToken, lastToken, nextToken } from "@azimuth/placement/token.ts";
 import { outcomeOf, promised } from "./outcomes.ts";
-import type { PipelineDoors } from "./pipeline-doors.ts";
+import type { PipelineDeps } from "./pipeline-deps.ts";
 
 type Range = Pick<PartitionRecord, "firstToken" | "lastToken">;
 
@@ -15,7 +15,7 @@ const everything: Range = { firstToken, lastToken };
 const noKey = new Uint8Array(0);
 
 export async function executeSearch(
-  { dispatcher, partitionsOf }: Pick<PipelineDoors, "dispatcher" | "partitionsOf">,
+  { dispatcher, partitionsOf }: Pick<PipelineDeps, "dispatcher" | "partitionsOf">,
   { command, isEverywhere, reply }: SearchPlan,
   context: DispatchContext,
   noted: (result: DispatchResult) => DispatchResult,

@@ -5,7 +5,7 @@ import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseAlarm } from "../src/companions/cloudwatch/alarm-settings.ts";
-import { Alarms, type AlarmDoors } from "../src/companions/cloudwatch/alarms.ts";
+import { Alarms, type AlarmDeps } from "../src/companions/cloudwatch/alarms.ts";
 import type { Members } from "../src/companions/cloudwatch/input.ts";
 import { judgeAlarm } from "../src/companions/cloudwatch/judge-alarm.ts";
 import type { Attributes } from "@azimuth/consumers/kept-items.ts";
@@ -90,7 +90,7 @@ test("what cannot be watched is refused", () => {
 
 /** The table $metrics, with the two conditions that alarms set. */
 class KeptItems {
-  table: AlarmDoors["table"]["table"];
+  table: AlarmDeps["table"]["table"];
   readonly #items = new Map<string, Attributes>();
 
   async make(): Promise<void> {
@@ -128,8 +128,8 @@ function alarmBench(...values: readonly number[]) {
       return metricsOf(values, clock.wallNow()).minutes(first, last);
     },
   };
-  const doors = { clock, log: silentLogger, metrics, table, region: "eu-west-1", accountId: "1" };
-  return { clock, alarms: new Alarms(doors), other: new Alarms(doors), judged: () => judged };
+  const deps = { clock, log: silentLogger, metrics, table, region: "eu-west-1", accountId: "1" };
+  return { clock, alarms: new Alarms(deps), other: new Alarms(deps), judged: () => judged };
 }
 
 const listIn = (answer: object): readonly Record<string, unknown>[] => Object.values(answer).findLast(Array.isArray) as never;

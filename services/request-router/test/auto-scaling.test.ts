@@ -9,7 +9,7 @@ import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { isSameTarget, type ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { createAutoScaling } from "../src/companions/auto-scaling.ts";
-import { answerCompanion, type CompanionRequest } from "../src/companions/companion.ts";
+import { answerService, type ServiceRequest } from "../src/companions/companion.ts";
 
 interface Answer {
   readonly status: number;
@@ -34,7 +34,7 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
   });
   let orders = { tableId: 7, name: "Orders", scaling, indexes: [{ name: "ByDate", kind: "global" }] } as unknown as TableDefinition;
   publish(orders);
-  const companion = createAutoScaling({
+  const awsService = createAutoScaling({
     clock: new ManualClock(), random: createSeededRandom("scaling"), follower, region: "eu-west-1", accountId: "123456789012",
     syncMap: async () => true,
     controlClient: {
@@ -52,13 +52,13 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
       },
     },
   });
-  const authenticate = (_request: CompanionRequest, service: string): void =>
+  const authenticate = (_request: ServiceRequest, service: string): void =>
     assert.equal(service, "application-autoscaling");
-  const doors = { companions: [companion], authenticate };
+  const deps = { awsServices: [awsService], authenticate };
   return async (operation: string, input: object | string): Promise<Answer> => {
     const body = Buffer.from(typeof input === "string" ? input : JSON.stringify({ ServiceNamespace: "dynamodb", ...input }));
     const headers = { "x-amz-target": `AnyScaleFrontendService.${operation}` };
-    const answer = await answerCompanion({ ...doors, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", headers, body });
+    const answer = await answerService({ ...deps, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", headers, body });
     return { status: answer?.status, ...JSON.parse(String(answer?.body)) } as Answer;
   };
 }

@@ -101,12 +101,12 @@ test("BatchGetItem returns each item or hands its key back, with all that the re
     for (const [at, { table, key }] of parts.entries()) {
       if (isThere[at]) await nodes.call("PutItem", { TableName: table, Item: { ...key, v: { S: "old" } } });
     }
-    const manners: Readonly<Record<string, Json>> = {
+    const readModes: Readonly<Record<string, Json>> = {
       users: { ConsistentRead: random.chance(0.5) },
       events: { ProjectionExpression: "#f, seq, v", ExpressionAttributeNames: { "#f": "feed" } },
     };
     const ask = (some: readonly Part[]): Json => Object.fromEntries(
-      Object.entries(byTable(some, ({ key }) => key)).map(([table, Keys]) => [table, { ...manners[table], Keys }]));
+      Object.entries(byTable(some, ({ key }) => key)).map(([table, Keys]) => [table, { ...readModes[table], Keys }]));
     const fates = drawFates(random, parts, failures);
     bring(nodes, parts, fates);
     const reply = await nodes.call("BatchGetItem", { RequestItems: ask(parts) });

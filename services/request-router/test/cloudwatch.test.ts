@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { InsightDoors } from "../src/companions/cloudwatch/insight-rules.ts";
+import type { InsightDeps } from "../src/companions/cloudwatch/insight-rules.ts";
 import type { KeyUse } from "../src/record/recorder.ts";
 import { test } from "node:test";
 import { cbor, dateToTag } from "@smithy/core/cbor";
@@ -15,7 +15,7 @@ import { createCloudWatch } from "../src/companions/cloudwatch/cloudwatch.ts";
 import * as members from "../src/companions/cloudwatch/input.ts";
 import { pageOf } from "../src/companions/cloudwatch/metric-data.ts";
 import { checkedStatistic, periodOf } from "../src/companions/cloudwatch/points.ts";
-import { answerCompanion, type CompanionRequest } from "../src/companions/companion.ts";
+import { answerService, type ServiceRequest } from "../src/companions/companion.ts";
 import { minuteAt, type Minute } from "../src/metrics/minute-series.ts";
 import type { Sample } from "../src/metrics/samples.ts";
 
@@ -43,18 +43,18 @@ const use = (key: string, minute: number, isThrottled = false): KeyUse => ({ key
 /** Of 120 keys, in another hour. */
 const manyUses = Array.from({ length: 120 }, (_, number) => use(`key-${number}`, 600));
 const others = { StartTime: start / 1000 + 36_000, EndTime: start / 1000 + 36_600 };
-const insights: InsightDoors = {
+const insights: InsightDeps = {
   follower: { map: () => ({ tables: [table] }) as unknown as ClusterMap },
   recorder: { keyUses: () => [use("a", 0), use("b", 0), use("b", 0, true), use("b", 1), use("a", 99), ...manyUses] },
 };
 
-function send(request: Pick<CompanionRequest, "headers" | "body"> & { readonly path?: string }) {
+function send(request: Pick<ServiceRequest, "headers" | "body"> & { readonly path?: string }) {
   const metrics = {
     minutes: async (from: number, to: number) => new Map([...minutes].filter(([at]) => at >= from && at <= to)),
   };
-  const authenticate = (_request: CompanionRequest, service: string): void => assert.equal(service, "monitoring");
-  const doors = { companions: [createCloudWatch({ clock, metrics, alarms: {} as Alarms, insights })], authenticate };
-  return answerCompanion({ ...doors, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", ...request });
+  const authenticate = (_request: ServiceRequest, service: string): void => assert.equal(service, "monitoring");
+  const deps = { awsServices: [createCloudWatch({ clock, metrics, alarms: {} as Alarms, insights })], authenticate };
+  return answerService({ ...deps, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", ...request });
 }
 
 async function sendForm(form: Readonly<Record<string, string>>): Promise<string> {

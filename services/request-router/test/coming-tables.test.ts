@@ -23,7 +23,7 @@ function users(status: TableDefinition["status"], indexStatus: IndexStatus): Tab
 }
 
 /** The control plane has these one after the other; each question that it holds takes as long as it has patience. */
-async function prepare(states: readonly TableDefinition[], tablePatienceMs: number, indexName?: string) {
+async function prepare(states: readonly TableDefinition[], tableWaitMs: number, indexName?: string) {
   const follower = new MapFollower();
   let now = 0;
   let questions = 0;
@@ -44,7 +44,7 @@ async function prepare(states: readonly TableDefinition[], tablePatienceMs: numb
     done();
   };
   const clock = { now: () => now, after: (_delay: number, run: () => void) => run() } as unknown as Clock;
-  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tablePatienceMs });
+  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tableWaitMs });
   await catalog.prepare(["users"], { trace: "t", deadline: 5000 }, indexName);
   return { table: catalog.find("users"), questions, now };
 }

@@ -15,7 +15,7 @@ import {
   decideLedger, ledgerTableName, type LedgerCommand, type LedgerRecord,
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { createPipeline } from "../src/pipeline.ts";
-import type { PipelineDoors } from "../src/pipeline-doors.ts";
+import type { PipelineDeps } from "../src/pipeline-deps.ts";
 import type { RouterRequest } from "../src/router-request.ts";
 
 /** What becomes of a command. A lost write may have been done or not. */
@@ -53,7 +53,7 @@ export class FatedNodes {
   #now = 0;
   #rangesRead = 0;
 
-  constructor(random: Random, others: Partial<PipelineDoors> = {}) {
+  constructor(random: Random, others: Partial<PipelineDeps> = {}) {
     this.#random = random;
     const dispatcher: Dispatcher = {
       write: (command, { requestToken, firstAttempt: attempt }, done) => {
@@ -79,10 +79,10 @@ export class FatedNodes {
       clock, stopwatch: clock, random, dispatcher, log: silentLogger, metrics: { succeeded() {}, failed() {} },
       authenticate: () => ({ accessKeyId: "AKIA" }),
       catalog: { find: (name: string) => definitions.find((each) => each.name === name), prepare: async () => {}, wasDeleted: () => false },
-      controlClient: {}, turnstile: { enter: async () => ({ hindered() {}, end() {} }) },
-      parseContext: { region: "us-east-1", accountId: "000000000000" }, deadlineMs: 5000, tablePatienceMs: 0, recognisesRetries: true,
+      controlClient: {}, loadShedder: { enter: async () => ({ onRetry() {}, end() {} }) },
+      parseContext: { region: "us-east-1", accountId: "000000000000" }, deadlineMs: 5000, tableWaitMs: 0, recognisesRetries: true,
       ...others,
-    } as unknown as PipelineDoors);
+    } as unknown as PipelineDeps);
   }
 
   async call(operation: string, document: object, headers: Record<string, string> = {}): Promise<Reply> {

@@ -8,7 +8,7 @@ import type { CreateTableCommand } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, RangeReadOperation, WriteCommand, WriteOperation } from "@azimuth/operations/operation.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
-import type { HiddenItemsDoors } from "../src/companions/hidden-items.ts";
+import type { HiddenItemsDeps } from "../src/companions/hidden-items.ts";
 
 export class HiddenNodes {
   readonly clock = new ManualClock();
@@ -20,7 +20,7 @@ export class HiddenNodes {
   fateOf: (command: WriteCommand) => "done" | "lost" = () => "done";
 
   /** For a router of its own. */
-  doors(): HiddenItemsDoors {
+  deps(): HiddenItemsDeps {
     const dispatcher = {
       write: (command, _context, done) => this.#later(() => {
         const outcome = this.#decide(command);
@@ -49,7 +49,7 @@ export class HiddenNodes {
       clock: this.clock, random: this.random, dispatcher, controlClient,
       catalog: { find: (name: string) => this.#tables.get(name), prepare: async () => {} },
       parseContext: { region: "eu-west-1", accountId: "000000000001" },
-    } as unknown as HiddenItemsDoors;
+    } as unknown as HiddenItemsDeps;
   }
 
   #decide(command: WriteCommand): Outcome {

@@ -7,11 +7,11 @@ import { test } from "node:test";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, withServer } from "./http-client.ts";
 
-const patience = { timeout: 20_000 };
+const timeouts = { timeout: 20_000 };
 const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
 const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
-test("what is no HTTP is refused at once, while the client waits", patience, async () => {
+test("what is no HTTP is refused at once, while the client waits", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const refused = [
       // The first bytes of TLS, from a client that was given https://.
@@ -30,7 +30,7 @@ test("what is no HTTP is refused at once, while the client waits", patience, asy
   });
 });
 
-test("too many headers are refused", patience, async () => {
+test("too many headers are refused", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send(`${get}${"a:\r\n".repeat(1000)}\r\n`);
     await client.closed;
@@ -39,7 +39,7 @@ test("too many headers are refused", patience, async () => {
   });
 });
 
-test("chunks may have extensions and trailers, but not without end", patience, async () => {
+test("chunks may have extensions and trailers, but not without end", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const chunked = { "Content-Length": "", "Transfer-Encoding": "chunked" };
     const client = connect().send(post('2;a=1;b="c d"\r\n{}\r\n0\r\nChecksum: 1\r\n\r\n', chunked));
@@ -56,7 +56,7 @@ test("chunks may have extensions and trailers, but not without end", patience, a
   });
 });
 
-test("a HEAD is answered like a GET, without the body", patience, async () => {
+test("a HEAD is answered like a GET, without the body", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send("HEAD / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     await client.until(/\r\n\r\n/);
@@ -66,7 +66,7 @@ test("a HEAD is answered like a GET, without the body", patience, async () => {
   });
 });
 
-test("a client is told to go on when the answers before it are sent, and not if it has gone on", patience, async () => {
+test("a client is told to go on when the answers before it are sent, and not if it has gone on", timeouts, async () => {
   const waiting: Respond[] = [];
   await withServer({ handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const [head] = post("{}", { Expect: "100-continue" }).split("{}") as [string];
@@ -83,7 +83,7 @@ test("a client is told to go on when the answers before it are sent, and not if 
   });
 });
 
-test("a client that expects anything else is refused", patience, async () => {
+test("a client that expects anything else is refused", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("{}", { Expect: "miracles" }));
     await client.closed;
@@ -92,7 +92,7 @@ test("a client that expects anything else is refused", patience, async () => {
   });
 });
 
-test("nothing behind a request that is to be the last is read", patience, async () => {
+test("nothing behind a request that is to be the last is read", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("last", { Connection: "close" }) + post("more"));
     await client.closed;
@@ -101,7 +101,7 @@ test("nothing behind a request that is to be the last is read", patience, async 
   });
 });
 
-test("a client that ends its side in the middle of a request is told so", patience, async () => {
+test("a client that ends its side in the middle of a request is told so", timeouts, async () => {
   await withServer({}, async ({ connect, server }) => {
     const client = connect().send(get);
     client.socket.end();
@@ -111,7 +111,7 @@ test("a client that ends its side in the middle of a request is told so", patien
   });
 });
 
-test("no more is read from a client that does not read its answers", patience, async () => {
+test("no more is read from a client that does not read its answers", timeouts, async () => {
   const body = Buffer.alloc(30 << 20, "x");
   await withServer({ handle: (_request, respond) => respond({ status: 200, body }) }, async ({ connect, handled, port }) => {
     const client = netConnect(port, "127.0.0.1");
@@ -129,7 +129,7 @@ test("no more is read from a client that does not read its answers", patience, a
   });
 });
 
-test("an idle connection is closed in its time, and one that waits for its answer is not", patience, async () => {
+test("an idle connection is closed in its time, and one that waits for its answer is not", timeouts, async () => {
   const waiting: Respond[] = [];
   await withServer({ limits: { keepAliveMs: 50 }, handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const busy = connect().send(post("{}"));
@@ -141,7 +141,7 @@ test("an idle connection is closed in its time, and one that waits for its answe
   });
 });
 
-test("a client that goes on sending after its last answer is cut off", patience, async () => {
+test("a client that goes on sending after its last answer is cut off", timeouts, async () => {
   const limits = { bodyBytesMax: 10, discardedBytesMax: 10, lingerMs: 50 };
   await withServer({ limits }, async ({ connect, server }) => {
     const client = connect();

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { crc32, gunzipSync, inflateSync } from "node:zlib";
 import { post, type RawClient, withServer } from "./http-client.ts";
 
-const patience = { timeout: 20_000 };
+const timeouts = { timeout: 20_000 };
 const exposed = "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date,smithy-protocol";
 
 /** The headers that concern other origins. */
@@ -13,7 +13,7 @@ async function corsOf(client: RawClient): Promise<readonly [number, Readonly<Rec
   return [status, Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith("access-control-")))];
 }
 
-test("every answer to a page names any origin, and others name none", patience, async () => {
+test("every answer to a page names any origin, and others name none", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
@@ -28,7 +28,7 @@ test("every answer to a page names any origin, and others name none", patience, 
   });
 });
 
-test("a preflight is granted what it asks for", patience, async () => {
+test("a preflight is granted what it asks for", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const ask = (lines: string): RawClient => client.send(`OPTIONS / HTTP/1.1\r\nHost: localhost\r\n${lines}\r\n`);
@@ -45,7 +45,7 @@ test("a preflight is granted what it asks for", patience, async () => {
   });
 });
 
-test("a long answer is compressed for who accepts that, and its checksum is of what is sent", patience, async () => {
+test("a long answer is compressed for who accepts that, and its checksum is of what is sent", timeouts, async () => {
   const body = `{"Item":{"a":{"S":"${"ü".repeat(3000)}"}}}`;
   const handle = (request: { body: Buffer }, respond: (answer: { status: number; body: string }) => void): void =>
     respond({ status: 200, body: request.body.toString() });
@@ -70,7 +70,7 @@ test("a long answer is compressed for who accepts that, and its checksum is of w
   });
 });
 
-test("header names in any case, folded values and headers that come twice are understood", patience, async () => {
+test("header names in any case, folded values and headers that come twice are understood", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const head = "POST / HTTP/1.1\r\nhOsT: localhost\r\nCONTENT-TYPE: application/x-amz-json-1.0\r\n";
     const target = "x-AMZ-target: DynamoDB_20120810.GetItem\r\nContent-Length: 2\r\n";
@@ -83,7 +83,7 @@ test("header names in any case, folded values and headers that come twice are un
   });
 });
 
-test("a request line with the whole URL, as to a proxy, is that of its path", patience, async () => {
+test("a request line with the whole URL, as to a proxy, is that of its path", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     for (const url of ["http://localhost:8000/?a=1", "HTTP://localhost", "http://localhost?b"]) {
@@ -93,7 +93,7 @@ test("a request line with the whole URL, as to a proxy, is that of its path", pa
   });
 });
 
-test("HTTP/1.0 is answered and its connection closed, unless it asks to keep it", patience, async () => {
+test("HTTP/1.0 is answered and its connection closed, unless it asks to keep it", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send(post("{}", {}, "POST / HTTP/1.0"));
     await client.closed;
@@ -106,7 +106,7 @@ test("HTTP/1.0 is answered and its connection closed, unless it asks to keep it"
   });
 });
 
-test("without a target, a body that is no JSON is the first fault", patience, async () => {
+test("without a target, a body that is no JSON is the first fault", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const typeOf = async (body: string) => {

@@ -9,7 +9,7 @@ import { measureBody } from "@azimuth/request-router/crc32.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, withServer } from "./http-client.ts";
 
-const patience = { timeout: 20_000 };
+const timeouts = { timeout: 20_000 };
 
 test("the checksum is the CRC-32 of zlib and DynamoDB", () => {
   assert.deepEqual(measureBody("123456789"), { bytes: 9, crc32: 0xcbf43926 });
@@ -21,7 +21,7 @@ test("the checksum is the CRC-32 of zlib and DynamoDB", () => {
   }
 });
 
-test("a request is handed on whole and its answer has DynamoDB's headers", patience, async () => {
+test("a request is handed on whole and its answer has DynamoDB's headers", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const { status, headers, body } = await connect().send(post('{"a":"ü"}', {}, "POST /?x=1 HTTP/1.1")).response();
     assert.deepEqual([status, body], [200, '{"a":"ü"}']);
@@ -44,7 +44,7 @@ test("a request is handed on whole and its answer has DynamoDB's headers", patie
   });
 });
 
-test("an answer says which replica it comes from", patience, async () => {
+test("an answer says which replica it comes from", timeouts, async () => {
   const replicas = "node-1; partition=2; replica=4097; role=leader";
   await withServer({ handle: (_, respond) => respond({ status: 200, body: "{}", replicas }) }, async ({ connect }) => {
     const { headers } = await connect().send(post("{}")).response();
@@ -52,7 +52,7 @@ test("an answer says which replica it comes from", patience, async () => {
   });
 });
 
-test("an answer that is to be lost breaks the connection, and the server goes on", patience, async () => {
+test("an answer that is to be lost breaks the connection, and the server goes on", timeouts, async () => {
   const handle = ({ body }: { readonly body: Buffer }, respond: Respond): void =>
     respond({ status: String(body) === "lost" ? 0 : 200, body });
   await withServer({ handle }, async ({ connect }) => {
@@ -62,7 +62,7 @@ test("an answer that is to be lost breaks the connection, and the server goes on
   });
 });
 
-test("every request has an id of its own", patience, async () => {
+test("every request has an id of its own", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("{}") + post("{}"));
     await client.response();
@@ -71,7 +71,7 @@ test("every request has an id of its own", patience, async () => {
   });
 });
 
-test("a request keeps its body while later ones are read", patience, async () => {
+test("a request keeps its body while later ones are read", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const bodies = ['{"a":1}', '{"b":2}', '{"c":3}'];
     const client = connect();
@@ -80,7 +80,7 @@ test("a request keeps its body while later ones are read", patience, async () =>
   });
 });
 
-test("a body in many pieces, and one without a length, arrive whole", patience, async () => {
+test("a body in many pieces, and one without a length, arrive whole", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const body = "x".repeat(3_000_000);
@@ -92,7 +92,7 @@ test("a body in many pieces, and one without a length, arrive whole", patience, 
   });
 });
 
-test("a client that asks whether to continue is told so", patience, async () => {
+test("a client that asks whether to continue is told so", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const [head, body] = post("{}", { Expect: "100-continue" }).split("\r\n\r\n") as [string, string];
@@ -103,7 +103,7 @@ test("a client that asks whether to continue is told so", patience, async () => 
   });
 });
 
-test("a GET is answered as healthy, in DynamoDB's words", patience, async () => {
+test("a GET is answered as healthy, in DynamoDB's words", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const get = async (path: string) => {
@@ -117,7 +117,7 @@ test("a GET is answered as healthy, in DynamoDB's words", patience, async () => 
   });
 });
 
-test("/health follows the service, and other paths may be served", patience, async () => {
+test("/health follows the service, and other paths may be served", timeouts, async () => {
   let healthy = true;
   const options = {
     isHealthy: () => healthy,
@@ -138,7 +138,7 @@ test("/health follows the service, and other paths may be served", patience, asy
   });
 });
 
-test("a target that is missing, malformed or of another service is an unknown operation", patience, async () => {
+test("a target that is missing, malformed or of another service is an unknown operation", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     for (const target of ["", "GetItem", "DynamoDB_20111205.GetItem", "Kinesis_20131202.PutRecord", "DynamoDB_20120810."]) {
@@ -151,7 +151,7 @@ test("a target that is missing, malformed or of another service is an unknown op
   });
 });
 
-test("another method or content type is not DynamoDB's protocol", patience, async () => {
+test("another method or content type is not DynamoDB's protocol", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const requests = [
@@ -170,7 +170,7 @@ test("another method or content type is not DynamoDB's protocol", patience, asyn
   });
 });
 
-test("a request in plain JSON is answered in plain JSON", patience, async () => {
+test("a request in plain JSON is answered in plain JSON", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const request = post("{}", { "Content-Type": "application/json; charset=utf-8" });
     assert.equal((await connect().send(request).response()).headers["content-type"], "application/json");
@@ -179,7 +179,7 @@ test("a request in plain JSON is answered in plain JSON", patience, async () => 
 
 const hasIpv6 = Object.values(networkInterfaces()).some((each) => each?.some(({ address }) => address === "::1"));
 
-test("localhost is both loopback addresses, and an IPv6 address is one like others", { ...patience, skip: !hasIpv6 }, async () => {
+test("localhost is both loopback addresses, and an IPv6 address is one like others", { ...timeouts, skip: !hasIpv6 }, async () => {
   const reached = async (host: string): Promise<readonly string[]> => {
     const found: string[] = [];
     await withServer({ host }, async ({ connect }) => {
@@ -195,7 +195,7 @@ test("localhost is both loopback addresses, and an IPv6 address is one like othe
   assert.deepEqual(await reached("::1"), ["::1"]);
 });
 
-test("localhost is served at one address where another program has the port at the other", { ...patience, skip: !hasIpv6 }, async () => {
+test("localhost is served at one address where another program has the port at the other", { ...timeouts, skip: !hasIpv6 }, async () => {
   const other = createServer().listen(0, "::1");
   await once(other, "listening");
   const { port } = other.address() as AddressInfo;
@@ -205,7 +205,7 @@ test("localhost is served at one address where another program has the port at t
   other.close();
 });
 
-test("requests sent without waiting are answered in their order", patience, async () => {
+test("requests sent without waiting are answered in their order", timeouts, async () => {
   const waiting: Respond[] = [];
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
@@ -218,7 +218,7 @@ test("requests sent without waiting are answered in their order", patience, asyn
   });
 });
 
-test("draining answers what is under way, closes idle connections and accepts no more", patience, async () => {
+test("draining answers what is under way, closes idle connections and accepts no more", timeouts, async () => {
   const waiting: Respond[] = [];
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
@@ -240,7 +240,7 @@ test("draining answers what is under way, closes idle connections and accepts no
   });
 });
 
-test("draining does not wait for ever", patience, async () => {
+test("draining does not wait for ever", timeouts, async () => {
   await withServer({ handle() {}, limits: { drainMs: 30 } }, async ({ connect, server, handled }) => {
     const client = connect().send(post("{}"));
     while (handled.length < 1) await new Promise(setImmediate);

@@ -8,7 +8,7 @@ import { KinesisClient, ListStreamsCommand } from "@aws-sdk/client-kinesis";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { withServer } from "./http-client.ts";
 
-const patience = { timeout: 20_000 };
+const timeouts = { timeout: 20_000 };
 
 interface Received {
   readonly status: number;
@@ -29,7 +29,7 @@ async function post(session: ClientHttp2Session, body: string | Buffer, more = {
   return { status: Number(headers[":status"]), type: String(headers["content-type"]), body: text };
 }
 
-test("requests of one connection are answered as they are ready, each with its own answer", patience, async () => {
+test("requests of one connection are answered as they are ready, each with its own answer", timeouts, async () => {
   const waiting: { readonly body: string; readonly respond: Respond }[] = [];
   const handle = ({ body, headers }: { body: Buffer; headers: object }, respond: Respond): void => {
     assert.match(String((headers as { host: string }).host), /^127\.0\.0\.1:\d+$/, "what is signed as the host");
@@ -45,7 +45,7 @@ test("requests of one connection are answered as they are ready, each with its o
   });
 });
 
-test("a body that is too long is refused, and a quiet connection ends", patience, async () => {
+test("a body that is too long is refused, and a quiet connection ends", timeouts, async () => {
   await withServer({ limits: { bodyBytesMax: 100_000, keepAliveMs: 100 } }, async ({ port, handled }) => {
     const session = connect(`http://127.0.0.1:${port}`);
     session.on("error", () => {});
@@ -56,7 +56,7 @@ test("a body that is too long is refused, and a quiet connection ends", patience
   });
 });
 
-test("headers that are too long are refused in the first request, which comes before the settings", patience, async () => {
+test("headers that are too long are refused in the first request, which comes before the settings", timeouts, async () => {
   await withServer({}, async ({ port, handled }) => {
     const session = connect(`http://127.0.0.1:${port}`);
     assert.equal((await post(session, "{}", { "x-long": "a".repeat(17_000) })).status, 431);
@@ -66,7 +66,7 @@ test("headers that are too long are refused in the first request, which comes be
   });
 });
 
-test("the SDK's client of Kinesis works as it is", patience, async () => {
+test("the SDK's client of Kinesis works as it is", timeouts, async () => {
   const handleOther = ({ headers }: { headers: Readonly<Record<string, string | undefined>> }, respond: Respond): boolean => {
     respond({ status: 200, body: JSON.stringify({ StreamNames: [headers["x-amz-target"]], HasMoreStreams: false }) });
     return true;
@@ -79,7 +79,7 @@ test("the SDK's client of Kinesis works as it is", patience, async () => {
   });
 });
 
-test("a client that begins and says no more is let go, at once when it leaves", patience, async () => {
+test("a client that begins and says no more is let go, at once when it leaves", timeouts, async () => {
   const limits = { headersTimeoutMs: 200, timeoutCheckMs: 50 };
   await withServer({ limits }, async ({ port, server }) => {
     const [waits, leaves] = await Promise.all(["PRI * HTTP/2.0\r\n", "PRI * HTTP/2.0\r\n\r\n"].map(async (beginning) => {
@@ -98,7 +98,7 @@ test("a client that begins and says no more is let go, at once when it leaves", 
   });
 });
 
-test("a request is served while 24 MB of responses wait for the client", patience, async () => {
+test("a request is served while 24 MB of responses wait for the client", timeouts, async () => {
   const long = Buffer.alloc(4 << 20, "a");
   await withServer({ handle: (_request, respond) => respond({ status: 200, body: long }) }, async ({ port }) => {
     const session = connect(`http://127.0.0.1:${port}`);
@@ -114,7 +114,7 @@ test("a request is served while 24 MB of responses wait for the client", patienc
   });
 });
 
-test("an idle connection ends with GOAWAY, after its time and when the server drains", patience, async () => {
+test("an idle connection ends with GOAWAY, after its time and when the server drains", timeouts, async () => {
   for (const keepAliveMs of [100, 60_000]) {
     await withServer({ limits: { keepAliveMs } }, async ({ port, server }) => {
       const session = connect(`http://127.0.0.1:${port}`);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cbor } from "@smithy/core/cbor";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
-import { answerCompanion } from "../src/companions/companion.ts";
+import { answerService } from "../src/companions/companion.ts";
 import { createKinesis } from "../src/companions/kinesis/kinesis.ts";
 import { openKinesis } from "../src/companions/kinesis/open-kinesis.ts";
 import { HiddenNodes } from "./hidden-nodes.ts";
@@ -53,14 +53,14 @@ function bench() {
   const router = () => {
     const onClose: ((minute: number) => void)[] = [];
     const service = openKinesis({
-      ...nodes.doors(), log: silentLogger, series: { onClose: (listener) => void onClose.push(listener) },
+      ...nodes.deps(), log: silentLogger, series: { onClose: (listener) => void onClose.push(listener) },
       region: "eu-west-1", accountId: "000000000001",
     });
-    const companions = [createKinesis(service)];
+    const awsServices = [createKinesis(service)];
     const authenticate = (_request: unknown, signedFor: string): void => assert.equal(signedFor, "kinesis");
     const send = async (path: string, headers: Record<string, string>, body: Buffer) => {
-      const doors = { companions, authenticate, log: silentLogger };
-      const answer = await answerCompanion(doors, { id: "1", method: "POST", path, query: "", headers, body });
+      const deps = { awsServices, authenticate, log: silentLogger };
+      const answer = await answerService(deps, { id: "1", method: "POST", path, query: "", headers, body });
       assert.ok(answer !== undefined, "the request is for Kinesis");
       return answer;
     };

@@ -7,7 +7,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
 import { decideLedger, type LedgerCommand, type LedgerRecord } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { createPipeline } from "../src/pipeline.ts";
-import type { PipelineDoors } from "../src/pipeline-doors.ts";
+import type { PipelineDeps } from "../src/pipeline-deps.ts";
 import type { RouterRequest } from "../src/router-request.ts";
 
 const answeredBy = { node: "node-1", partition: 7, replica: 4097, leads: true };
@@ -76,10 +76,10 @@ function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", 
     dispatcher,
     controlClient: {},
     stopwatch: { now: () => (ticks += 5) },
-    turnstile: { enter: async () => ({ hindered() {}, end() {} }) },
+    loadShedder: { enter: async () => ({ onRetry() {}, end() {} }) },
     parseContext: { region: "us-east-1", accountId: "000000000000" },
     deadlineMs: 1000,
-  } as unknown as PipelineDoors);
+  } as unknown as PipelineDeps);
   const request = {
     id: "r", path: "/", query: "", method: "POST", headers: {},
     body: Buffer.from(typeof document === "string" ? document : JSON.stringify(document)),

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Answer, FunctionDoor } from "@azimuth/consumers/functions/function-door.ts";
+import type { Answer, FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealFunctions } from "../src/functions/real-functions.ts";
 
@@ -21,23 +21,23 @@ function file(name: string, text: string): string {
   return path;
 }
 
-function open(functions: Record<string, string>, timeoutMs = 60_000, destinations: Record<string, string> = {}): FunctionDoor {
+function open(functions: Record<string, string>, timeoutMs = 60_000, destinations: Record<string, string> = {}): FunctionInvoker {
   const settings = { functions: new Map(Object.entries(functions)), destinations: new Map(Object.entries(destinations)), timeoutMs };
   return createRealFunctions(settings, { log: silentLogger, environment: () => ({ AWS_REGION: "eu-west-9" }) });
 }
 
-const call = (door: FunctionDoor, name: string, event: object = {}): Promise<Answer> =>
-  door.call(name, { requestId: "r-1", functionArn: `arn:${name}`, event: JSON.stringify(event) });
+const call = (invoker: FunctionInvoker, name: string, event: object = {}): Promise<Answer> =>
+  invoker.call(name, { requestId: "r-1", functionArn: `arn:${name}`, event: JSON.stringify(event) });
 
 test("a module gets event, context and the cluster's region, in whatever way it answers", async () => {
   const says = "({ event, id: context.awsRequestId, region: process.env.AWS_REGION })";
-  const door = open({
+  const invoker = open({
     module: file("module.mjs", `export async function handler(event, context) { return ${says}; }`),
     common: file("common.cjs", `exports.handler = (event, context, callback) => { setImmediate(() => callback(null, ${says})); };`),
   });
   for (const name of ["module", "common"]) {
     for (const number of [1, 2, 3]) {
-      const answer = await call(door, name, { number });
+      const answer = await call(invoker, name, { number });
       assert.deepEqual(answer, { kind: "returned", output: { event: { number }, id: "r-1", region: "eu-west-9" } });
     }
   }
@@ -51,23 +51,23 @@ test("a module that throws, ends its process or hangs has failed, and its next c
     if (what !== "well") for (;;) if (what !== "hang") await new Promise(() => {});
     return what;
   };`;
-  const door = open({ bad: file("bad.mjs", text) }, 3000);
-  assert.deepEqual(await call(door, "bad", { what: "throw" }), { kind: "failed", error: "TypeError: no" });
+  const invoker = open({ bad: file("bad.mjs", text) }, 3000);
+  assert.deepEqual(await call(invoker, "bad", { what: "throw" }), { kind: "failed", error: "TypeError: no" });
   for (const what of ["exit", "late", "hang"]) {
-    assert.equal((await call(door, "bad", { what })).kind, "failed", what);
-    assert.deepEqual(await call(door, "bad", { what: "well" }), { kind: "returned", output: "well" });
+    assert.equal((await call(invoker, "bad", { what })).kind, "failed", what);
+    assert.deepEqual(await call(invoker, "bad", { what: "well" }), { kind: "returned", output: "well" });
   }
 });
 
 test("a file that changes is loaded anew; one that is away or exports nothing is told", async () => {
   const path = file("changing.mjs", "export const handler = () => 1;");
-  const door = open({ changing: path, away: join(folder, "away.mjs"), empty: file("empty.mjs", "export const other = 1;") });
-  assert.deepEqual(await call(door, "changing"), { kind: "returned", output: 1 });
+  const invoker = open({ changing: path, away: join(folder, "away.mjs"), empty: file("empty.mjs", "export const other = 1;") });
+  assert.deepEqual(await call(invoker, "changing"), { kind: "returned", output: 1 });
   writeFileSync(path, "export const handler = () => 2;");
   utimesSync(path, new Date(), new Date(2_000_000_000_000));
-  assert.deepEqual(await call(door, "changing"), { kind: "returned", output: 2 });
-  assert.equal((await call(door, "away")).kind, "unreachable");
-  assert.match(String((await call(door, "empty") as { error: string }).error), /exports no function named handler/);
+  assert.deepEqual(await call(invoker, "changing"), { kind: "returned", output: 2 });
+  assert.equal((await call(invoker, "away")).kind, "unreachable");
+  assert.match(String((await call(invoker, "empty") as { error: string }).error), /exports no function named handler/);
 });
 
 test("an HTTP function is posted the event; statuses and Lambda's errors are understood", async () => {
@@ -86,20 +86,20 @@ test("an HTTP function is posted the event; statuses and Lambda's errors are und
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const names = ["well", "empty", "error", "busy", "lambda", "hang"];
   const lost = join(folder, "lost.jsonl");
-  const door = open(Object.fromEntries(names.map((name) => [name, `${url}/${name}`])), 500, { lost, web: `${url}/empty` });
-  const answers = await Promise.all(names.map((name) => call(door, name)));
+  const invoker = open(Object.fromEntries(names.map((name) => [name, `${url}/${name}`])), 500, { lost, web: `${url}/empty` });
+  const answers = await Promise.all(names.map((name) => call(invoker, name)));
   assert.deepEqual(answers, [
     { kind: "returned", output: { batchItemFailures: [] } }, { kind: "returned", output: undefined },
     { kind: "failed", error: "HTTP 500 broken" }, { kind: "unreachable", error: "HTTP 429" },
     { kind: "failed", error: "thrown" }, { kind: "failed", error: "it took longer than 0.5 s" },
   ]);
-  const sent = [await door.send("lost", { one: 1 }), await door.send("lost", { two: 2 }), await door.send("web", {})];
+  const sent = [await invoker.send("lost", { one: 1 }), await invoker.send("lost", { two: 2 }), await invoker.send("web", {})];
   assert.deepEqual(sent, [true, true, true]);
   assert.equal(readFileSync(lost, "utf8"), `{"one":1}\n{"two":2}\n`);
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  assert.equal((await call(door, "well")).kind, "unreachable");
-  assert.equal(await door.send("web", {}), false);
+  assert.equal((await call(invoker, "well")).kind, "unreachable");
+  assert.equal(await invoker.send("web", {}), false);
 });
 
 test("Lambda's runtime interface emulator gets one call at a time, and its timeout is a failure", async () => {
@@ -116,9 +116,9 @@ test("Lambda's runtime interface emulator gets one call at a time, and its timeo
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   after(() => server.close());
-  const door = open({ image: `http://127.0.0.1:${(server.address() as AddressInfo).port}/2015-03-31/functions/function/invocations` });
-  assert.deepEqual(await call(door, "image", { what: "slow" }), { kind: "failed", error: "Task timed out after 3.00 seconds" });
-  const answers = await Promise.all([1, 2, 3, 4].map(() => call(door, "image")));
+  const invoker = open({ image: `http://127.0.0.1:${(server.address() as AddressInfo).port}/2015-03-31/functions/function/invocations` });
+  assert.deepEqual(await call(invoker, "image", { what: "slow" }), { kind: "failed", error: "Task timed out after 3.00 seconds" });
+  const answers = await Promise.all([1, 2, 3, 4].map(() => call(invoker, "image")));
   assert.deepEqual(answers.map(({ kind }) => kind), Array(4).fill("returned"));
-  assert.equal((await call(door, "image", { what: "reserved" })).kind, "unreachable", "another router's call costs no attempt");
+  assert.equal((await call(invoker, "image", { what: "reserved" })).kind, "unreachable", "another router's call costs no attempt");
 });

@@ -5,7 +5,7 @@ import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { RecordDetail, RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { keysOf, keyText } from "../src/record/item-keys.ts";
-import { beginPassage, type Passage } from "../src/record/passage.ts";
+import { createRequestState, type RequestState } from "../src/record/request-state.ts";
 import { recordRoutes } from "../src/record/record-routes.ts";
 import { Recorder, type RecordLimits } from "../src/record/recorder.ts";
 import { definitions } from "./fated-nodes.ts";
@@ -19,17 +19,17 @@ function startRecorder(detail: RecordDetail = "outline", limits = small) {
   let sent = 0;
   /** A request that was answered with its own number, 1.5 ms later. */
   const note = (
-    operation: string, input: object, headers: Record<string, string> = {}, told: Partial<Passage> = {}, remote = "10.0.0.1",
+    operation: string, input: object, headers: Record<string, string> = {}, told: Partial<RequestState> = {}, remote = "10.0.0.1",
   ): void => {
     const { parse, tableNames } = routerOperations.get(operation)!;
-    const passage = { ...beginPassage(time.now), ...told };
-    passage.accessKeyId = "AKIA";
-    passage.mentioned = tableNames(input);
-    passage.plan = parse(input, {
+    const requestState = { ...createRequestState(time.now), ...told };
+    requestState.accessKeyId = "AKIA";
+    requestState.mentioned = tableNames(input);
+    requestState.plan = parse(input, {
       region: "us-east-1", accountId: "000000000000",
       findTable(name) {
-        passage.planned = definitions.filter((table) => table.name === name);
-        return passage.planned[0];
+        requestState.planned = definitions.filter((table) => table.name === name);
+        return requestState.planned[0];
       },
     });
     time.now += 1.5;
@@ -38,7 +38,7 @@ function startRecorder(detail: RecordDetail = "outline", limits = small) {
       id: `r${sent}`, target: { api: "DynamoDB", operation }, method: "POST", path: "/", query: "", headers,
       remote, body: Buffer.from(JSON.stringify(input)),
     } as const;
-    recorder.keep(request, passage, { status: 200, body: `{"n":${sent}}` }, time.now);
+    recorder.keep(request, requestState, { status: 200, body: `{"n":${sent}}` }, time.now);
   };
   return { recorder, note, time };
 }

@@ -7,7 +7,7 @@ import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
-import type { PipelineDoors } from "../src/pipeline-doors.ts";
+import type { PipelineDeps } from "../src/pipeline-deps.ts";
 import { createTableCatalog, type TableCatalog } from "../src/table-catalog.ts";
 import { executeControl, hiddenTable } from "../src/table-requests.ts";
 
@@ -18,7 +18,7 @@ function catalogThatHears(answer: ControlResult, asked: unknown[] = []): TableCa
     send: (command: unknown, _options: unknown, done: (answer: ControlResult) => void) => (asked.push(command), done(answer)),
   } as unknown as ControlClient;
   const clock = { now: () => 0 } as unknown as Clock;
-  return createTableCatalog({ clock, follower: new MapFollower(), controlClient, refreshMap: (done) => done(), tablePatienceMs: 0 });
+  return createTableCatalog({ clock, follower: new MapFollower(), controlClient, refreshMap: (done) => done(), tableWaitMs: 0 });
 }
 
 test("a table that nobody could be asked about is not denied", async () => {
@@ -77,7 +77,7 @@ test("a table that is being deleted may have been made anew: the control plane i
     followerOf(2, anew, follower);
     done();
   };
-  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tablePatienceMs: 0 });
+  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tableWaitMs: 0 });
   await catalog.prepare(["users"], context);
   assert.equal(asked, 1);
   assert.equal(catalog.find("users")?.tableId, 2);
@@ -97,8 +97,8 @@ function catalogWithOldMap(known: TableDefinition, actual: TableDefinition) {
     send: (_command: unknown, _options: unknown, done: (answer: ControlResult) => void) =>
       done({ status: "ok", outcome: { table: actual } }),
   } as unknown as ControlClient;
-  const doors = { clock, controlClient, refreshMap: (done: () => void) => done() };
-  return { time, doors, catalog: createTableCatalog({ ...doors, follower: followerOf(1, known), tablePatienceMs: 0 }) };
+  const deps = { clock, controlClient, refreshMap: (done: () => void) => done() };
+  return { time, deps, catalog: createTableCatalog({ ...deps, follower: followerOf(1, known), tableWaitMs: 0 }) };
 }
 
 test("a table whose map does not come is not denied, and one whose index does not come is used without it", async () => {
@@ -113,9 +113,9 @@ test("a table whose map does not come is not denied, and one whose index does no
 });
 
 test("a table of the cluster's own that does not come up in time is an error", async () => {
-  const { time, doors, catalog } = catalogWithOldMap(users, { ...users, name: "$own", status: "CREATING" });
+  const { time, deps, catalog } = catalogWithOldMap(users, { ...users, name: "$own", status: "CREATING" });
   const wanted = { definition: { ...users, name: "$own" } };
-  await assert.rejects(hiddenTable({ ...doors, catalog }, wanted, context), { status: 500, message: /\$own is not ready/ });
+  await assert.rejects(hiddenTable({ ...deps, catalog }, wanted, context), { status: 500, message: /\$own is not ready/ });
   assert.equal(time.now, context.deadline);
 });
 
@@ -123,10 +123,10 @@ test("whether a change of a table took effect is said to be unknown only if it m
   const tell = async (operation: "DescribeTable" | "DeleteTable", mayHaveHappened: boolean): Promise<string> => {
     const answer: ControlResult = { status: "unavailable", reason: "nobody leads", mayHaveHappened };
     const controlClient: ControlClient = { send: (_command, _options, done) => done(answer) };
-    const doors = { parseContext: {}, clock: { now: () => 0 }, controlClient } as unknown as PipelineDoors;
+    const deps = { parseContext: {}, clock: { now: () => 0 }, controlClient } as unknown as PipelineDeps;
     const plan: ControlPlan = { kind: "control", command: { operation, name: "users" }, reply: () => "" };
     const asked = { trace: "", deadline: 1000, requestToken: new Uint8Array(), firstAttempt: 0 };
-    return executeControl(doors, plan, asked).catch((error: Error) => error.message);
+    return executeControl(deps, plan, asked).catch((error: Error) => error.message);
   };
   const unknown = /could not be told in time whether this request took effect/;
   assert.match(await tell("DeleteTable", true), unknown);

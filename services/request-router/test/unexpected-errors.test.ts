@@ -5,10 +5,10 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { silentLogger, type Logger } from "@azimuth/foundation/logger.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { answerCompanion } from "../src/companions/companion.ts";
+import { answerService } from "../src/companions/companion.ts";
 import { jsonCall } from "../src/companions/json-call.ts";
 import type { TrailRecord } from "../src/trail/trail-record.ts";
-import { TrailWriter, type TrailDoors } from "../src/trail/trail-writer.ts";
+import { TrailWriter, type TrailDeps } from "../src/trail/trail-writer.ts";
 import { post, withServer } from "./http-client.ts";
 
 function bug(): never {
@@ -32,8 +32,8 @@ test("a handler that throws costs one request a 500, and the connection serves t
 
 test("another service responds with a 500 in its own protocol", async () => {
   const { log, reported } = recordingLogger();
-  const answer = await answerCompanion(
-    { log, authenticate() {}, companions: [{ signedFor: "other", read: (request) => jsonCall(request, "Other"), answer: bug }] },
+  const answer = await answerService(
+    { log, authenticate() {}, awsServices: [{ signedFor: "other", read: (request) => jsonCall(request, "Other"), answer: bug }] },
     { id: "1", method: "POST", path: "/", query: "", headers: { "x-amz-target": "Other.Call" }, body: Buffer.from("{}") });
   assert.deepEqual([answer?.status, answer?.body], [500, '{"__type":"InternalServerError","message":"Internal server error"}']);
   assert.deepEqual(reported, ["request: TypeError: planted"]);
@@ -45,7 +45,7 @@ test("the trail writer retries with growing pauses, and then writes what it has 
   const after: Clock["after"] = (ms, callback) => (timers.push({ ms, callback }), { cancel() {} });
   const history = createMemoryObjectStore();
   const writer = new TrailWriter(
-    { log, history, clock: { after, wallNow: () => 0 }, keeper: { copy: { trails: [] } } } as unknown as TrailDoors);
+    { log, history, clock: { after, wallNow: () => 0 }, accountStore: { copy: { trails: [] } } } as unknown as TrailDeps);
   const record = { eventTime: "1970-01-01T00:00:00Z", eventID: "0123abcd", recipientAccountId: "0", awsRegion: "r" };
   writer.history.Management.add(record as TrailRecord, "{}");
   const planted = t.mock.method(history, "put", bug);

@@ -113,7 +113,7 @@ export function parseNodeArguments(
       capacity: oneOf("capacity", flags.capacity, enforcements) as Enforcement,
       partitionUnits: unitsIn(flags["partition-units"]),
       heatWindowMs: heatSeconds === undefined ? undefined : heatSeconds * 1000,
-      gathersLeaders: oneOf("leaders", flags.leaders || usualLeaders, ["gather", "spread"]) === "gather",
+      colocatesLeaders: oneOf("leaders", flags.leaders || usualLeaders, ["gather", "spread"]) === "gather",
     },
   };
 }

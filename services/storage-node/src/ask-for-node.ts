@@ -2,14 +2,14 @@
 // with one sentence that says why not. Any node takes the wish and passes it to the control plane, which decides. GET
 // /nodes tells how far it has come: the copies that each node has by the cluster map.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
-import { nodeWishes, type ControlOutcome, type NodeWish } from "@azimuth/cluster/control/commands.ts";
+import { nodeActions, type ControlOutcome, type NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { controlGroup, type NodeState } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 
 export interface NodeRequest {
   readonly name: string;
-  readonly wish: NodeWish;
+  readonly wish: NodeAction;
 }
 
 /** `already`: it was so before it was asked for. */
@@ -31,12 +31,12 @@ export interface NodeCopies {
 
 const deadlineMs = 5000;
 
-export const unreadableNodeWish = failure(400, `Say which node, and one of ${nodeWishes.join(", ")}.`);
+export const unreadableNodeAction = failure(400, `Say which node, and one of ${nodeActions.join(", ")}.`);
 
 /** Undefined when it cannot be read. */
 export function nodeRequestIn(query: URLSearchParams): NodeRequest | undefined {
   const name = query.get("name") ?? "";
-  const wish = nodeWishes.find((known) => known === query.get("wish"));
+  const wish = nodeActions.find((known) => known === query.get("wish"));
   return name === "" || wish === undefined ? undefined : { name, wish };
 }
 

@@ -36,16 +36,16 @@ export function splitRequestIn(query: URLSearchParams): SplitRequest | undefined
 }
 
 export function askForSplit(
-  doors: { readonly controlClient: ControlClient; readonly follower: MapFollower },
+  deps: { readonly controlClient: ControlClient; readonly follower: MapFollower },
   { partition, at }: SplitRequest,
   done: (answer: SplitAnswer) => void,
 ): void {
-  const record = doors.follower.group(partition);
+  const record = deps.follower.group(partition);
   if (record === undefined || partition === controlGroup) {
     return done(failure(404, `There is no partition ${partition}.`));
   }
   const command = { operation: "StartSplit", partition, at, epoch: record.epoch } as const;
-  doors.controlClient.send(command, { trace: "", deadlineMs, repeatable: true }, (answer) =>
+  deps.controlClient.send(command, { trace: "", deadlineMs, repeatable: true }, (answer) =>
     done(answer.status === "ok" ? answerOf(partition, answer.outcome)
       : failure(503, `Nothing may have happened: ${answer.reason}.`)));
 }

@@ -9,7 +9,7 @@ import type { LogStore } from "@azimuth/storage/log-store.ts";
 import type { Control } from "./control.ts";
 import type { Identity } from "./identity.ts";
 
-export interface ControlMembershipDoors {
+export interface ControlMembershipDeps {
   readonly log: Logger;
   readonly logStore: LogStore;
   readonly follower: MapFollower;
@@ -31,20 +31,20 @@ export interface ControlMembership {
   follow(): void;
 }
 
-export function createControlMembership(doors: ControlMembershipDoors): ControlMembership {
-  const { log, logStore, follower } = doors;
+export function createControlMembership(deps: ControlMembershipDeps): ControlMembership {
+  const { log, logStore, follower } = deps;
   let control: Control | undefined;
   let isLost = false;
   /** A replica is being destroyed: until its log is gone it would be taken for one to be opened. */
   let isLeaving = false;
 
   const open = (): void => {
-    const identity = doors.identity();
+    const identity = deps.identity();
     const held = logStore.group(controlGroup)?.replica;
     const recovered = held !== undefined;
     const placed = follower.group(controlGroup);
     const assigned = placed === undefined ? undefined : replicaOn(placed, identity.number);
-    const isFounder = Object.keys(identity.foundedWith).length > 0 && doors.founders.includes(identity.number);
+    const isFounder = Object.keys(identity.foundedWith).length > 0 && deps.founders.includes(identity.number);
     const founding = placed === undefined && isFounder;
     const isNew = assigned !== undefined && !logStore.wasRemoved(controlGroup, assigned);
     if (!recovered && !founding && !isNew) return;
@@ -56,9 +56,9 @@ export function createControlMembership(doors: ControlMembershipDoors): ControlM
       return;
     }
     // The process ended before it noted that this replica was there: should the log lose it now, it is missed.
-    if (recovered && held > (identity.controlReplica ?? 0)) doors.joined(held);
-    control = doors.create();
-    control.open({ recovered, replica, founding }, () => doors.joined(replica));
+    if (recovered && held > (identity.controlReplica ?? 0)) deps.joined(held);
+    control = deps.create();
+    control.open({ recovered, replica, founding }, () => deps.joined(replica));
   };
 
   return {
@@ -74,7 +74,7 @@ export function createControlMembership(doors: ControlMembershipDoors): ControlM
       log.info("the control plane's replica leaves this node");
       leaving.destroy(() => {
         isLeaving = false;
-        doors.left();
+        deps.left();
       });
     },
   };

@@ -28,7 +28,7 @@ export interface Control {
   close(): void;
 }
 
-export interface ControlDoors {
+export interface ControlDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -40,7 +40,7 @@ export interface ControlDoors {
     readonly nodeDeadAfterMs: number | undefined;
     readonly partitionsPerTable: number | undefined;
     readonly partitionUnits: Throughput | undefined;
-    readonly gathersLeaders: boolean;
+    readonly colocatesLeaders: boolean;
     readonly hasArchive: boolean;
     readonly isEncrypted: boolean;
     /** Replica ids that group 0 starts with. */
@@ -54,13 +54,13 @@ export interface ControlDoors {
   mapChanged(delta: MapDelta): void;
 }
 
-export function createControl(doors: ControlDoors): Control {
-  const { clock, random, log, host, engine, config } = doors;
+export function createControl(deps: ControlDeps): Control {
+  const { clock, random, log, host, engine, config } = deps;
   const { replicas } = defaultAutoadminOptions;
   const { nodeDeadAfterMs = defaultAutoadminOptions.nodeDeadAfterMs } = config;
   const { partitionUnits = defaultAutoadminOptions.partitionUnits } = config;
   const plane = createControlPlane(
-    { clock, random, log, host, engine, instruct: doors.instruct },
+    { clock, random, log, host, engine, instruct: deps.instruct },
     {
       replicas,
       partitionsPerTable: config.partitionsPerTable,
@@ -69,16 +69,17 @@ export function createControl(doors: ControlDoors): Control {
       isEncrypted: config.isEncrypted,
       timeToLiveIntervalMs: config.timeToLiveIntervalMs,
       foundingNodes: config.foundingNodes,
-      autoadmin: { ...defaultAutoadminOptions, nodeDeadAfterMs, partitionUnits, gathersLeaders: config.gathersLeaders },
+      autoadmin: { ...defaultAutoadminOptions, nodeDeadAfterMs, partitionUnits,
+        colocatesLeaders: config.colocatesLeaders },
     },
   );
-  const watches = createWatchServer(clock, plane, doors.sendMap);
+  const watches = createWatchServer(clock, plane, deps.sendMap);
   let seen = 0;
   const follow = (): void => {
     const delta = plane.changesSince(seen);
     if (delta === undefined) return;
     seen = delta.revision;
-    doors.mapChanged(delta);
+    deps.mapChanged(delta);
   };
   const unsubscribe = plane.subscribe(follow);
   const close = (): void => {

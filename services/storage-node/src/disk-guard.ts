@@ -13,27 +13,27 @@
 // have room again.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { listed } from "@azimuth/cluster/delivery/obstacles.ts";
+import { listed } from "@azimuth/cluster/delivery/retry-causes.ts";
 import type { Growth } from "@azimuth/partition/writes/write-task.ts";
 import { nodeOfReplica, type GroupStatus } from "@azimuth/replication/host-api.ts";
-import type { Disk, DiskRoom } from "@azimuth/storage/disk.ts";
+import type { Disk, DiskSpace } from "@azimuth/storage/disk.ts";
 
 /** Topic of the notice that carries a RoomNotice. */
-export const roomTopic = "disk-room";
+export const spaceTopic = "disk-room";
 
-export type Room = "enough" | "short" | "spent";
+export type SpaceLevel = "enough" | "short" | "spent";
 
-export interface RoomNotice {
+export interface SpaceNotice {
   readonly node: number;
-  readonly room: Room;
+  readonly room: SpaceLevel;
 }
 
-export interface DiskStatus extends DiskRoom {
+export interface DiskStatus extends DiskSpace {
   readonly reserveBytes: number;
-  readonly room: Room;
+  readonly room: SpaceLevel;
 }
 
-export interface DiskGuardDoors {
+export interface DiskGuardDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly disk: Disk;
@@ -44,13 +44,13 @@ export interface DiskGuardDoors {
   /** Is told what there is after each look. */
   looked(status: DiskStatus | undefined): void;
   /** Tells all other nodes. */
-  tell(notice: RoomNotice): void;
+  tell(notice: SpaceNotice): void;
 }
 
 export interface DiskGuard {
   start(): void;
   stop(): void;
-  heard(notice: RoomNotice): void;
+  heard(notice: SpaceNotice): void;
   /** Why a partition that this node leads may not grow now; undefined: it may. */
   refusal(group: number, growth: Growth): string | undefined;
   /** Undefined while the room is not known. */
@@ -71,14 +71,14 @@ const enoughAgain = 1.5;
  * However large the disk is, a node may need some 70 MB more all at once, when RocksDB writes down what it holds in
  * memory and begins another log; and a local cluster's three nodes do so together. Small disks have to do with less.
  */
-export function reserveOf({ totalBytes }: Pick<DiskRoom, "totalBytes">): number {
+export function reserveOf({ totalBytes }: Pick<DiskSpace, "totalBytes">): number {
   return Math.min(256 * megabyte, totalBytes / (totalBytes < 256 * megabyte ? 8 : 4));
 }
 
-export function createDiskGuard(doors: DiskGuardDoors): DiskGuard {
-  const { clock, log, disk, node: self } = doors;
+export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
+  const { clock, log, disk, node: self } = deps;
   /** Nodes without enough room, and until when that counts. */
-  const shortNodes = new Map<number, { readonly room: Room; readonly until: number }>();
+  const shortNodes = new Map<number, { readonly room: SpaceLevel; readonly until: number }>();
   let latest: DiskStatus | undefined;
   let timer: Timer | undefined;
   let isMeasuring = false;
@@ -95,13 +95,13 @@ export function createDiskGuard(doors: DiskGuardDoors): DiskGuard {
       latest = judge(rooms, before);
       const room = latest?.room ?? "enough";
       if (room !== before) logChange(log, before, room, latest);
-      if (room !== "enough" || before !== "enough") doors.tell({ node: self, room });
-      doors.looked(latest);
+      if (room !== "enough" || before !== "enough") deps.tell({ node: self, room });
+      deps.looked(latest);
       timer = clock.after(pauseAfter(latest), look);
     });
   };
 
-  const roomOf = (node: number): Room => {
+  const spaceOf = (node: number): SpaceLevel => {
     if (node === self) return latest?.room ?? "enough";
     const told = shortNodes.get(node);
     if (told === undefined || told.until > clock.now()) return told?.room ?? "enough";
@@ -116,22 +116,22 @@ export function createDiskGuard(doors: DiskGuardDoors): DiskGuard {
       timer?.cancel();
     },
     heard({ node, room }) {
-      const before = roomOf(node);
+      const before = spaceOf(node);
       if (room === "enough") shortNodes.delete(node);
       else shortNodes.set(node, { room, until: clock.now() + noticeLastsMs });
       // It may be the disk under this node, too.
       if (room !== before) look();
     },
     refusal(group, growth) {
-      if (shortNodes.size === 0 && roomOf(self) === "enough") return undefined;
-      const status = doors.status(group);
+      if (shortNodes.size === 0 && spaceOf(self) === "enough") return undefined;
+      const status = deps.status(group);
       if (status === undefined) return undefined;
       const { config: { voters }, progress } = status;
-      const full = voters.filter((replica) => mustWait(roomOf(nodeOfReplica(replica)), growth));
+      const full = voters.filter((replica) => mustWait(spaceOf(nodeOfReplica(replica)), growth));
       const silent = progress.filter(({ active }) => !active).map(({ replica }) => replica);
       const able = voters.filter((replica) => !full.includes(replica) && !silent.includes(replica));
       if (full.length === 0 || able.length * 2 > voters.length) return undefined;
-      return reasonFor(full.map(nodeOfReplica).map((node) => doors.nameOf(node) ?? `node ${node}`));
+      return reasonFor(full.map(nodeOfReplica).map((node) => deps.nameOf(node) ?? `node ${node}`));
     },
     status: () => latest,
   };
@@ -144,8 +144,8 @@ function reasonFor(names: readonly string[]): string {
 }
 
 /** By the disk that is closest to its reserve. */
-function judge(rooms: readonly DiskRoom[], before: Room): DiskStatus | undefined {
-  const share = (disk: DiskRoom): number => disk.freeBytes / reserveOf(disk);
+function judge(rooms: readonly DiskSpace[], before: SpaceLevel): DiskStatus | undefined {
+  const share = (disk: DiskSpace): number => disk.freeBytes / reserveOf(disk);
   const [tightest] = rooms.toSorted((left, right) => share(left) - share(right));
   if (tightest === undefined) return undefined;
   const reserveBytes = reserveOf(tightest);
@@ -155,7 +155,7 @@ function judge(rooms: readonly DiskRoom[], before: Room): DiskStatus | undefined
   return { ...tightest, reserveBytes, room };
 }
 
-function mustWait(room: Room, growth: Growth): boolean {
+function mustWait(room: SpaceLevel, growth: Growth): boolean {
   return room === "spent" || (room === "short" && growth === "new");
 }
 
@@ -166,7 +166,7 @@ function pauseAfter(status: DiskStatus | undefined): number {
   return Math.min(lookPeriodMs, Math.max(lookPeriodMsMin, untilReached));
 }
 
-function logChange(log: Logger, before: Room, room: Room, status: DiskStatus | undefined): void {
+function logChange(log: Logger, before: SpaceLevel, room: SpaceLevel, status: DiskStatus | undefined): void {
   if (before !== "enough" && room !== "enough") return;
   const inMegabytes = (bytes: number): number => Math.floor(bytes / megabyte);
   const fields = status === undefined ? {}

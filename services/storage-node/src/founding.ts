@@ -13,7 +13,7 @@ const askPauseMs = 100;
 const askTimeoutMs = 500;
 const registerDeadlineMs = 5000;
 
-export interface FoundingDoors {
+export interface FoundingDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly requester: Requester;
@@ -22,13 +22,13 @@ export interface FoundingDoors {
 
 /** `done` gets the identity with its number; the caller stores it before acting on it. */
 export function findNumber(
-  doors: FoundingDoors,
+  deps: FoundingDeps,
   own: Identity,
   self: Member,
   members: readonly Member[],
   done: (identity: Identity) => void,
 ): void {
-  const { clock, log, requester } = doors;
+  const { clock, log, requester } = deps;
   const answers = new Map<string, IdentifyAnswer>();
   let waiting = 0;
 
@@ -68,7 +68,7 @@ export function findNumber(
     const { name, zone, endpoint } = self;
     const command = { operation: "RegisterNode", name, zone, endpoint, incarnation: own.incarnation } as const;
     const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
-    doors.controlClient.send(command, options, (answer) => {
+    deps.controlClient.send(command, options, (answer) => {
       const number = answer.status === "ok" ? answer.outcome.node?.number : undefined;
       if (number === undefined) {
         log.warn("could not join the cluster yet", { reason: answer.status });

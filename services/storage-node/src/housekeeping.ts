@@ -9,7 +9,7 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import type { TransactionRecovery } from "@azimuth/partition/transactions/transaction-recovery.ts";
 
-export interface HousekeepingDoors {
+export interface HousekeepingDeps {
   readonly clock: Clock;
   readonly recovery: Pick<TransactionRecovery, "look">;
   partitions(): Iterable<Partition>;
@@ -38,8 +38,8 @@ const defaultRecordSweepMs = 10_000;
 const defaultTtlSweepMs = 60_000;
 const defaultArchiveSweepMs = 10 * 60_000;
 
-export function createHousekeeping(doors: HousekeepingDoors, periods: HousekeepingPeriods): Housekeeping {
-  const { clock, recovery, partitions } = doors;
+export function createHousekeeping(deps: HousekeepingDeps, periods: HousekeepingPeriods): Housekeeping {
+  const { clock, recovery, partitions } = deps;
   const { ttlSweepMs = defaultTtlSweepMs, recordSweepMs = defaultRecordSweepMs } = periods;
   const { archiveSweepMs = defaultArchiveSweepMs } = periods;
   const forEach = (work: (partition: Partition) => void) => (): void => {
@@ -49,7 +49,7 @@ export function createHousekeeping(doors: HousekeepingDoors, periods: Housekeepi
   const chores: readonly { readonly everyMs: number; readonly work: () => void }[] = [
     { everyMs: recoveryPeriodMs, work: () => recovery.look() },
     { everyMs: recordSweepMs, work: forEach((partition) => partition.expireRecords()) },
-    { everyMs: archiveSweepMs, work: () => doors.sweepArchives() },
+    { everyMs: archiveSweepMs, work: () => deps.sweepArchives() },
     { everyMs: ttlSweepMs, work: forEach((partition) => partition.sweepExpired()) },
   ];
   let timers: readonly Timer[] = [];

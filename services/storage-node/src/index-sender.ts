@@ -5,14 +5,14 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
-import type { IndexDoors } from "@azimuth/partition/doors.ts";
+import type { IndexDeps } from "@azimuth/partition/deps.ts";
 import { indexWriteMethod } from "@azimuth/partition/indexes/index-writes.ts";
 import { encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { IndexLag } from "./index-lag.ts";
 
 const deadlineMs = 1500;
 
-export interface IndexSenderDoors {
+export interface IndexSenderDeps {
   readonly clock: Clock;
   readonly dispatcher: BatchDispatcher;
   /** The map that the dispatcher follows. */
@@ -21,7 +21,7 @@ export interface IndexSenderDoors {
   readonly lag?: IndexLag | undefined;
 }
 
-export function createIndexSender({ clock, dispatcher, routes, lag }: IndexSenderDoors): IndexDoors {
+export function createIndexSender({ clock, dispatcher, routes, lag }: IndexSenderDeps): IndexDeps {
   return {
     locate: (indexId, token) => routes.partitionFor(indexId, token)?.partition,
     deliver(partition, command, done) {

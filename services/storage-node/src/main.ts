@@ -7,7 +7,7 @@ import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { openEncryptedArchive } from "@azimuth/archive/real-buckets.ts";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
-import { createStruckClock } from "@azimuth/faults/struck-clock.ts";
+import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
 import { startAdminServer, type AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { createPrometheusMetrics, type PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
@@ -25,11 +25,11 @@ import { openNodeData } from "@azimuth/storage/encryption/real-node-data.ts";
 import { explainFailure } from "@azimuth/storage/explain-failure.ts";
 import { createRealDisk } from "@azimuth/storage/real-disk.ts";
 import { createRealFiles } from "@azimuth/storage/real-files.ts";
-import { GatheringEngine } from "@azimuth/storage/gather/gathering-engine.ts";
-import { RecallingEngine } from "@azimuth/storage/recall/recalling-engine.ts";
-import { strikeDisk, strikeFiles } from "@azimuth/storage/struck-disk.ts";
+import { BufferingEngine } from "@azimuth/storage/write-buffer/buffering-engine.ts";
+import { CachingEngine } from "@azimuth/storage/read-cache/caching-engine.ts";
+import { withDiskFaults, withFileFaults } from "@azimuth/storage/faulty-disk.ts";
 import { parseNodeArguments } from "./arguments.ts";
-import { nodeRequestIn, unreadableNodeWish, type NodeAnswer } from "./ask-for-node.ts";
+import { nodeRequestIn, unreadableNodeAction, type NodeAnswer } from "./ask-for-node.ts";
 import { splitRequestIn, unreadableSplit, type SplitAnswer } from "./ask-for-split.ts";
 import { createNodeMetrics } from "./node-metrics.ts";
 import { createStorageNode, type StorageNode } from "./storage-node.ts";
@@ -58,14 +58,15 @@ function main(): void {
   const tls = openMutualTls(told.tls.peersFolder);
   const realClock = createRealClock();
   const faults = new ActiveFaults(realClock);
-  const clock = createStruckClock(realClock, faults);
+  const clock = createFaultyClock(realClock, faults);
   const random = createRealRandom();
   const clusterKey = clusterKeyOf(told.key);
   const opening = { directory: data, clusterKey: clusterKey(), clock, random, log, onFatal };
   openNodeData(opening, ({ database, databasePath, protect }) => {
-    const engine = new RecallingEngine(new GatheringEngine(database, clock));
+    const engine = new CachingEngine(new BufferingEngine(database, clock));
     // Only now: RocksDB's lock is what keeps a second process off the directory, and recovering the log cuts its end.
-    const files = protect(strikeFiles(createRealFiles({ directory: join(data, "log"), onFatal }), { clock, faults }));
+    const files =
+      protect(withFileFaults(createRealFiles({ directory: join(data, "log"), onFatal }), { clock, faults }));
     const logStore = createLogStore({ files, log, onFatal });
     const transport = createGrpcTransport({
       self: name,
@@ -84,7 +85,7 @@ function main(): void {
     faults.set(told.faults);
     const isComplete = (): boolean => node.isArchiveEncrypted();
     const archive = openEncryptedArchive(told.buckets, clusterKey, { random, isComplete });
-    const disk = strikeDisk(createRealDisk([join(data, "log"), databasePath]), faults);
+    const disk = withDiskFaults(createRealDisk([join(data, "log"), databasePath]), faults);
     const node = createStorageNode(
       { clock, random, log, metrics, engine, files, logStore, transport, disk, faults, archive },
       { ...config, isEncrypted: clusterKey() !== undefined },
@@ -140,7 +141,7 @@ function adminRoutes(node: StorageNode, transport: GrpcTransport, metrics: Prome
     "POST /nodes": ({ query }: AdminRequest) =>
       new Promise<NodeAnswer>((resolve) => {
         const request = nodeRequestIn(query);
-        if (request === undefined) resolve(unreadableNodeWish);
+        if (request === undefined) resolve(unreadableNodeAction);
         else node.wish(request, resolve);
       }),
     "POST /split": ({ query }: AdminRequest) =>

@@ -15,7 +15,7 @@ export const reportPeriodMs = 500;
 
 const sessionBytes = 8;
 
-export interface ReporterDoors {
+export interface ReporterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly host: NodeReplicationHost;
@@ -37,30 +37,30 @@ export interface Reporter {
   start(): Timer;
 }
 
-export function createReporter(doors: ReporterDoors): Reporter {
-  const { clock, host } = doors;
-  const session = toHex(doors.random.bytes(sessionBytes));
+export function createReporter(deps: ReporterDeps): Reporter {
+  const { clock, host } = deps;
+  const session = toHex(deps.random.bytes(sessionBytes));
   const thinner = new ReportThinner();
   let sequence = 0;
   let scheduled = false;
 
   const report = (): void => {
-    const replicas = doors.replicas();
+    const replicas = deps.replicas();
     if (replicas === undefined) return;
-    doors.followTables();
+    deps.followTables();
     const damaged = new Set(host.stats().closed.map(({ group }) => group));
     const groups = host.groups().flatMap((group): GroupReport[] => {
       const status = host.status(group);
       if (status === undefined) return [];
       const partition = replicas.get(group);
       const more = {
-        splitAt: partition?.splitPoint(doors.partitionBytesMax), splitRests: partition?.splitRests,
+        splitAt: partition?.splitPoint(deps.partitionBytesMax), splitRests: partition?.splitRests,
         stream: partition?.stream, archived: partition?.archived,
       };
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];
     });
-    const { number: node, incarnation } = doors.identity();
-    doors.send(thinner.thin({ node, incarnation, session, sequence: ++sequence, groups }));
+    const { number: node, incarnation } = deps.identity();
+    deps.send(thinner.thin({ node, incarnation, session, sequence: ++sequence, groups }));
   };
 
   const soon = (): void => {

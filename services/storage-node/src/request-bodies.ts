@@ -16,7 +16,7 @@ import { isTransactionCommand } from "@azimuth/partition/transactions/transactio
 import { decodeShaped, expectShape, MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { RequestMessage } from "@azimuth/rpc/messages.ts";
 import { requestTokenBytes } from "@azimuth/storage/keys/idempotency-key.ts";
-import type { RoomNotice } from "./disk-guard.ts";
+import type { SpaceNotice } from "./disk-guard.ts";
 
 export function writeCommandIn({ body, requestToken }: RequestMessage): WriteCommand {
   const command = decodeShaped<WriteCommand>(body, { kind: "string", tableId: "number", position: "object" });
@@ -103,8 +103,8 @@ export function nodeReportIn(body: Uint8Array): NodeReport {
   return report;
 }
 
-export function roomNoticeIn(body: Uint8Array): RoomNotice {
-  return decodeShaped<RoomNotice>(body, { node: "number", room: "string" });
+export function spaceNoticeIn(body: Uint8Array): SpaceNotice {
+  return decodeShaped<SpaceNotice>(body, { node: "number", room: "string" });
 }
 
 export function instructionIn(body: Uint8Array): Instruction {

@@ -27,7 +27,7 @@ export const identifyMethod = "identify";
 
 const empty = new Uint8Array(0);
 
-export interface RequestHandlerDoors {
+export interface RequestHandlerDeps {
   identify(): IdentifyAnswer;
   /** Absent: expired items are not counted. */
   readonly expired?: ExpiredCounts;
@@ -44,43 +44,43 @@ export interface RequestHandlerDoors {
   respond(to: string, response: ResponseMessage): void;
 }
 
-export function createRequestHandler(doors: RequestHandlerDoors): (from: string, request: RequestMessage) => void {
+export function createRequestHandler(deps: RequestHandlerDeps): (from: string, request: RequestMessage) => void {
   return (from, request) => {
     const reply: Reply = (status, body = empty, replica = 0, leads = false) => {
-      if (doors.log.isDebugging) logAnswer(doors.log, from, request, status);
-      doors.respond(from, { kind: "response", id: request.id, status, body, replica, leads });
+      if (deps.log.isDebugging) logAnswer(deps.log, from, request, status);
+      deps.respond(from, { kind: "response", id: request.id, status, body, replica, leads });
     };
     try {
-      answer(doors, from, request, reply);
+      answer(deps, from, request, reply);
     } catch (error) {
       if (!(error instanceof MalformedBody)) throw error;
-      doors.log.warn("a request cannot be read", { from, method: request.method.slice(0, 40), reason: error.message });
+      deps.log.warn("a request cannot be read", { from, method: request.method.slice(0, 40), reason: error.message });
       reply("malformed");
     }
   };
 }
 
-function answer(doors: RequestHandlerDoors, from: string, request: RequestMessage, reply: Reply): void {
+function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply): void {
   switch (request.method) {
     case writeMethod:
-      return write(doors, request, reply);
+      return write(deps, request, reply);
     case readMethod:
     case leaderReadMethod:
-      return read(doors, request, reply);
+      return read(deps, request, reply);
     case settleIndexesMethod:
-      return settleIndexes(doors, request, reply);
+      return settleIndexes(deps, request, reply);
     case keepPastMethod:
-      doors.past.keep();
+      deps.past.keep();
       return reply("ok");
     case indexWriteMethod:
-      return writeIndex(doors, request, reply);
+      return writeIndex(deps, request, reply);
     case controlMethod:
-      return control(doors, request, reply);
+      return control(deps, request, reply);
     case watchMethod:
-      return watch(doors, from, request, reply);
+      return watch(deps, from, request, reply);
     case identifyMethod: {
-      const counts = request.body[0] === takeExpiredBody[0] ? doors.expired?.take() : undefined;
-      return reply("ok", encodeBody({ ...doors.identify(), ...counts } as unknown as Plain));
+      const counts = request.body[0] === takeExpiredBody[0] ? deps.expired?.take() : undefined;
+      return reply("ok", encodeBody({ ...deps.identify(), ...counts } as unknown as Plain));
     }
     default:
       return reply("unknown-method");
@@ -94,8 +94,8 @@ function logAnswer(log: Logger, from: string, { method, group, attempt, trace }:
 /** `replica` and `leads` name the replica that answers, if a partition does. */
 type Reply = (status: string, body?: Uint8Array, replica?: number, leads?: boolean) => void;
 
-function write(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply): void {
-  const replicas = doors.replicas();
+function write(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
+  const replicas = deps.replicas();
   const partition = replicas?.get(request.group);
   if (replicas === undefined || partition === undefined) return reply("unknown-partition");
   const command = writeCommandIn(request);
@@ -105,15 +105,15 @@ function write(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply
     replyWith(partition, answer, reply, replica, true));
 }
 
-function writeIndex(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply): void {
-  const partition = doors.replicas()?.get(request.group);
+function writeIndex(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
+  const partition = deps.replicas()?.get(request.group);
   if (partition === undefined) return reply("unknown-partition");
   const command = indexWriteIn(request);
   partition.writeIndex(command, request.epoch, (answer) => replyWith(partition, answer, reply));
 }
 
-function read(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply): void {
-  const replicas = doors.replicas();
+function read(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
+  const replicas = deps.replicas();
   const partition = replicas?.get(request.group);
   if (replicas === undefined || partition === undefined) return reply("unknown-partition");
   const command = readCommandIn(request);
@@ -126,11 +126,11 @@ function read(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply)
     replyWith(partition, answer, reply, replica, partition.role === "leader"));
 }
 
-function settleIndexes(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply): void {
-  const partition = doors.replicas()?.get(request.group);
+function settleIndexes(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
+  const partition = deps.replicas()?.get(request.group);
   if (partition === undefined) return reply("unknown-partition");
   // Somebody wants to see what a late index does.
-  if (doors.isIndexLate()) return reply("ok", encodeBody({}));
+  if (deps.isIndexLate()) return reply("ok", encodeBody({}));
   partition.settleIndexes((answer) => replyWith(partition, answer, reply));
 }
 
@@ -155,9 +155,9 @@ function splitTold({ descriptor: { epoch }, statistics: { lastSplit } }: Partiti
   return lastSplit === undefined ? empty : encodeBody({ epoch, ...lastSplit } as unknown as Plain);
 }
 
-function control(doors: RequestHandlerDoors, request: RequestMessage, reply: Reply): void {
+function control(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
   const { requestToken, attempt } = request;
-  const control = doors.controlPlane();
+  const control = deps.controlPlane();
   if (control === undefined) return reply("not-leader", encodeBody({ leader: 0 }));
   control.plane.handle(controlCommandIn(request), (answer) => {
     if (answer.status === "ok") reply("ok", encodeBody(answer.outcome as unknown as Plain));
@@ -166,12 +166,12 @@ function control(doors: RequestHandlerDoors, request: RequestMessage, reply: Rep
   }, requestToken.length === 0 ? undefined : { token: toHex(requestToken), attempt });
 }
 
-function watch(doors: RequestHandlerDoors, from: string, request: RequestMessage, reply: Reply): void {
-  const control = doors.controlPlane();
+function watch(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply): void {
+  const control = deps.controlPlane();
   // A replica that hears no leader may have been removed long ago: its map says nothing of now.
   const { since } = watchRequestIn(request);
   if (control === undefined || !control.isInTouch()) {
-    const map = doors.map();
+    const map = deps.map();
     if (map.revision <= since) return reply("unavailable");
     probe("a node without the control plane gave its copy of the map");
     return reply("elsewhere", encodeBody(wholeMap(map) as unknown as Plain));

@@ -56,7 +56,7 @@ import {
 import { askForSplit, type SplitAnswer, type SplitRequest } from "./ask-for-split.ts";
 import { createControl, type Control } from "./control.ts";
 import { createControlMembership, type ControlMembership } from "./control-membership.ts";
-import { createDiskGuard, roomTopic, type DiskGuard } from "./disk-guard.ts";
+import { createDiskGuard, spaceTopic, type DiskGuard } from "./disk-guard.ts";
 import { findNumber } from "./founding.ts";
 import { heatOf, type NodeHeat } from "./heat.ts";
 import { createHousekeeping, type Housekeeping, type HousekeepingPeriods } from "./housekeeping.ts";
@@ -68,14 +68,14 @@ import { createReclaimer } from "./reclaimer.ts";
 import { createRecovery } from "./recovery.ts";
 import { createReplicas, type Replicas } from "./replicas/replicas.ts";
 import { createReporter, reportPeriodMs, type Reporter } from "./reporter.ts";
-import { instructionIn, nodeReportIn, roomNoticeIn } from "./request-bodies.ts";
+import { instructionIn, nodeReportIn, spaceNoticeIn } from "./request-bodies.ts";
 import { createRequestHandler } from "./requests.ts";
 import { createTableArchives, type TableArchives } from "./table-archives.ts";
 import { nodeStatus, type NodeStatus } from "./status.ts";
 import { loadMap, saveMap } from "./stored-map.ts";
-import { createVectorDoors } from "./vector-doors.ts";
+import { createVectorDeps } from "./vector-deps.ts";
 
-export interface StorageNodeDoors {
+export interface StorageNodeDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -115,7 +115,7 @@ export interface StorageNodeConfig extends HousekeepingPeriods {
   /** A partition that has been too busy for so long is split. */
   readonly heatWindowMs?: number | undefined;
   /** True: the leaders of a busy cluster go to one zone, which costs less where the nodes share a machine. */
-  readonly gathersLeaders?: boolean | undefined;
+  readonly colocatesLeaders?: boolean | undefined;
   /** Between two changes of a table's time to live; undefined: none. */
   readonly ttlUpdateIntervalMs?: number | undefined;
 }
@@ -153,8 +153,8 @@ const defaultPartitionBytesMax = 10 * 2 ** 30;
 const defaultHeatWindowMs = 60_000;
 const incarnationBytes = 16;
 
-export function createStorageNode(doors: StorageNodeDoors, config: StorageNodeConfig): StorageNode {
-  return new NodeProcess(doors, config);
+export function createStorageNode(deps: StorageNodeDeps, config: StorageNodeConfig): StorageNode {
+  return new NodeProcess(deps, config);
 }
 
 /** What exists once the node has its number. */
@@ -168,7 +168,7 @@ interface Opened {
 }
 
 class NodeProcess implements StorageNode {
-  readonly #doors: StorageNodeDoors;
+  readonly #deps: StorageNodeDeps;
   readonly #config: StorageNodeConfig;
   readonly #transport: Transport;
   readonly #requester: Requester;
@@ -190,24 +190,24 @@ class NodeProcess implements StorageNode {
   /** Of all partitions here: none until they are opened. */
   readonly #partitions = (): Iterable<Partition> => this.#opened?.replicas.all() ?? [];
 
-  constructor(doors: StorageNodeDoors, config: StorageNodeConfig) {
-    const { clock, log, random } = doors;
+  constructor(deps: StorageNodeDeps, config: StorageNodeConfig) {
+    const { clock, log, random } = deps;
     const { cluster, name, members } = config;
-    this.#doors = doors;
+    this.#deps = deps;
     this.#config = config;
-    this.#transport = withLoopback(doors.transport, clock);
+    this.#transport = withLoopback(deps.transport, clock);
     const incarnation = toHex(random.bytes(incarnationBytes));
-    this.#identity = loadIdentity(doors.files, { cluster, name, incarnation });
+    this.#identity = loadIdentity(deps.files, { cluster, name, incarnation });
     const follower = this.#follower;
     const transport = this.#transport;
     const requester = createRequester({ transport, clock, random: random.split("requests") });
     this.#requester = requester;
     const names = createNodeNames({ members, follower, self: name, withLearners: true });
     this.#names = names;
-    this.#past = new PastStates(doors.engine, clock);
+    this.#past = new PastStates(deps.engine, clock);
     this.#heat = new HeatHistory(clock);
     this.#connection = new ClusterConnection({ clock, log, transport, requester, follower, members, names });
-    const { archive: store, metrics } = doors;
+    const { archive: store, metrics } = deps;
     const controlPlane = (): ControlPlane | undefined => this.#opened?.control.current()?.plane;
     this.#archives = store && createTableArchives({ clock, log, metrics, store, follower, controlPlane });
     this.#handleRequest = createRequestHandler({
@@ -217,14 +217,14 @@ class NodeProcess implements StorageNode {
       controlPlane: () => this.#opened?.control.current(),
       map: () => follower.map(),
       past: this.#past,
-      isIndexLate: () => (doors.faults?.of("index-lag").length ?? 0) > 0,
+      isIndexLate: () => (deps.faults?.of("index-lag").length ?? 0) > 0,
       log,
       respond: (to, response) => this.#transport.send(to, response),
     });
   }
 
   start(): void {
-    const { clock, log, files } = this.#doors;
+    const { clock, log, files } = this.#deps;
     const { name, zone, advertise: endpoint, members } = this.#config;
     loadMap(files, this.#follower);
     // Before joining, because only the map names the present leader of group 0, and the nodes that hold it: its
@@ -245,7 +245,7 @@ class NodeProcess implements StorageNode {
 
   /** Opens everything that needs the node's number. */
   #open(): void {
-    const { clock, random, log, engine, logStore } = this.#doors;
+    const { clock, random, log, engine, logStore } = this.#deps;
     const { replication } = this.#config;
     const host = createReplicationHost({
       node: this.#identity.number,
@@ -290,7 +290,7 @@ class NodeProcess implements StorageNode {
   }
 
   #createDiskGuard(host: NodeReplicationHost): DiskGuard | undefined {
-    const { clock, log, disk, engine } = this.#doors;
+    const { clock, log, disk, engine } = this.#deps;
     const { number: node } = this.#identity;
     const { nameOf } = this.#names;
     return disk && createDiskGuard({
@@ -298,7 +298,7 @@ class NodeProcess implements StorageNode {
       status: (group) => host.status(group),
       looked: createReclaimer(engine, this.#partitions),
       tell: (room) => {
-        const told = notice(roomTopic, room as unknown as Plain);
+        const told = notice(spaceTopic, room as unknown as Plain);
         for (const { number } of this.#follower.nodes()) if (number !== node) this.#sendToNode(number, told);
       },
     });
@@ -306,7 +306,7 @@ class NodeProcess implements StorageNode {
 
   /** Reaches other partitions as a router does. */
   #createDispatcher(): BatchDispatcher {
-    const { clock, random } = this.#doors;
+    const { clock, random } = this.#deps;
     return createDispatcher({
       clock,
       random: random.split("transactions").split("dispatch"),
@@ -318,7 +318,7 @@ class NodeProcess implements StorageNode {
   }
 
   #createRecovery(dispatcher: Dispatcher): TransactionRecovery {
-    const { clock, random, engine } = this.#doors;
+    const { clock, random, engine } = this.#deps;
     const chance = random.split("transactions");
     return createRecovery({
       clock, random: chance, dispatcher, routes: this.#routes, engine, partitions: this.#partitions,
@@ -331,7 +331,7 @@ class NodeProcess implements StorageNode {
     readonly dispatcher: BatchDispatcher;
     readonly recovery: TransactionRecovery;
   }): Replicas {
-    const { clock, random, log, engine, files, logStore, faults } = this.#doors;
+    const { clock, random, log, engine, files, logStore, faults } = this.#deps;
     const { host, reporter, dispatcher, recovery } = parts;
     const {
       capacity = "count", partitionUnits: ceiling = partitionCeiling, heatWindowMs = defaultHeatWindowMs,
@@ -342,7 +342,7 @@ class NodeProcess implements StorageNode {
       engine,
       host,
       past: this.#past,
-      vectors: createVectorDoors(this.#doors.metrics),
+      vectors: createVectorDeps(this.#deps.metrics),
       log,
       files,
       logStore,
@@ -361,7 +361,7 @@ class NodeProcess implements StorageNode {
   }
 
   #createControlMembership(host: NodeReplicationHost): ControlMembership {
-    const { log, logStore } = this.#doors;
+    const { log, logStore } = this.#deps;
     return createControlMembership({
       log,
       logStore,
@@ -375,7 +375,7 @@ class NodeProcess implements StorageNode {
   }
 
   #createControl(host: NodeReplicationHost): Control {
-    const { clock, random, log, engine } = this.#doors;
+    const { clock, random, log, engine } = this.#deps;
     const { accountId, nodeDeadAfterMs, partitionsPerTable, partitionUnits, members, ttlUpdateIntervalMs } =
       this.#config;
     return createControl({
@@ -390,7 +390,7 @@ class NodeProcess implements StorageNode {
         nodeDeadAfterMs,
         partitionsPerTable,
         partitionUnits,
-        gathersLeaders: this.#config.gathersLeaders === true,
+        colocatesLeaders: this.#config.colocatesLeaders === true,
         hasArchive: this.#archives !== undefined,
         isEncrypted: this.#config.isEncrypted === true,
         founders: this.#names.founders.map((number) => replicaIdOf(0, number)),
@@ -405,19 +405,19 @@ class NodeProcess implements StorageNode {
 
   #identify(identity: Identity): void {
     this.#identity = identity;
-    saveIdentity(this.#doors.files, identity);
+    saveIdentity(this.#deps.files, identity);
   }
 
   /** On a node with a replica of group 0 the copy follows that replica, without a watch. */
   #refreshMap(done: () => void): void {
     if (this.#opened?.control.current() === undefined) this.#connection.refreshMap(done);
-    else this.#doors.clock.defer(done);
+    else this.#deps.clock.defer(done);
   }
 
   #mapChanged(): void {
     if (this.#opened === undefined) return;
     const { control, replicas, housekeeping } = this.#opened;
-    saveMap(this.#doors.files, this.#follower.map());
+    saveMap(this.#deps.files, this.#follower.map());
     control.follow();
     replicas.reconcile(this.#follower);
     housekeeping.followTables();
@@ -425,7 +425,7 @@ class NodeProcess implements StorageNode {
   }
 
   #register(): void {
-    const { clock, log } = this.#doors;
+    const { clock, log } = this.#deps;
     const { name, zone, advertise: endpoint } = this.#config;
     const { incarnation, number } = this.#identity;
     const command = { operation: "RegisterNode", name, zone, endpoint, incarnation, founder: number } as const;
@@ -463,12 +463,12 @@ class NodeProcess implements StorageNode {
       } else if (topic === instructionTopic && this.#opened !== undefined && !this.#draining) {
         const { host, replicas } = this.#opened;
         executeInstruction(host, instructionIn(body), (split) => replicas.get(split.group)?.split(split) === true);
-      } else if (topic === roomTopic) {
-        this.#opened?.diskGuard?.heard(roomNoticeIn(body));
+      } else if (topic === spaceTopic) {
+        this.#opened?.diskGuard?.heard(spaceNoticeIn(body));
       }
     } catch (error) {
       if (!(error instanceof MalformedBody)) throw error;
-      this.#doors.log.warn("a notice cannot be read", { topic, reason: error.message });
+      this.#deps.log.warn("a notice cannot be read", { topic, reason: error.message });
     }
   }
 
@@ -506,7 +506,7 @@ class NodeProcess implements StorageNode {
       host: this.#opened?.host,
       follower: this.#follower,
       replicas: this.#opened?.replicas,
-      logStore: this.#doors.logStore,
+      logStore: this.#deps.logStore,
       disk: this.#opened?.diskGuard?.status(),
     });
   }

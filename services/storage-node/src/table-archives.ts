@@ -9,9 +9,9 @@ import type { ControlPlane } from "@azimuth/control-plane/control-plane.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
-import type { ArchiveDoors } from "@azimuth/partition/doors.ts";
+import type { ArchiveDeps } from "@azimuth/partition/deps.ts";
 
-export interface TableArchivesDoors {
+export interface TableArchivesDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: Metrics;
@@ -21,7 +21,7 @@ export interface TableArchivesDoors {
   controlPlane(): Pick<ControlPlane, "archives"> | undefined;
 }
 
-export interface TableArchives extends ArchiveDoors {
+export interface TableArchives extends ArchiveDeps {
   /** Deletes what is not needed; does nothing on nodes that do not lead the control plane. */
   sweep(): void;
 }
@@ -30,8 +30,8 @@ export interface TableArchives extends ArchiveDoors {
 const toldAgainAfterMs = 60_000;
 const askedForMs = 5000;
 
-export function createTableArchives(doors: TableArchivesDoors): TableArchives {
-  const { clock, log, metrics, store, follower } = doors;
+export function createTableArchives(deps: TableArchivesDeps): TableArchives {
+  const { clock, log, metrics, store, follower } = deps;
   const bytes = metrics.counter("azimuth_archive_bytes_total", "Bytes that this node wrote to archives of tables");
   const failures = metrics.counter("azimuth_archive_failures_total", "Times that an archive could not be used");
   let toldAt = -Infinity;
@@ -47,7 +47,7 @@ export function createTableArchives(doors: TableArchivesDoors): TableArchives {
   const keptOf = (table: string): Promise<KeptMoments> => new Promise((resolve, reject) => {
     const limit = clock.after(askedForMs, () =>
       reject(new StoreProblem("Unavailable", "the control plane did not answer")));
-    doors.controlPlane()?.archives((archives) => {
+    deps.controlPlane()?.archives((archives) => {
       limit.cancel();
       resolve(archives.find((each) => each.table === table) ?? { moments: [] });
     });
@@ -69,7 +69,7 @@ export function createTableArchives(doors: TableArchivesDoors): TableArchives {
     failed,
     archived: (written) => bytes.increment(written),
     sweep() {
-      if (isSweeping || doors.controlPlane() === undefined) return;
+      if (isSweeping || deps.controlPlane() === undefined) return;
       isSweeping = true;
       sweepAll().catch((problem: unknown) => {
         // The next sweep is the retry.

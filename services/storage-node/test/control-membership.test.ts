@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
-import { createControlMembership, type ControlMembershipDoors } from "../src/control-membership.ts";
+import { createControlMembership, type ControlMembershipDeps } from "../src/control-membership.ts";
 
 test("a replica of the control plane that is being destroyed is not opened again by a change of the map", () => {
   let held: { readonly replica: number } | undefined;
@@ -26,7 +26,7 @@ test("a replica of the control plane that is being destroyed is not opened again
     }),
     joined() {},
     left: () => membership.follow(),
-  } as unknown as ControlMembershipDoors);
+  } as unknown as ControlMembershipDeps);
   membership.follow();
   assert.deepEqual(opened, [false]);
   voters = [1, 3, 4101];
@@ -54,7 +54,7 @@ test("a replica of the control plane that a crash kept from being noted is noted
       identity: () => ({ number: 2, foundedWith: {}, controlReplica }),
       create: () => ({ open() {} }),
       joined: (replica: number) => void joined.push(replica),
-    } as unknown as ControlMembershipDoors);
+    } as unknown as ControlMembershipDeps);
     membership.follow();
     assert.deepEqual(joined, noted, "should the log lose it, it is missed");
   }

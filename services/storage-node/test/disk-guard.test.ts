@@ -22,7 +22,7 @@ class Cluster {
   readonly #freeByNode = new Map<string, number>();
   readonly world = new World({
     random: createSeededRandom("disks"), zones: 3, nodesPerZone: 1, routers: 1, recognisesRetries: true,
-    roomOf: (node) => ({ totalBytes, freeBytes: this.#freeByNode.get(node) ?? totalBytes }),
+    spaceOf: (node) => ({ totalBytes, freeBytes: this.#freeByNode.get(node) ?? totalBytes }),
     trace: (line) => void this.lines.push(line),
   });
 

@@ -14,8 +14,8 @@ function workOf(periods: HousekeepingPeriods): Readonly<Record<string, number>> 
     expireRecords: count("records"), sweepExpired: count("items"), followTables: count("indexes"),
   } as unknown as Partition;
   const partitions = () => [partition, partition];
-  const doors = { clock, recovery: { look: count("transactions") }, partitions, sweepArchives: count("archives") };
-  const housekeeping = createHousekeeping(doors, periods);
+  const deps = { clock, recovery: { look: count("transactions") }, partitions, sweepArchives: count("archives") };
+  const housekeeping = createHousekeeping(deps, periods);
   housekeeping.start();
   clock.advance(999);
   assert.deepEqual(counts, {}, "nothing is done before a period is over");

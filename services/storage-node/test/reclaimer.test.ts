@@ -5,7 +5,7 @@ import { firstToken, lastToken } from "@azimuth/placement/token.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
-import type { DiskStatus, Room } from "../src/disk-guard.ts";
+import type { DiskStatus, SpaceLevel } from "../src/disk-guard.ts";
 import { createReclaimer } from "../src/reclaimer.ts";
 
 /** A node with partitions of these bytes, each of a table with the partition's number. */
@@ -24,7 +24,7 @@ function nodeWith(bytesByPartition: Record<number, number>) {
     descriptor: { partition: Number(id), tableId: Number(id), firstToken, lastToken, epoch: 1 }, statistics: { bytes },
   }) as unknown as Partition);
   const looked = createReclaimer(engine, partitions);
-  const look = (room: Room, times = 1): void => {
+  const look = (room: SpaceLevel, times = 1): void => {
     const status: DiskStatus = { room, freeBytes: 1000, totalBytes: 10_000, reserveBytes: 1000 };
     for (let each = 0; each < times; each++) looked(status);
   };

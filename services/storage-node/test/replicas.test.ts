@@ -6,18 +6,18 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { encodeEntry } from "@azimuth/partition/entry-codec.ts";
-import { encodeBirth } from "@azimuth/partition/splits/split.ts";
+import { encodePendingChild } from "@azimuth/partition/splits/split.ts";
 import { emptyStatistics, encodeStatistics } from "@azimuth/partition/statistics.ts";
 import { emptyConfig } from "@azimuth/raft/membership/configuration.ts";
 import { replicaIdOf, type CreateGroupOptions } from "@azimuth/replication/host-api.ts";
 import type { StateMachine } from "@azimuth/replication/state-machine.ts";
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import { appliedKey } from "@azimuth/storage/keys/applied-key.ts";
-import { birthKey } from "@azimuth/storage/keys/birth-key.ts";
+import { pendingChildKey } from "@azimuth/storage/keys/pending-child-key.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import { partitionStatisticsKey } from "@azimuth/storage/keys/partition-statistics-key.ts";
 import { createMemoryEngine, createMemoryEngineDisk, openMemoryEngine } from "@azimuth/storage/memory-engine.ts";
-import { createReplicas, type ReplicasDoors } from "../src/replicas/replicas.ts";
+import { createReplicas, type ReplicasDeps } from "../src/replicas/replicas.ts";
 
 const node = 1;
 const group = 5;
@@ -40,7 +40,7 @@ class Bench {
   /** A run of the process with this record in the map. */
   run(record: PartitionRecord): void {
     const clock = { now: () => 0, wallNow: () => 0, defer: (callback: () => void) => void this.#deferred.push(callback) };
-    const doors = {
+    const deps = {
       clock,
       host: {
         createGroup: ({ replica }: { replica: number }, done: () => void) => {
@@ -68,8 +68,8 @@ class Bench {
       node: () => node,
       findTable: () => undefined,
       changed: () => {},
-    } as unknown as ReplicasDoors;
-    const replicas = createReplicas(doors);
+    } as unknown as ReplicasDeps;
+    const replicas = createReplicas(deps);
     replicas.openRecovered();
     replicas.reconcile({
       nextPartition: group + 1,
@@ -178,7 +178,7 @@ class SplitBench {
         this.saved = JSON.parse(Buffer.from(content).toString()) as SplitBench["saved"];
       },
     },
-  } as unknown as ReplicasDoors);
+  } as unknown as ReplicasDeps);
 
   countKeys(): number {
     let count = 0;
@@ -239,14 +239,14 @@ test("a child that the process did not come to create is created after the resta
   const descriptor = {
     partition: 6, tableId: 7, firstToken: second.firstToken, lastToken: second.lastToken, epoch: 2,
   };
-  const value = encodeBirth({ descriptor, voters: founders });
-  bench.engine.write([{ kind: "put", key: birthKey(6), value }], () => {});
+  const value = encodePendingChild({ descriptor, voters: founders });
+  bench.engine.write([{ kind: "put", key: pendingChildKey(6), value }], () => {});
   bench.clock.settle();
   bench.replicas.openRecovered();
   bench.reconcile();
   assert.deepEqual(bench.created, [{ group: 6, founding: true }]);
   let left = 0;
-  bench.engine.get([birthKey(6)], ([found]) => (left = found === undefined ? 0 : 1));
+  bench.engine.get([pendingChildKey(6)], ([found]) => (left = found === undefined ? 0 : 1));
   bench.clock.settle();
   assert.equal(left, 0);
 });
@@ -254,7 +254,7 @@ test("a child that the process did not come to create is created after the resta
 test("a parent's replica that cannot look at its state leaves a child alone that was born here", () => {
   const bench = new SplitBench();
   const descriptor = { partition: 6, tableId: 7, firstToken: second.firstToken, lastToken: second.lastToken, epoch: 2 };
-  bench.engine.write([{ kind: "put", key: birthKey(6), value: encodeBirth({ descriptor, voters: founders }) }], () => {});
+  bench.engine.write([{ kind: "put", key: pendingChildKey(6), value: encodePendingChild({ descriptor, voters: founders }) }], () => {});
   bench.clock.settle();
   bench.replicas.openRecovered();
   bench.clock.settle();

@@ -6,7 +6,7 @@ import { expectMapDelta } from "@azimuth/cluster/map/watch.ts";
 import { encodeBody, MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { RequestMessage } from "@azimuth/rpc/messages.ts";
 import {
-  controlCommandIn, indexWriteIn, instructionIn, nodeReportIn, readCommandIn, roomNoticeIn,
+  controlCommandIn, indexWriteIn, instructionIn, nodeReportIn, readCommandIn, spaceNoticeIn,
   watchRequestIn, writeCommandIn,
 } from "@azimuth/storage-node/request-bodies.ts";
 
@@ -22,7 +22,7 @@ function requestWith(body: Uint8Array, requestToken = token): RequestMessage {
 const readers: readonly ((body: Uint8Array) => unknown)[] = [
   ...[writeCommandIn, readCommandIn, indexWriteIn, controlCommandIn, watchRequestIn]
     .map((read) => (body: Uint8Array) => read(requestWith(body))),
-  nodeReportIn, instructionIn, roomNoticeIn, expectMapDelta,
+  nodeReportIn, instructionIn, spaceNoticeIn, expectMapDelta,
 ];
 
 test("commands as they should be come through whole", () => {

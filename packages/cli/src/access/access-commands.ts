@@ -8,28 +8,28 @@ import { consoleOf, findService } from "../find-service.ts";
 import { tlsFolder, writeCredentials } from "../local-files.ts";
 import { CommandError } from "../run-command.ts";
 import { plainError } from "../start-failure.ts";
-import { dataDirectory, type Surroundings } from "../surroundings.ts";
+import { dataDirectory, type Invocation } from "../invocation.ts";
 import { textTable } from "../text-table.ts";
 import { Refusal, TableClient } from "../transfer/table-client.ts";
 import type { AccessCommand } from "./access-command-line.ts";
 
-export interface AccessDoors {
-  readonly surroundings: Surroundings;
+export interface AccessDeps {
+  readonly invocation: Invocation;
   readonly print: (text: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-export async function runAccessCommand(doors: AccessDoors, { wish, json, where }: AccessCommand): Promise<number> {
-  const { surroundings, environment } = doors;
-  const directory = consoleOf(where, environment) === undefined ? dataDirectory(surroundings, where.data) : undefined;
+export async function runAccessCommand(deps: AccessDeps, { wish, json, where }: AccessCommand): Promise<number> {
+  const { invocation, environment } = deps;
+  const directory = consoleOf(where, environment) === undefined ? dataDirectory(invocation, where.data) : undefined;
   if (wish.show === "certificate" && directory === undefined) {
     throw new CommandError("A certificate is made from a local cluster's directory, not through a console.");
   }
-  const client = new TableClient(findService(surroundings, environment, where), () => true);
+  const client = new TableClient(findService(invocation, environment, where), () => true);
   try {
     const { found, text } = wish.show === "certificate" ? certificate(directory!)
-      : wish.show === "new root key" ? await replaceRootKey(client, surroundings, directory) : await ask(client, wish);
-    doors.print(`${json ? JSON.stringify(found, undefined, 2) : text}\n`);
+      : wish.show === "new root key" ? await replaceRootKey(client, invocation, directory) : await ask(client, wish);
+    deps.print(`${json ? JSON.stringify(found, undefined, 2) : text}\n`);
     return 0;
   } catch (error) {
     if (error instanceof Refusal) throw new CommandError(error.message || error.type);
@@ -43,14 +43,14 @@ function certificate(directory: string) {
 }
 
 /** `directory`: of the cluster, if it is local. */
-async function replaceRootKey(client: TableClient, surroundings: Surroundings, directory: string | undefined) {
+async function replaceRootKey(client: TableClient, invocation: Invocation, directory: string | undefined) {
   const key = await client.call<Record<"AccessKeyId" | "SecretAccessKey", string>>("ReplaceRootKey", {});
   const found = { accessKeyId: key.AccessKeyId, secretAccessKey: key.SecretAccessKey };
   const text = "The old root key and all sessions have ended.\n\n" +
     `  access key  ${found.accessKeyId}\n  secret key  ${found.secretAccessKey}`;
   if (directory === undefined) return { found, text };
   writeCredentials(directory, found);
-  return { found, text: `${text}\n\nFor this shell: eval "$(${surroundings.line("env", directory)})"` };
+  return { found, text: `${text}\n\nFor this shell: eval "$(${invocation.line("env", directory)})"` };
 }
 
 async function ask(client: TableClient, wish: AccessCommand["wish"]): Promise<{ found: unknown; text: string }> {

@@ -3,13 +3,13 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isAddress } from "@azimuth/consumers/functions/function-flags.ts";
 import { ClusterError } from "../start-failure.ts";
-import type { StartWishes } from "../start-flags.ts";
+import type { StartRequest } from "../start-flags.ts";
 
-type Named = Pick<StartWishes, "functions" | "destinations">;
+type Named = Pick<StartRequest, "functions" | "destinations">;
 
 /** Functions and destinations with the whole paths of their files; throws when one of them cannot be there. */
 export function findTargets({ functions, destinations }: Named, within: string): Named {
-  const found = (targets: StartWishes["functions"], isNeeded: boolean): StartWishes["functions"] =>
+  const found = (targets: StartRequest["functions"], isNeeded: boolean): StartRequest["functions"] =>
     targets && new Map(Array.from(targets, ([name, target]) => {
       if (isAddress(target)) return [name, target];
       const file = resolve(within, target);

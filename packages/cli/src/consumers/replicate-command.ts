@@ -7,17 +7,17 @@ import { findService } from "../find-service.ts";
 import { CommandError } from "../run-command.ts";
 import { counted, Progress } from "../transfer/progress.ts";
 import { Refusal, TableClient } from "../transfer/table-client.ts";
-import type { TransferSurroundings } from "../transfer/transfer-commands.ts";
+import type { TransferInvocation } from "../transfer/transfer-commands.ts";
 import type { ReplicateCommand } from "./replicate-command-line.ts";
 
 const quietMs = 500;
 const pauseMs = 200;
 
 /** The exit code. */
-export async function runReplicateCommand(outside: TransferSurroundings, command: ReplicateCommand): Promise<number> {
-  const { surroundings, environment, print } = outside;
+export async function runReplicateCommand(outside: TransferInvocation, command: ReplicateCommand): Promise<number> {
+  const { invocation, environment, print } = outside;
   const { table, to, once } = command;
-  const services = [findService(surroundings, environment, command.where), targetService(outside, to)] as const;
+  const services = [findService(invocation, environment, command.where), targetService(outside, to)] as const;
   const progress = new Progress();
   const [source, target] = services.map((service) => new TableClient(service, () => progress.isStopped)) as
     [TableClient, TableClient];
@@ -60,8 +60,8 @@ async function follow(replica: TableReplica, progress: Progress): Promise<number
 }
 
 /** Keys for an address come by the environment, because command lines are seen by everybody on a machine. */
-function targetService({ surroundings, environment }: TransferSurroundings, to: string): Service {
-  if (!/^https?:\/\//.test(to)) return findService(surroundings, {}, { console: undefined, data: to });
+function targetService({ invocation, environment }: TransferInvocation, to: string): Service {
+  if (!/^https?:\/\//.test(to)) return findService(invocation, {}, { console: undefined, data: to });
   const { AZIMUTH_TO_ACCESS_KEY_ID: accessKeyId, AZIMUTH_TO_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (accessKeyId === undefined || secretAccessKey === undefined) {
     throw new CommandError(`The access key for ${to} comes by AZIMUTH_TO_ACCESS_KEY_ID and `

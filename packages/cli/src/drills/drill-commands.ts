@@ -4,9 +4,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
-import { doorsOfCluster, doorsOfConsole, type OutsideDoors } from "@azimuth/drills/cluster-doors.ts";
+import { depsOfCluster, depsOfConsole, type OutsideDeps } from "@azimuth/drills/cluster-deps.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
-import type { DrillDoors } from "@azimuth/drills/drill-doors.ts";
+import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
@@ -23,11 +23,11 @@ import { consoleOf, findService, serviceBehindConsole } from "../find-service.ts
 import { fetchJsonOf } from "../local-agent.ts";
 import { readLocalCluster } from "../local-files.ts";
 import { CommandError } from "../run-command.ts";
-import { dataDirectory, type Surroundings } from "../surroundings.ts";
+import { dataDirectory, type Invocation } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 
-export interface DrillSurroundings {
-  readonly surroundings: Surroundings;
+export interface DrillInvocation {
+  readonly invocation: Invocation;
   readonly print: (text: string) => void;
   readonly colour: boolean;
   /** Whether a line can be written over. */
@@ -43,25 +43,25 @@ const outputCharactersMax = 500;
 const askMs = 6_000;
 
 /** The exit code. */
-export async function runDrillCommand(outside: DrillSurroundings, command: DrillCommand): Promise<number> {
-  const { surroundings, print } = outside;
+export async function runDrillCommand(outside: DrillInvocation, command: DrillCommand): Promise<number> {
+  const { invocation, print } = outside;
   switch (command.kind) {
     case "list-drills":
       print(listText());
       return 0;
     case "new-drill": {
-      const file = writeNewDrill(surroundings.folder, command.name);
-      print(`Wrote ${file}. Run it with \`${surroundings.line(`drill run ${file}`, surroundings.defaultData)}\`; ` +
+      const file = writeNewDrill(invocation.folder, command.name);
+      print(`Wrote ${file}. Run it with \`${invocation.line(`drill run ${file}`, invocation.defaultData)}\`; ` +
         "docs/drills.md explains its words.\n");
       return 0;
     }
     case "run-drill": {
-      const drill = withFlags(findDrill(surroundings.folder, command.file), command);
-      const doors = withCommands(await openDoors(outside, command), drill, outside);
-      const verdict = await watchDrill(outside, doors, drill);
+      const drill = withFlags(findDrill(invocation.folder, command.file), command);
+      const deps = withCommands(await openDeps(outside, command), drill, outside);
+      const verdict = await watchDrill(outside, deps, drill);
       print(verdictText(verdict, outside));
-      const folder = resolve(surroundings.folder, command.reports ?? reportsDefault);
-      print(`Report: ${surroundings.shown(writeReports(folder, verdict))}\n`);
+      const folder = resolve(invocation.folder, command.reports ?? reportsDefault);
+      print(`Report: ${invocation.shown(writeReports(folder, verdict))}\n`);
       return exitCodes[verdict.outcome];
     }
   }
@@ -73,33 +73,33 @@ function listText(): string {
   return drills.map(({ name, drill }) => `${name.padEnd(width)}  ${drill.description}\n`).join("");
 }
 
-async function openDoors(
-  { surroundings, environment }: DrillSurroundings, { where }: RunDrill,
-): Promise<DrillDoors> {
-  const directory = dataDirectory(surroundings, where.data);
-  const own: OutsideDoors = {
+async function openDeps(
+  { invocation, environment }: DrillInvocation, { where }: RunDrill,
+): Promise<DrillDeps> {
+  const directory = dataDirectory(invocation, where.data);
+  const own: OutsideDeps = {
     clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory),
     runCommand: undefined,
   };
   const console = consoleOf(where, environment);
   if (console !== undefined) {
-    return doorsOfConsole(own, console.replace(/\/$/, ""), serviceBehindConsole(environment));
+    return depsOfConsole(own, console.replace(/\/$/, ""), serviceBehindConsole(environment));
   }
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
-    throw new CommandError(`No local cluster was started here: \`${surroundings.line("start", directory)}\` does it.`);
+    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` does it.`);
   }
   const reply = await own.fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: askMs });
   if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
-    throw new CommandError(`The local cluster does not run; \`${surroundings.line("start", directory)}\` starts it.`);
+    throw new CommandError(`The local cluster does not run; \`${invocation.line("start", directory)}\` starts it.`);
   }
-  return doorsOfCluster(own, cluster, findService(surroundings, environment, where));
+  return depsOfCluster(own, cluster, findService(invocation, environment, where));
 }
 
 async function watchDrill(
-  { print, isTerminal }: DrillSurroundings, doors: DrillDoors, drill: Drill,
+  { print, isTerminal }: DrillInvocation, deps: DrillDeps, drill: Drill,
 ): Promise<DrillVerdict> {
-  const began = doors.clock.wallNow();
+  const began = deps.clock.wallNow();
   const watch = ({ at, event }: TimedEvent): void => {
     const time = `${((at - began) / 1_000).toFixed(0).padStart(4)} s  `;
     const fresh = isTerminal ? "\r\u001b[K" : "";
@@ -109,7 +109,7 @@ async function watchDrill(
     const latency = p99Ms === null ? "" : `, 99% within ${durationText(p99Ms)}`;
     return isTerminal ? print(`${fresh}${time}  ${answered} answered, ${failed} failed${latency}`) : undefined;
   };
-  const running = startDrill(doors, drill, { watch });
+  const running = startDrill(deps, drill, { watch });
   const forget = onInterrupt(() => {
     print("\nEnding the drill and healing what it broke.\n");
     void running.stop();
@@ -141,12 +141,12 @@ function withFlags(drill: Drill, { run, setup, seed, mayExit }: RunDrill): Drill
 }
 
 /** Lets the drill run the user's commands. If it runs the application, its assertions get the AWS variables too. */
-function withCommands(doors: DrillDoors, drill: Drill, { surroundings, environment }: DrillSurroundings): DrillDoors {
-  const { folder } = surroundings;
-  const forCluster = applicationEnvironment(environment, doors.service);
+function withCommands(deps: DrillDeps, drill: Drill, { invocation, environment }: DrillInvocation): DrillDeps {
+  const { folder } = invocation;
+  const forCluster = applicationEnvironment(environment, deps.service);
   const startsCommands = drill.run !== undefined || drill.setup !== undefined;
   return {
-    ...doors,
+    ...deps,
     startApplication: (command) => startRealProgram({ command, folder, environment: forCluster }),
     async runCommand(command) {
       const program = startRealProgram({ command, folder, environment: startsCommands ? forCluster : environment });

@@ -3,14 +3,14 @@
 // itself breaks things.
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
-import { doorsOfCluster } from "@azimuth/drills/cluster-doors.ts";
+import { depsOfCluster } from "@azimuth/drills/cluster-deps.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
-import { parseIgnoreRule, type IgnoreRule } from "@azimuth/drills/mistakes/group-mistakes.ts";
-import type { Mistake } from "@azimuth/drills/mistakes/mistake.ts";
+import { parseIgnoreRule, type IgnoreRule } from "@azimuth/drills/findings/group-findings.ts";
+import type { Finding as DrillFinding } from "@azimuth/drills/findings/finding.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { startDrill, withSeed } from "@azimuth/drills/run-drill.ts";
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isSeed, seedMax } from "@azimuth/faults/parse-fault.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { StartedCluster } from "../local-cluster.ts";
@@ -18,7 +18,7 @@ import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 
 export interface WatchedTraffic {
   /** Gives the verdict's seed to a fault that chooses requests by chance. */
-  seeded(fault: FaultWish): FaultWish;
+  seeded(fault: FaultSpec): FaultSpec;
   /** Ends what is broken, and gives the verdict. */
   judge(): Promise<Verdict>;
 }
@@ -39,7 +39,7 @@ export async function watchTraffic(
   const outside = { clock: createRealClock(), random: createRealRandom(), fetchJson, runCommand: undefined };
   const worked = Promise.withResolvers<void>();
   const running = await new Promise<ReturnType<typeof startDrill>>((ready) => {
-    const drilling = startDrill(doorsOfCluster(outside, cluster, service), chosen, {
+    const drilling = startDrill(depsOfCluster(outside, cluster, service), chosen, {
       meanwhile() {
         ready(drilling);
         return worked.promise;
@@ -66,7 +66,7 @@ function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" 
 
 function summaryOf(verdict: DrillVerdict): Verdict {
   const { outcome, why, seed, sight, faults, mistakes, warnings, debts } = verdict;
-  const finding = ({ kind, table, key, attributes, sentence, mend }: Mistake): Finding =>
+  const finding = ({ kind, table, key, attributes, sentence, mend }: DrillFinding): Finding =>
     ({ kind, table, key, attributes, sentence, mend });
   return {
     outcome, why, seed, calls: sight.calls, failed: sight.failed, retried: sight.retried,

@@ -4,12 +4,12 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { unfinishedFolder } from "@azimuth/archive/real-folder-store.ts";
-import { gatherStatus } from "@azimuth/operator/gather-status.ts";
+import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { hasDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
 import { askAgent } from "../local-agent.ts";
 import { archiveFolder, type LocalCluster } from "../local-plan.ts";
-import { inPlan, type LocalDoors } from "../nodes/add-node.ts";
+import { inPlan, type LocalDeps } from "../nodes/add-node.ts";
 import { CommandError } from "../run-command.ts";
 import { keyFileOf, nodeFolders, settleKey } from "./local-key.ts";
 
@@ -19,16 +19,16 @@ const statusMs = 2000;
 const looksPerLine = 50;
 const archiveMs = 86_400_000;
 
-export function encryptCluster(doors: LocalDoors, keyFile: string | undefined): Promise<void> {
-  const { directory, fetchJson, print } = doors;
-  return inPlan(doors, async (cluster) => {
+export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Promise<void> {
+  const { directory, fetchJson, print } = deps;
+  return inPlan(deps, async (cluster) => {
     if ((keyFile ?? keyFileOf(directory)) === undefined) {
       throw new CommandError("Say where the key is, or is to be made: encrypt --key-file ~/azimuth.key");
     }
     if (!cluster.processes.some((process) => process.arguments.includes("--key-reference"))) {
       throw new CommandError("An earlier version has started this cluster: stop it and start it again first.");
     }
-    await untilUpToDate(doors, cluster);
+    await untilUpToDate(deps, cluster);
     settleKey({ directory, keyFile, tell: (sentence) => print(`${sentence}\n`) });
     const unfinished = join(directory, archiveFolder, unfinishedFolder);
     const leftByCrashes = existsSync(unfinished) ? readdirSync(unfinished) : [];
@@ -37,10 +37,10 @@ export function encryptCluster(doors: LocalDoors, keyFile: string | undefined): 
         const problem = await askAgent(fetchJson, cluster, "restart", name);
         if (problem !== undefined) throw new CommandError(problem);
       }
-      await untilUpToDate(doors, cluster);
+      await untilUpToDate(deps, cluster);
       print(`${name} is encrypted.\n`);
     }
-    await encryptArchive(doors, cluster);
+    await encryptArchive(deps, cluster);
     for (const name of leftByCrashes) rmSync(join(unfinished, name), { force: true });
     print(`The archive is encrypted. Every start now needs ${keyFileOf(directory)}.\n`);
     for (const folder of nodeFolders(directory).filter((each) => !hasDataKey(each))) {
@@ -50,10 +50,10 @@ export function encryptCluster(doors: LocalDoors, keyFile: string | undefined): 
 }
 
 /** Until every node answers, and every replica has applied what was committed at the look before. */
-async function untilUpToDate({ fetchJson, wait, print, line }: LocalDoors, cluster: LocalCluster): Promise<void> {
+async function untilUpToDate({ fetchJson, wait, print, line }: LocalDeps, cluster: LocalCluster): Promise<void> {
   let commitByGroup = new Map<number, number>();
   for (let looks = 1; ; looks++) {
-    const { nodes, partitions } = await gatherStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
+    const { nodes, partitions } = await collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
     const broken = nodes.find(({ state, isCut }) => isCut || (state !== "running" && state !== "silent"));
     if (broken !== undefined) {
       throw new CommandError(`${broken.name} is ${broken.isCut ? "cut off" : broken.state}, and encrypting needs ` +
@@ -69,7 +69,7 @@ async function untilUpToDate({ fetchJson, wait, print, line }: LocalDoors, clust
   }
 }
 
-async function encryptArchive({ fetchJson }: LocalDoors, { nodes }: LocalCluster): Promise<void> {
+async function encryptArchive({ fetchJson }: LocalDeps, { nodes }: LocalCluster): Promise<void> {
   const url = `http://${nodes[0]?.http}/encrypt-archive`;
   const result = await fetchJson(url, { method: "POST", body: {}, timeoutMs: archiveMs });
   if (result.kind === "reply" && result.status === 200) return;

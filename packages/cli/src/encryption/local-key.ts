@@ -9,7 +9,7 @@ import { hasDataKey, readDataKey } from "@azimuth/storage/encryption/real-data-k
 import { keyReference } from "../local-plan.ts";
 import { ClusterError } from "../start-failure.ts";
 
-export interface KeyWish {
+export interface KeySpec {
   readonly directory: string;
   /** Undefined: the one that the cluster has, if any. */
   readonly keyFile?: string | undefined;
@@ -21,7 +21,7 @@ export function keyFileOf(directory: string): string | undefined {
 }
 
 /** A start encrypts only a new cluster, because it would leave the archive of an older one as it is. */
-export function settleKeyOfStart(wish: KeyWish): void {
+export function settleKeyOfStart(wish: KeySpec): void {
   const { directory, keyFile } = wish;
   if (keyFile !== undefined && nodeFolders(directory).length > 0 && !hasKey(directory)) {
     throw new ClusterError(`${directory} holds unencrypted data: start it without --key-file, and then convert it by ` +
@@ -31,7 +31,7 @@ export function settleKeyOfStart(wish: KeyWish): void {
 }
 
 /** Throws a ClusterError unless the key opens all that is encrypted. Makes the key of a cluster that has none yet. */
-export function settleKey({ directory, keyFile, tell }: KeyWish): void {
+export function settleKey({ directory, keyFile, tell }: KeySpec): void {
   const known = keyFileOf(directory);
   const file = keyFile === undefined ? known : resolve(keyFile);
   if (file?.startsWith(resolve(directory) + sep) === true) {

@@ -10,13 +10,13 @@ import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
 import { commandText, type Environment } from "@azimuth/operator/programs/program.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Invocation } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import type { ExploreCommand } from "./explore-command-line.ts";
 import { realExploreDeps } from "./real-explore-deps.ts";
 
 export interface ExploreTerminal {
-  readonly surroundings: Surroundings;
+  readonly invocation: Invocation;
   readonly environment: Environment;
   readonly print: (text: string) => void;
   /** Writes one sentence to standard error. */
@@ -34,15 +34,15 @@ const progressEveryMs = 15_000;
 
 /** Returns the exit code. */
 export async function runExploreCommand(terminal: ExploreTerminal, command: Search): Promise<number> {
-  const { surroundings, environment, print, tell, colour } = terminal;
+  const { invocation, environment, print, tell, colour } = terminal;
   const { options } = command;
-  const textOptions: TextOptions = { colour, replayCommand: (id) => replayCommand(surroundings, options, id) };
+  const textOptions: TextOptions = { colour, replayCommand: (id) => replayCommand(invocation, options, id) };
   const progress = progressLine(terminal);
   const interrupt = new AbortController();
   const forget = onInterrupt(() => interrupt.abort());
   const deps = realExploreDeps(environment);
   const report = await explore(deps, {
-    ...options, cwd: surroundings.folder, env: environment, signal: interrupt.signal, isInteractive: true,
+    ...options, cwd: invocation.folder, env: environment, signal: interrupt.signal, isInteractive: true,
     onProgress(state) {
       if (options.replay === undefined || state.phase !== "search") return progress.show(state);
       progress.clear();
@@ -64,7 +64,7 @@ export async function runExploreCommand(terminal: ExploreTerminal, command: Sear
   }
   try {
     const files = reportFiles(command, report, textOptions);
-    for (const [file, text] of files) deps.writeFile(resolve(surroundings.folder, file), text);
+    for (const [file, text] of files) deps.writeFile(resolve(invocation.folder, file), text);
     if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
   } catch (error) {
     if (!(error instanceof ExploreError)) throw error;
@@ -86,7 +86,7 @@ function reportFiles({ options, reports, files }: Search, report: ExploreReport,
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
 }
 
-function replayCommand({ line, defaultData }: Surroundings, options: Search["options"], id: string): string {
+function replayCommand({ line, defaultData }: Invocation, options: Search["options"], id: string): string {
   const { setup, check, setupEachRun, timeoutMs, command } = options;
   const words = [
     "--replay", id, ...(setup === undefined ? [] : ["--setup", setup]),

@@ -3,12 +3,12 @@
 // older commands (kill, pause, stop, restart, cut) are read here only when they say what those could not: how long it
 // lasts, one way, or the leader of a table.
 import { parseDuration } from "@azimuth/drills/file/duration.ts";
-import type { FaultKind, FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultKind, FaultSpec } from "@azimuth/faults/fault.ts";
 import { faultShapes, parseFault, type Field } from "@azimuth/faults/parse-fault.ts";
 import type { Where } from "../where.ts";
 
 export type FaultCommand =
-  | { readonly kind: "strike"; readonly wishes: readonly FaultWish[]; readonly where: Where }
+  | { readonly kind: "strike"; readonly wishes: readonly FaultSpec[]; readonly where: Where }
   | { readonly kind: "list-faults"; readonly json: boolean; readonly where: Where }
   | { readonly kind: "heal-all"; readonly where: Where };
 
@@ -81,7 +81,7 @@ export function parseFaultCommand(
     const { name, field } = fieldsByFlag.get(flag) as { readonly name: string; readonly field: Field };
     return [name, field.type === "number" ? Number(values[flag] || "?") : values[flag]];
   }));
-  const wishes: FaultWish[] = [];
+  const wishes: FaultSpec[] = [];
   for (const target of targets.length === 0 ? [undefined] : targets) {
     const end = forMs === undefined ? {} : { forMs };
     const parsed = parseFault({ kind: verb, ...(target === undefined ? {} : { target }), ...details, ...end });

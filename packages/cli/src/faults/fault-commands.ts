@@ -1,13 +1,13 @@
 // Carries out the commands on faults, and says in sentences what is broken and until when.
 import { durationText } from "@azimuth/drills/file/duration.ts";
-import type { CurrentFault, FaultWish } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { FaultCommand } from "./fault-command-line.ts";
 
 /** The answers are those of the console's routes for faults. */
-export interface FaultDesk {
-  strike(wish: FaultWish): Promise<FaultAnswer>;
+export interface FaultManager {
+  strike(wish: FaultSpec): Promise<FaultAnswer>;
   list(): Promise<FaultAnswer>;
   healAll(): Promise<FaultAnswer>;
 }
@@ -24,21 +24,21 @@ export interface FaultOutcome {
 }
 
 export async function runFaultCommand(
-  desk: FaultDesk, command: FaultCommand, now: () => number,
+  manager: FaultManager, command: FaultCommand, now: () => number,
 ): Promise<FaultOutcome> {
   switch (command.kind) {
     case "strike": {
       const outcomes: FaultOutcome[] = [];
-      for (const wish of command.wishes) outcomes.push(struck(await desk.strike(wish), wish, now()));
+      for (const wish of command.wishes) outcomes.push(struck(await manager.strike(wish), wish, now()));
       return { text: outcomes.map(({ text }) => text).join("\n"), isFailure: outcomes.some((one) => one.isFailure) };
     }
     case "list-faults": {
-      const answer = await desk.list();
+      const answer = await manager.list();
       if (command.json) return { text: JSON.stringify(answer.body, undefined, 2), isFailure: answer.status !== 200 };
       return outcomeOf(answer, faultsIn(answer).map((fault) => lineOf(fault, now())), "Nothing is broken by command.");
     }
     case "heal-all": {
-      const answer = await desk.healAll();
+      const answer = await manager.healAll();
       const ended = faultsIn(answer).map(({ fault }) => `ended: ${describeFault(fault)}`);
       const revived = listAt(answer.body, "processes").map((process) =>
         `${stringAt(process, "name")} ${stringAt(process, "state")}`);
@@ -47,7 +47,7 @@ export async function runFaultCommand(
   }
 }
 
-function struck(answer: FaultAnswer, wish: FaultWish, now: number): FaultOutcome {
+function struck(answer: FaultAnswer, wish: FaultSpec, now: number): FaultOutcome {
   // What is over at once is in no list.
   const nothing = `${describeFault(wish)}.`;
   return outcomeOf(answer, faultsIn(answer).map((fault) => lineOf(fault, now)), nothing);

@@ -9,14 +9,14 @@ import { lockDirectory } from "../directory-lock.ts";
 import { readLocalCluster, writeLocalCluster } from "../local-files.ts";
 import type { LocalCluster } from "../local-plan.ts";
 import { chooseNodePorts } from "../local-ports.ts";
-import { CommandError, type NodeDesk } from "../run-command.ts";
+import { CommandError, type NodeManager } from "../run-command.ts";
 import { StartLogs } from "../start-failure.ts";
 import { withNode } from "./change-plan.ts";
-import { copiesText, watchCopies, type TellingDoors } from "./drain-node.ts";
+import { copiesText, watchCopies, type TellingDeps } from "./drain-node.ts";
 import { nextName } from "./layout.ts";
 import type { NodeCopies } from "./node-answers.ts";
 
-export interface LocalDoors extends TellingDoors {
+export interface LocalDeps extends TellingDeps {
   readonly fetchJson: FetchJson;
   /** Where the cluster has its plan and its data. */
   readonly directory: string;
@@ -26,12 +26,12 @@ const reloadMs = 60_000;
 /** The autoadmin moves a copy for the sake of balance when one node has so many more than another of its zone. */
 const imbalanceMin = 2;
 
-export async function addNode(doors: LocalDoors, desk: NodeDesk, zone: string): Promise<void> {
-  const { print } = doors;
-  const name = await inPlan(doors, (cluster) => start(doors, cluster, zone));
+export async function addNode(deps: LocalDeps, manager: NodeManager, zone: string): Promise<void> {
+  const { print } = deps;
+  const name = await inPlan(deps, (cluster) => start(deps, cluster, zone));
   print(`${name} runs in ${zone}: copies move there from the zone's other nodes. Ctrl-C ends only this report.\n`);
   let copies = 0;
-  const end = await watchCopies(doors, desk, (nodes) => {
+  const end = await watchCopies(deps, manager, (nodes) => {
     copies = nodes.find((node) => node.name === name)?.copies ?? 0;
     return stillToCome(name, nodes);
   });
@@ -41,7 +41,7 @@ export async function addNode(doors: LocalDoors, desk: NodeDesk, zone: string): 
 
 /** Changes the plan while no other command does. */
 export async function inPlan<Result>(
-  { directory, print }: LocalDoors, change: (cluster: LocalCluster) => Promise<Result>,
+  { directory, print }: LocalDeps, change: (cluster: LocalCluster) => Promise<Result>,
 ): Promise<Result> {
   const release = await lockDirectory(directory, (pid) =>
     print(`Another command (process ${pid}) is at work on ${directory}; waiting for it.\n`));
@@ -54,8 +54,8 @@ export async function inPlan<Result>(
   }
 }
 
-async function start(doors: LocalDoors, cluster: LocalCluster, zone: string): Promise<string> {
-  const { directory } = doors;
+async function start(deps: LocalDeps, cluster: LocalCluster, zone: string): Promise<string> {
+  const { directory } = deps;
   const zones = [...new Set(cluster.nodes.map((node) => node.zone))];
   if (!zones.includes(zone)) throw new CommandError(`There is no zone ${zone}; there are ${zones.join(", ")}.`);
   const name = nextName(cluster.nodes, readdirSync(directory));
@@ -63,10 +63,10 @@ async function start(doors: LocalDoors, cluster: LocalCluster, zone: string): Pr
   const { release, ...ports } = await chooseNodePorts(cluster.ports);
   try {
     writeLocalCluster(directory, withNode(cluster, directory, { name, zone, ...ports }));
-    const started = (await reload(doors, cluster)).processes.find((process) => process.name === name);
+    const started = (await reload(deps, cluster)).processes.find((process) => process.name === name);
     if (started?.state === "running" && started.starts === 1) return name;
     writeLocalCluster(directory, cluster);
-    await reload(doors, cluster);
+    await reload(deps, cluster);
     const data = join(directory, name);
     if (existsSync(data)) rmSync(data, { recursive: true });
     throw logs.failure(name, started?.lastExit ?? "");
@@ -76,7 +76,7 @@ async function start(doors: LocalDoors, cluster: LocalCluster, zone: string): Pr
 }
 
 /** Has the agent do as the plan says now. */
-export async function reload({ fetchJson }: LocalDoors, cluster: LocalCluster): Promise<ProcessesReply> {
+export async function reload({ fetchJson }: LocalDeps, cluster: LocalCluster): Promise<ProcessesReply> {
   const url = `http://${cluster.agents[0]}/reload`;
   const result = await fetchJson(url, { method: "POST", body: {}, timeoutMs: reloadMs });
   if (result.kind === "reply" && result.status === 200) return result.body as ProcessesReply;

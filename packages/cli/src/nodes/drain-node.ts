@@ -1,9 +1,9 @@
 // Carries out `azimuth drain`: asks the cluster to empty a node, and tells how many copies are left until there are
 // none. The cluster does the work; whoever ends the command ends only the telling.
-import { CommandError, type NodeDesk } from "../run-command.ts";
+import { CommandError, type NodeManager } from "../run-command.ts";
 import { copiesOf, sentenceIn, unknownNode, type NodeCopies } from "./node-answers.ts";
 
-export interface TellingDoors {
+export interface TellingDeps {
   readonly print: (text: string) => void;
   /** Milliseconds since 1970. */
   readonly now: () => number;
@@ -20,22 +20,22 @@ const silentMs = 30_000;
 
 /** `canAdd`: `azimuth add-node` works on this cluster. */
 export async function drainNode(
-  doors: TellingDoors & { readonly canAdd: boolean }, desk: NodeDesk, name: string,
+  deps: TellingDeps & { readonly canAdd: boolean }, manager: NodeManager, name: string,
 ): Promise<void> {
-  const { print, line, now } = doors;
-  const before = await copiesOf(desk);
+  const { print, line, now } = deps;
+  const before = await copiesOf(manager);
   const node = before.find((one) => one.name === name);
   if (node === undefined) throw unknownNode(name, before);
-  const answer = await desk.wish(name, "drain");
+  const answer = await manager.wish(name, "drain");
   if (answer.status !== 200) {
     const addLine = line(`add-node --zone ${node.zone}`);
-    const advice = answer.status === 409 && doors.canAdd ? ` \`${addLine}\` adds one.` : "";
+    const advice = answer.status === 409 && deps.canAdd ? ` \`${addLine}\` adds one.` : "";
     throw new CommandError(`${sentenceIn(answer)}${advice}`);
   }
   const began = now();
   if (node.copies > 0) {
     print(`${name} is being drained: what it holds moves to other nodes. Ctrl-C ends only this report.\n`);
-    while ((await watchCopies(doors, desk, (nodes) => leftOn(name, nodes))) === "still") {
+    while ((await watchCopies(deps, manager, (nodes) => leftOn(name, nodes))) === "still") {
       print(`  nothing has moved for ${stillMs / 1000} s: \`${line("status")}\` shows what is missing\n`);
     }
   }
@@ -44,9 +44,9 @@ export async function drainNode(
     + `\`${line(`drain --undo ${name}`)}\` uses it again.\n`);
 }
 
-export async function undoDrain({ print }: TellingDoors, desk: NodeDesk, name: string): Promise<void> {
-  const answer = await desk.wish(name, "use");
-  if (answer.status === 404) throw unknownNode(name, await copiesOf(desk));
+export async function undoDrain({ print }: TellingDeps, manager: NodeManager, name: string): Promise<void> {
+  const answer = await manager.wish(name, "use");
+  if (answer.status === 404) throw unknownNode(name, await copiesOf(manager));
   if (answer.status !== 200) throw new CommandError(sentenceIn(answer));
   const { already } = answer.body as { readonly already?: unknown };
   print(already === true ? `${name} was not being drained: nothing changed.\n`
@@ -66,14 +66,14 @@ export function copiesText(count: number): string {
 
 /** Prints what `tell` says whenever that is something new, until it says nothing or nothing has changed for long. */
 export async function watchCopies(
-  doors: TellingDoors, desk: NodeDesk, tell: (nodes: readonly NodeCopies[]) => string | undefined,
+  deps: TellingDeps, manager: NodeManager, tell: (nodes: readonly NodeCopies[]) => string | undefined,
 ): Promise<"done" | "still"> {
-  const { print, now, wait } = doors;
+  const { print, now, wait } = deps;
   let last = "";
   let changedAt = now();
   let heardAt = now();
   for (;;) {
-    const nodes = await copiesOf(desk).catch((error: unknown) => {
+    const nodes = await copiesOf(manager).catch((error: unknown) => {
       if (now() - heardAt > silentMs) throw error;
       return undefined;
     });

@@ -1,6 +1,6 @@
 // Reads what a cluster answers to the commands on nodes, and puts its refusals into sentences.
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
-import { CommandError, type NodeDesk } from "../run-command.ts";
+import { CommandError, type NodeManager } from "../run-command.ts";
 
 /** A node by the cluster's map. */
 export interface NodeCopies {
@@ -13,8 +13,8 @@ export interface NodeCopies {
   readonly holdsControl: boolean;
 }
 
-export async function copiesOf(desk: NodeDesk): Promise<readonly NodeCopies[]> {
-  const { status, body } = await desk.copies();
+export async function copiesOf(manager: NodeManager): Promise<readonly NodeCopies[]> {
+  const { status, body } = await manager.copies();
   if (status !== 200) throw new CommandError(sentenceIn({ status, body }));
   return listAt(body, "nodes").map((node) => ({
     name: stringAt(node, "name") ?? "",
@@ -26,7 +26,7 @@ export async function copiesOf(desk: NodeDesk): Promise<readonly NodeCopies[]> {
   }));
 }
 
-export function sentenceIn({ status, body }: Awaited<ReturnType<NodeDesk["copies"]>>): string {
+export function sentenceIn({ status, body }: Awaited<ReturnType<NodeManager["copies"]>>): string {
   return stringAt(body, "error") ?? `The answer was ${status}.`;
 }
 

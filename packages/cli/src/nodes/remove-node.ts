@@ -8,10 +8,10 @@ import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import { writeLocalCluster } from "../local-files.ts";
 import type { LocalCluster } from "../local-plan.ts";
-import { CommandError, type NodeDesk } from "../run-command.ts";
-import { inPlan, reload, type LocalDoors } from "./add-node.ts";
+import { CommandError, type NodeManager } from "../run-command.ts";
+import { inPlan, reload, type LocalDeps } from "./add-node.ts";
 import { withoutNode } from "./change-plan.ts";
-import type { TellingDoors } from "./drain-node.ts";
+import type { TellingDeps } from "./drain-node.ts";
 import { copiesOf, sentenceIn, unknownNode } from "./node-answers.ts";
 
 const askMs = 1_000;
@@ -19,14 +19,14 @@ const lookMs = 100;
 /** A node deletes its last copy soon after the cluster has recorded that it has none. */
 const emptyWithinMs = 5_000;
 
-export async function removeNode(doors: LocalDoors, desk: NodeDesk, name: string): Promise<void> {
-  const { directory, print, line } = doors;
-  await inPlan(doors, async (cluster) => {
+export async function removeNode(deps: LocalDeps, manager: NodeManager, name: string): Promise<void> {
+  const { directory, print, line } = deps;
+  await inPlan(deps, async (cluster) => {
     const node = cluster.nodes.find((one) => one.name === name);
     if (node === undefined) throw unknownNode(name, cluster.nodes);
-    await forget(doors, desk, { name, isPlanned: true });
-    const isEmpty = await holdsNothing(doors, node);
-    await stop(doors, cluster, name);
+    await forget(deps, manager, { name, isPlanned: true });
+    const isEmpty = await holdsNothing(deps, node);
+    await stop(deps, cluster, name);
     const data = join(directory, name);
     if (isEmpty && existsSync(data)) rmSync(data, { recursive: true });
     const fate = isEmpty ? "its data folder is deleted"
@@ -36,22 +36,23 @@ export async function removeNode(doors: LocalDoors, desk: NodeDesk, name: string
 }
 
 /** Where the node's process belongs to somebody else. */
-export async function removeElsewhere(doors: TellingDoors, desk: NodeDesk, name: string): Promise<void> {
-  await forget(doors, desk, { name, isPlanned: false });
-  doors.print(`${name} is no part of the cluster any more: its process or container can be ended and deleted.\n`);
+export async function removeElsewhere(deps: TellingDeps, manager: NodeManager, name: string): Promise<void> {
+  await forget(deps, manager, { name, isPlanned: false });
+  deps.print(`${name} is no part of the cluster any more: its process or container can be ended and deleted.\n`);
 }
 
 async function forget(
-  { line }: TellingDoors, desk: NodeDesk, { name, isPlanned }: { readonly name: string; readonly isPlanned: boolean },
+  { line }: TellingDeps, manager: NodeManager,
+  { name, isPlanned }: { readonly name: string; readonly isPlanned: boolean },
 ): Promise<void> {
-  const answer = await desk.wish(name, "remove");
+  const answer = await manager.wish(name, "remove");
   if (answer.status === 200 || (answer.status === 404 && isPlanned)) return;
-  if (answer.status === 404) throw unknownNode(name, await copiesOf(desk));
+  if (answer.status === 404) throw unknownNode(name, await copiesOf(manager));
   const advice = answer.status === 409 ? ` \`${line(`drain ${name}`)}\` does it.` : "";
   throw new CommandError(`${sentenceIn(answer)}${advice}`);
 }
 
-async function holdsNothing({ fetchJson, now }: LocalDoors, { http }: Member): Promise<boolean> {
+async function holdsNothing({ fetchJson, now }: LocalDeps, { http }: Member): Promise<boolean> {
   const until = now() + emptyWithinMs;
   do {
     const status = await fetchJson(`http://${http}/status`, { timeoutMs: askMs });
@@ -62,8 +63,8 @@ async function holdsNothing({ fetchJson, now }: LocalDoors, { http }: Member): P
   return false;
 }
 
-async function stop(doors: LocalDoors, cluster: LocalCluster, name: string): Promise<void> {
+async function stop(deps: LocalDeps, cluster: LocalCluster, name: string): Promise<void> {
   const without = withoutNode(cluster, name);
-  writeLocalCluster(doors.directory, without);
-  await reload(doors, without);
+  writeLocalCluster(deps.directory, without);
+  await reload(deps, without);
 }

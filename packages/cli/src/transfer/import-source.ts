@@ -73,7 +73,7 @@ export class Source {
    * Types that --key leaves out are those of the first item; in a sheet, where the key may be anything, text. Without
    * --key it is the key of the model, if the file is one.
    */
-  async wishedKey(): Promise<KeySchema | undefined> {
+  async requestedKey(): Promise<KeySchema | undefined> {
     const [partition, sort] = this.#command.key;
     if (partition === undefined) return this.#table?.key;
     const isKnown = this.#command.key.every(({ type }) => type !== undefined) || isSheet(await this.#format());

@@ -43,7 +43,7 @@ export async function importTable(
   try {
     input = await openInput(path);
     const source = await Source.open(input, command);
-    const key = found ?? await source.wishedKey();
+    const key = found ?? await source.requestedKey();
     if (key === undefined) {
       throw new CommandError(`There is no table ${table}. To make it, name its key: --key Id, or --key Artist,Year:N.`);
     }

@@ -4,7 +4,7 @@ import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
 import { CommandError } from "../run-command.ts";
 import { Refusal, type TableClient } from "./table-client.ts";
-import type { WishedKeyAttribute } from "./transfer-command-line.ts";
+import type { KeyAttributeSpec } from "./transfer-command-line.ts";
 
 interface Description {
   readonly Table: {
@@ -43,7 +43,7 @@ export async function keyOfTable(client: TableClient, table: string): Promise<Ta
 }
 
 /** Throws when the table is there and its key is not what the person takes it for. */
-export function refuseOtherKey(table: string, key: KeySchema, wished: readonly WishedKeyAttribute[]): void {
+export function refuseOtherKey(table: string, key: KeySchema, wished: readonly KeyAttributeSpec[]): void {
   const own = [key.partition, key.sort].filter((attribute) => attribute !== undefined);
   const isSame = wished.length === 0 || (wished.length === own.length &&
     wished.every(({ name, type = own.find((one) => one.name === name)?.type }, at) =>

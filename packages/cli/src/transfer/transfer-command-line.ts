@@ -17,7 +17,7 @@ export interface ExportCommand {
   readonly where: Where;
 }
 
-export interface WishedKeyAttribute {
+export interface KeyAttributeSpec {
   readonly name: string;
   /** Undefined: as the file has it. */
   readonly type: KeyType | undefined;
@@ -26,7 +26,7 @@ export interface WishedKeyAttribute {
 export interface ImportCommand extends Omit<ExportCommand, "kind"> {
   readonly kind: "import-table";
   /** Partition key and sort key of the table to make; empty: the table is there. */
-  readonly key: readonly WishedKeyAttribute[];
+  readonly key: readonly KeyAttributeSpec[];
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly allText: boolean;
   readonly encoding: string | undefined;
@@ -93,7 +93,7 @@ function importCommand(
   const untyped = typed.find(({ type }) => type === undefined);
   if (untyped !== undefined) return `--types gives columns their types: Zip:S,Price:N, not ${types}`;
   return {
-    kind: "import-table", ...common, key: named as readonly WishedKeyAttribute[],
+    kind: "import-table", ...common, key: named as readonly KeyAttributeSpec[],
     types: new Map(typed.map(({ name, type }) => [name, type as AttributeType])),
     allText: values["all-text"] === true, encoding, ...(fromTable === undefined ? {} : { fromTable }),
   };

@@ -27,13 +27,13 @@ export interface SetNodeStateCommand {
 }
 
 /** What an operator wishes for a node. "use" ends a drain; "remove" is for a node that holds nothing. */
-export const nodeWishes = ["drain", "use", "remove"] as const;
-export type NodeWish = (typeof nodeWishes)[number];
+export const nodeActions = ["drain", "use", "remove"] as const;
+export type NodeAction = (typeof nodeActions)[number];
 
-export interface NodeWishCommand {
+export interface NodeActionCommand {
   readonly operation: "NodeWish";
   readonly name: string;
-  readonly wish: NodeWish;
+  readonly wish: NodeAction;
 }
 
 export interface CreateCredentialCommand {
@@ -169,7 +169,7 @@ export interface DrawCapacityCommand {
 
 export type ControlCommand =
   | TableCommand
-  | RegisterNodeCommand | SetNodeStateCommand | NodeWishCommand | ForgetNodeCommand | ArchiveEncryptedCommand
+  | RegisterNodeCommand | SetNodeStateCommand | NodeActionCommand | ForgetNodeCommand | ArchiveEncryptedCommand
   | CreateCredentialCommand | DeleteCredentialCommand | ChangeAccountCommand
   | BootstrapCommand | TableEventCommand | ArchiveEventCommand | IndexEventCommand | StartReplacementCommand
   | CancelReplacementCommand | RecordMembershipCommand | StartSplitCommand | RecordSplitCommand

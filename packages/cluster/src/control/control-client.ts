@@ -9,14 +9,14 @@ import type { Requester, RequestResult } from "@azimuth/rpc/requests.ts";
 import type { ControlOutcome, ControlRequest } from "./commands.ts";
 import { reasonIn } from "../delivery/dispatch.ts";
 import { controlGroup } from "../map/cluster-map.ts";
-import { Obstacles } from "../delivery/obstacles.ts";
+import { RetryCauses } from "../delivery/retry-causes.ts";
 
 export const controlMethod = "control";
 
 /** Pause before the next attempt when group 0 has no leader. */
 const retryPauseMs = 50;
-/** It may hold a command for a second (patience.ts). */
-const attemptPatience = { silenceMs: 1500, mostMs: 3000 };
+/** It may hold a command for a second (wait-queue.ts). */
+const attemptTimeouts = { silenceMs: 1500, mostMs: 3000 };
 const noToken = new Uint8Array(0);
 
 export type ControlResult =
@@ -38,7 +38,7 @@ export interface ControlClient {
   send(command: ControlRequest, options: ControlSendOptions, done: (result: ControlResult) => void): void;
 }
 
-export interface ControlClientDoors {
+export interface ControlClientDeps {
   readonly clock: Clock;
   readonly requester: Requester;
   /** Names of processes that may hold group 0, best first. */
@@ -54,40 +54,40 @@ interface Aim {
   turn: number;
 }
 
-export function createControlClient(doors: ControlClientDoors): ControlClient {
+export function createControlClient(deps: ControlClientDeps): ControlClient {
   const aim: Aim = { leader: undefined, turn: 0 };
   return {
-    send: (command, options, done) => new Errand(doors, aim, command, options, done).attempt(),
+    send: (command, options, done) => new Errand(deps, aim, command, options, done).attempt(),
   };
 }
 
 /** One command on its way, over all its attempts. */
 class Errand {
-  readonly #doors: ControlClientDoors;
+  readonly #deps: ControlClientDeps;
   readonly #aim: Aim;
   readonly #options: ControlSendOptions;
   readonly #done: (result: ControlResult) => void;
   readonly #deadline: number;
   readonly #body: Uint8Array;
-  readonly #obstacles: Obstacles;
+  readonly #retryCauses: RetryCauses;
   #attempts = 0;
   #mayHaveHappened = false;
 
   constructor(
-    doors: ControlClientDoors, aim: Aim, command: ControlRequest, options: ControlSendOptions,
+    deps: ControlClientDeps, aim: Aim, command: ControlRequest, options: ControlSendOptions,
     done: (result: ControlResult) => void,
   ) {
-    this.#doors = doors;
+    this.#deps = deps;
     this.#aim = aim;
     this.#options = options;
     this.#done = done;
-    this.#obstacles = new Obstacles(doors.outOfReach);
-    this.#deadline = doors.clock.now() + options.deadlineMs;
+    this.#retryCauses = new RetryCauses(deps.outOfReach);
+    this.#deadline = deps.clock.now() + options.deadlineMs;
     this.#body = encodeBody(command as unknown as Plain);
   }
 
   attempt = (): void => {
-    const { clock, requester } = this.#doors;
+    const { clock, requester } = this.#deps;
     const target = this.#nextTarget();
     if (target === undefined) return this.#pauseThenRetry();
     const { trace, identity } = this.#options;
@@ -101,14 +101,14 @@ class Errand {
       body: this.#body,
     };
     const leftMs = Math.max(1, this.#deadline - clock.now());
-    const { silenceMs, mostMs } = attemptPatience;
-    const patience = { silenceMs: Math.min(leftMs, silenceMs), mostMs: Math.min(leftMs, mostMs) };
-    requester.request(target, request, patience, (result) => this.#answered(target, result));
+    const { silenceMs, mostMs } = attemptTimeouts;
+    const timeouts = { silenceMs: Math.min(leftMs, silenceMs), mostMs: Math.min(leftMs, mostMs) };
+    requester.request(target, request, timeouts, (result) => this.#answered(target, result));
   };
 
   #nextTarget(): string | undefined {
     if (this.#aim.leader !== undefined) return this.#aim.leader;
-    const candidates = this.#doors.candidates();
+    const candidates = this.#deps.candidates();
     return candidates[this.#aim.turn++ % candidates.length];
   }
 
@@ -119,24 +119,24 @@ class Errand {
     }
     this.#aim.leader = undefined;
     if (result.kind !== "response") {
-      this.#obstacles.noteSilence(target, result);
+      this.#retryCauses.noteSilence(target, result);
       return this.#lost();
     }
     if (result.status === "not-leader") {
       return this.#redirected(target, decodeBody<{ readonly leader: number }>(result.body).leader);
     }
-    this.#obstacles.note(target, `${reasonIn(result.body) ?? result.status} at`);
+    this.#retryCauses.note(target, `${reasonIn(result.body) ?? result.status} at`);
     // It may say so of a command that is in its log.
     if (result.status === "unavailable") this.#lost();
     else this.#pauseThenRetry();
   }
 
   #redirected(target: string, leader: number): void {
-    const hinted = this.#doors.nameOfNode(leader);
-    this.#obstacles.note(target, hinted === undefined ? "no leader known to" : `${hinted} taken for the leader by`);
+    const hinted = this.#deps.nameOfNode(leader);
+    this.#retryCauses.note(target, hinted === undefined ? "no leader known to" : `${hinted} taken for the leader by`);
     if (hinted === undefined || hinted === target) return this.#pauseThenRetry();
     this.#aim.leader = hinted;
-    if (this.#doors.clock.now() < this.#deadline) this.attempt();
+    if (this.#deps.clock.now() < this.#deadline) this.attempt();
     else this.#giveUp();
   }
 
@@ -149,12 +149,12 @@ class Errand {
   }
 
   #pauseThenRetry(): void {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     if (clock.now() + retryPauseMs >= this.#deadline) this.#giveUp();
     else clock.after(retryPauseMs, this.attempt);
   }
 
   #giveUp(): void {
-    this.#done({ status: "unavailable", reason: String(this.#obstacles), mayHaveHappened: this.#mayHaveHappened });
+    this.#done({ status: "unavailable", reason: String(this.#retryCauses), mayHaveHappened: this.#mayHaveHappened });
   }
 }

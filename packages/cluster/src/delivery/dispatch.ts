@@ -21,11 +21,11 @@ import type {
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
-import type { Patience, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
+import type { Timeouts, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
 import type { PartitionRecord } from "../map/cluster-map.ts";
 import type { SplitTold } from "../map/halves.ts";
 import type { MapFollower } from "../map/map-follower.ts";
-import { Obstacles } from "./obstacles.ts";
+import { RetryCauses } from "./retry-causes.ts";
 
 export interface DispatchContext {
   /** The request id of the log lines. */
@@ -41,7 +41,7 @@ export interface DispatchContext {
   /** An eventually consistent read that computes for a while: a replica that is busy with it is waited for. */
   readonly takesLong?: boolean;
   /** Is told each time the command has to wait for something else than an answer, such as a leader. */
-  readonly hindered?: () => void;
+  readonly onRetry?: () => void;
 }
 
 /** Which replica of which partition an answer came from. */
@@ -67,12 +67,12 @@ export type DispatchResult =
     }
   /** The table or its partition is no more; of a batch also: its partition has another range by now. */
   | { readonly kind: "gone" }
-  /** A write may or may not have happened. `reason` says what kept it from being told (obstacles.ts). */
+  /** A write may or may not have happened. `reason` says what kept it from being told (retry-causes.ts). */
   | { readonly kind: "unknown"; readonly reason: string }
   /** Nothing was done: no replica could answer in time. */
   | { readonly kind: "unavailable"; readonly reason: string };
 
-export interface DispatchDoors {
+export interface DispatchDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly requester: Requester;
@@ -113,7 +113,7 @@ export interface Batch {
  * For a leader that says nothing, and for one that is busy: that one has its time beyond the deadline, too, for what it
  * has begun is sooner done than done again. Another replica is asked sooner.
  */
-const attemptPatience = { silenceMs: 1000, mostMs: 3000 };
+const attemptTimeouts = { silenceMs: 1000, mostMs: 3000 };
 const staleReadTimeoutMs = 300;
 /** How long an eventually consistent read looks for the leader before any replica will do. */
 const leaderSoughtMs = 2500;
@@ -123,14 +123,14 @@ const pauseMs = 20;
 /** Hints and other quick corrections followed without a pause. */
 const quickCorrectionsMax = 3;
 
-export function createDispatcher(doors: DispatchDoors): BatchDispatcher {
+export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
   const leaderByPartition = new Map<number, number>();
   return {
     write(command, context, done) {
       const body = encodeBody(command as unknown as Plain);
       const { tableId, position } = command;
       new Delivery(
-        doors,
+        deps,
         leaderByPartition,
         { method: "write", body, address: { tableId, token: position.token }, atLeader: true },
         context,
@@ -141,7 +141,7 @@ export function createDispatcher(doors: DispatchDoors): BatchDispatcher {
       const body = encodeBody(command as unknown as Plain);
       const { tableId, consistent: atLeader } = command;
       new Delivery(
-        doors,
+        deps,
         leaderByPartition,
         { method: "read", body, address: { tableId, token, isStream: command.kind === "stream-read" }, atLeader },
         context,
@@ -151,7 +151,7 @@ export function createDispatcher(doors: DispatchDoors): BatchDispatcher {
     batch({ partition, method, body }, deadline, done) {
       const context = { trace: "", deadline, requestToken: noToken, firstAttempt: 0 };
       const parcel = { method, body, address: { partition }, atLeader: true };
-      new Delivery(doors, leaderByPartition, parcel, context, done).attempt();
+      new Delivery(deps, leaderByPartition, parcel, context, done).attempt();
     },
   };
 }
@@ -178,12 +178,12 @@ interface Parcel {
 
 /** One command on its way, over all its attempts. */
 class Delivery {
-  readonly #doors: DispatchDoors;
+  readonly #deps: DispatchDeps;
   readonly #leaders: Map<number, number>;
   readonly #parcel: Parcel;
   readonly #context: DispatchContext;
   readonly #done: (result: DispatchResult) => void;
-  readonly #obstacles: Obstacles;
+  readonly #retryCauses: RetryCauses;
   readonly #isBatch: boolean;
   #attempts = 0;
   #corrections = 0;
@@ -195,24 +195,24 @@ class Delivery {
   #atLeader = false;
 
   constructor(
-    doors: DispatchDoors,
+    deps: DispatchDeps,
     leaders: Map<number, number>,
     parcel: Parcel,
     context: DispatchContext,
     done: (result: DispatchResult) => void,
   ) {
-    this.#doors = doors;
+    this.#deps = deps;
     this.#leaders = leaders;
     this.#parcel = parcel;
     this.#context = context;
     this.#done = done;
-    this.#obstacles = new Obstacles(doors.outOfReach);
+    this.#retryCauses = new RetryCauses(deps.outOfReach);
     this.#isBatch = "partition" in parcel.address;
-    this.#began = doors.clock.now();
+    this.#began = deps.clock.now();
   }
 
   attempt = (): void => {
-    const { clock, follower } = this.#doors;
+    const { clock, follower } = this.#deps;
     const remaining = this.#context.deadline - clock.now();
     if (remaining <= 0) return this.#giveUp();
     const partition = this.#find();
@@ -231,7 +231,7 @@ class Delivery {
   };
 
   #find(): PartitionRecord | undefined {
-    const { follower } = this.#doors;
+    const { follower } = this.#deps;
     const { address } = this.#parcel;
     if ("partition" in address) return follower.group(address.partition);
     const { tableId, token, isStream = false } = address;
@@ -250,18 +250,18 @@ class Delivery {
       attempt: firstAttempt + this.#attempts,
       body: this.#parcel.body,
     };
-    this.#doors.requester.request(name, request, this.#timeout(remainingMs), (result) => {
+    this.#deps.requester.request(name, request, this.#timeout(remainingMs), (result) => {
       if (result.kind !== "response") {
-        this.#obstacles.noteSilence(name, result);
+        this.#retryCauses.noteSilence(name, result);
         return this.#lost(partition);
       }
       this.#answered(partition, node, name, result);
     });
   }
 
-  #timeout(remainingMs: number): number | Patience {
+  #timeout(remainingMs: number): number | Timeouts {
     if (this.#isBatch) return Math.min(remainingMs, batchTimeoutMs);
-    const { silenceMs, mostMs } = attemptPatience;
+    const { silenceMs, mostMs } = attemptTimeouts;
     if (!this.#atLeader) {
       const ownSilenceMs = Math.min(remainingMs, staleReadTimeoutMs);
       return this.#context.takesLong === true ? { silenceMs: ownSilenceMs, mostMs } : ownSilenceMs;
@@ -286,16 +286,16 @@ class Delivery {
       case "wrong-epoch":
         return this.#rangeChanged(partition, node, body);
       case "unknown-partition":
-        this.#obstacles.note(name, `no replica of partition ${partition.partition} at`);
+        this.#retryCauses.note(name, `no replica of partition ${partition.partition} at`);
         return this.#misdirected(partition);
       case "unknown":
-        this.#obstacles.note(name, "leadership lost by");
+        this.#retryCauses.note(name, "leadership lost by");
         return this.#lost(partition);
       case "full":
         // Nor could another leader take it, and room is not made in seconds.
         return this.#end(reasonIn(body) ?? "the disks are full");
       default:
-        this.#obstacles.note(name, `${reasonIn(body) ?? response.status} at`);
+        this.#retryCauses.note(name, `${reasonIn(body) ?? response.status} at`);
         this.#turn++;
         return this.#pauseThenRetry();
     }
@@ -307,7 +307,7 @@ class Delivery {
    */
   #rangeChanged(partition: PartitionRecord, node: number, body: Uint8Array): void {
     const told = body.length === 0 ? undefined : decodeBody<SplitTold>(body);
-    const hasLearned = told !== undefined && this.#doors.follower.learnSplit(partition.partition, told);
+    const hasLearned = told !== undefined && this.#deps.follower.learnSplit(partition.partition, told);
     if (hasLearned) {
       probe("a router heard of a split from a replica");
       if (this.#atLeader) this.#leaders.set(told.child, node);
@@ -322,7 +322,7 @@ class Delivery {
   /** Its sender needs a map by which to sort it anew. */
   #endBatch(hasNewMap: boolean): void {
     if (hasNewMap) this.#done({ kind: "gone" });
-    else this.#doors.refreshMap(() => this.#done({ kind: "gone" }));
+    else this.#deps.refreshMap(() => this.#done({ kind: "gone" }));
   }
 
   #misdirected(partition: PartitionRecord): void {
@@ -332,9 +332,9 @@ class Delivery {
   }
 
   #redirected(partition: PartitionRecord, from: number, name: string, leader: number): void {
-    const leaderName = leader === from ? undefined : this.#doors.follower.node(leader)?.name;
+    const leaderName = leader === from ? undefined : this.#deps.follower.node(leader)?.name;
     const belief = leaderName === undefined ? "no leader known to" : `${leaderName} taken for the leader by`;
-    this.#obstacles.note(name, belief);
+    this.#retryCauses.note(name, belief);
     // A follower may still believe in a leader that cannot be reached; by the next try it may know better.
     if (leader === 0 || leader === from || this.#isSilent(leader)) {
       if (this.#leaders.get(partition.partition) === from) this.#leaders.delete(partition.partition);
@@ -359,21 +359,21 @@ class Delivery {
   #refreshThenRetry(): void {
     if (++this.#refreshes > 2 && this.#find() === undefined) {
       // What is gone may have been there when an attempt of this write was lost.
-      if (this.#mayHaveHappened) return this.#done({ kind: "unknown", reason: String(this.#obstacles) });
+      if (this.#mayHaveHappened) return this.#done({ kind: "unknown", reason: String(this.#retryCauses) });
       return this.#done({ kind: "gone" });
     }
-    this.#doors.refreshMap(() => this.#pauseThenRetry());
+    this.#deps.refreshMap(() => this.#pauseThenRetry());
   }
 
   #pauseThenRetry(): void {
-    const { clock, random } = this.#doors;
-    this.#context.hindered?.();
+    const { clock, random } = this.#deps;
+    this.#context.onRetry?.();
     clock.after(this.#isBatch ? pauseMs : pauseMs * (0.5 + random.next()), this.attempt);
   }
 
   #giveUp(): void {
     if (this.#mayHaveHappened) probe("a router could not tell whether a write happened");
-    this.#end(String(this.#obstacles));
+    this.#end(String(this.#retryCauses));
   }
 
   #end(reason: string): void {
@@ -384,7 +384,7 @@ class Delivery {
   #isLeaderSought({ voters }: PartitionRecord): boolean {
     if (this.#context.prefersLeader !== true) return false;
     const heard = voters.filter((replica) => !this.#isSilent(nodeOfReplica(replica)));
-    return heard.length * 2 > voters.length && this.#doors.clock.now() - this.#began < leaderSoughtMs;
+    return heard.length * 2 > voters.length && this.#deps.clock.now() - this.#began < leaderSoughtMs;
   }
 
   #leaderGuess(partition: PartitionRecord): number {
@@ -399,7 +399,7 @@ class Delivery {
   }
 
   #nearestReplica(partition: PartitionRecord): number {
-    const { follower, zone } = this.#doors;
+    const { follower, zone } = this.#deps;
     const distance = (node: number): number =>
       (follower.node(node)?.zone === zone ? 0 : 1) + (this.#isSilent(node) ? 2 : 0);
     const ordered = partition.voters
@@ -409,8 +409,8 @@ class Delivery {
   }
 
   #isSilent(node: number): boolean {
-    const name = this.#doors.follower.node(node)?.name;
-    return name !== undefined && this.#doors.isSilent?.(name) === true;
+    const name = this.#deps.follower.node(node)?.name;
+    return name !== undefined && this.#deps.isSilent?.(name) === true;
   }
 }
 

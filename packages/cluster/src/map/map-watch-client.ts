@@ -22,7 +22,7 @@ export interface MapWatchClient {
   stop(): void;
 }
 
-export interface MapWatchDoors {
+export interface MapWatchDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly requester: Requester;
@@ -31,8 +31,8 @@ export interface MapWatchDoors {
   candidates(): readonly string[];
 }
 
-export function createMapWatchClient(doors: MapWatchDoors): MapWatchClient {
-  const { clock, requester, follower } = doors;
+export function createMapWatchClient(deps: MapWatchDeps): MapWatchClient {
+  const { clock, requester, follower } = deps;
   let timer: Timer | undefined;
   let source: string | undefined;
   let turn = 0;
@@ -44,7 +44,7 @@ export function createMapWatchClient(doors: MapWatchDoors): MapWatchClient {
   };
 
   const ask = (done: () => void): void => {
-    const candidates = doors.candidates();
+    const candidates = deps.candidates();
     source ??= candidates[turn++ % candidates.length];
     const target = source;
     if (target === undefined || stopped) {

@@ -5,7 +5,7 @@ import type { Given, ShardHandler } from "../consumer.ts";
 import type { Entry } from "../stream-source.ts";
 import { compilePattern, type Matches } from "./filter-pattern.ts";
 import { eventRecord } from "./function-event.ts";
-import { Lane, type LaneDoors, type LaneEntry } from "./lane.ts";
+import { Lane, type LaneDeps, type LaneEntry } from "./lane.ts";
 import type { Mapping } from "./mapping.ts";
 
 /** Characters of one call's event: Lambda takes 6 MB. */
@@ -18,7 +18,7 @@ interface Batch {
   readonly isFull: boolean;
 }
 
-export interface FunctionShardDoors extends LaneDoors {
+export interface FunctionShardDeps extends LaneDeps {
   /** As it is now: settings change while a shard is read. */
   mapping(): Mapping;
   /** Told the age of the oldest record that waits, in milliseconds; 0: none does. */
@@ -26,7 +26,7 @@ export interface FunctionShardDoors extends LaneDoors {
 }
 
 export class FunctionShard implements ShardHandler {
-  readonly #doors: FunctionShardDoors;
+  readonly #deps: FunctionShardDeps;
   /** Of the batches under way, and how many records they cover in all. */
   #lanes: readonly Lane[] = [];
   #covered = 0;
@@ -35,17 +35,17 @@ export class FunctionShard implements ShardHandler {
   #patterns: readonly string[] = [];
   #matches: readonly Matches[] = [];
 
-  constructor(doors: FunctionShardDoors) {
-    this.#doors = doors;
+  constructor(deps: FunctionShardDeps) {
+    this.#deps = deps;
   }
 
   get wanted(): number {
-    const { batchSize, parallel } = this.#doors.mapping();
+    const { batchSize, parallel } = this.#deps.mapping();
     return batchSize * parallel;
   }
 
   async take(entries: readonly Entry[], { isEnd, isHeld }: Given): Promise<number> {
-    const mapping = this.#doors.mapping();
+    const mapping = this.#deps.mapping();
     if (this.#lanes.length === 0) {
       const batch = this.#gather(entries, mapping);
       if (batch.entries.length === 0) {
@@ -95,24 +95,24 @@ export class FunctionShard implements ShardHandler {
   }
 
   #waitsForMore({ windowSeconds }: Mapping): boolean {
-    const now = this.#doors.clock.now();
+    const now = this.#deps.clock.now();
     this.#waitsSince ??= now;
     return now - this.#waitsSince < windowSeconds * 1000;
   }
 
   /** By their keys, so that the records of an item stay one after the other. */
   #share(entries: readonly LaneEntry[], { parallel, batchSize }: Mapping): readonly Lane[] {
-    if (parallel === 1) return [new Lane(this.#doors, entries, batchSize)];
+    if (parallel === 1) return [new Lane(this.#deps, entries, batchSize)];
     const shares = new Map<number, LaneEntry[]>();
     for (const one of entries) {
       const lane = hash("md5", JSON.stringify(one.entry.record.dynamodb.Keys), "buffer").readUInt32BE(0) % parallel;
       shares.set(lane, [...shares.get(lane) ?? [], one]);
     }
-    return [...shares.values()].map((share) => new Lane(this.#doors, share, batchSize));
+    return [...shares.values()].map((share) => new Lane(this.#deps, share, batchSize));
   }
 
   #tellAge([oldest]: readonly Entry[]): void {
     const since = oldest?.record.dynamodb.ApproximateCreationDateTime;
-    this.#doors.waits(since === undefined ? 0 : Math.max(0, this.#doors.clock.wallNow() - since * 1000));
+    this.#deps.waits(since === undefined ? 0 : Math.max(0, this.#deps.clock.wallNow() - since * 1000));
   }
 }

@@ -6,12 +6,12 @@ import { streamRetentionMs } from "@azimuth/streams/limits.ts";
 import type { Entry, StreamRecord } from "../stream-source.ts";
 import { handledOf } from "./batch-failures.ts";
 import { functionEvent, givenUpMessage, type GivenUp } from "./function-event.ts";
-import type { Answer, FunctionDoor } from "./function-door.ts";
+import type { Answer, FunctionInvoker } from "./function-invoker.ts";
 import { functionArn, type Mapping, type Place } from "./mapping.ts";
 
-export interface LaneDoors {
+export interface LaneDeps {
   readonly clock: Clock;
-  readonly door: FunctionDoor;
+  readonly invoker: FunctionInvoker;
   readonly place: Place;
   readonly shard: string;
   newRequestId(): string;
@@ -35,7 +35,7 @@ const retryFirstMs = 250;
 const retryLastMs = 30_000;
 
 export class Lane {
-  readonly #doors: LaneDoors;
+  readonly #deps: LaneDeps;
   readonly #batchMax: number;
   readonly #entries: LaneEntry[];
   /** Sizes of the batches that come next. One that failed is repeated as it was. */
@@ -47,8 +47,8 @@ export class Lane {
   #owed: Owed | undefined;
   #lastError: "Unhandled" | null | undefined;
 
-  constructor(doors: LaneDoors, entries: readonly LaneEntry[], batchMax: number) {
-    this.#doors = doors;
+  constructor(deps: LaneDeps, entries: readonly LaneEntry[], batchMax: number) {
+    this.#deps = deps;
     this.#entries = [...entries];
     this.#batchMax = batchMax;
   }
@@ -60,7 +60,7 @@ export class Lane {
 
   /** Calls the function with the next batch, if it is time. */
   async step(mapping: Mapping): Promise<void> {
-    const { clock, door, place, newRequestId, noted } = this.#doors;
+    const { clock, invoker, place, newRequestId, noted } = this.#deps;
     if (this.#entries.length === 0 || clock.now() < this.#retryAt) return;
     if (this.#owed !== undefined) return this.#tell(mapping, this.#owed);
     this.#sizes[0] ??= Math.min(this.#batchMax, this.#entries.length);
@@ -73,7 +73,7 @@ export class Lane {
       return this.#giveUp(mapping, old, { ...given, condition: "RecordAgeExceeded" });
     }
     const event = functionEvent(batch.map(({ text }) => text));
-    const answer = await door.call(mapping.functionName, { ...given, event });
+    const answer = await invoker.call(mapping.functionName, { ...given, event });
     const handled = handledIn(answer, records, mapping);
     noted(handled === records.length ? undefined : errorOf(answer), handled);
     if (handled > 0) this.#drop(handled);
@@ -92,12 +92,12 @@ export class Lane {
   }
 
   #isTooOld({ dynamodb }: StreamRecord, { recordAgeSeconds }: Mapping): boolean {
-    const ageMs = this.#doors.clock.wallNow() - dynamodb.ApproximateCreationDateTime * 1000;
+    const ageMs = this.#deps.clock.wallNow() - dynamodb.ApproximateCreationDateTime * 1000;
     return ageMs > (recordAgeSeconds < 0 ? streamRetentionMs : recordAgeSeconds * 1000);
   }
 
   #wait(): void {
-    this.#retryAt = this.#doors.clock.now() + Math.min(retryLastMs, retryFirstMs * 2 ** this.#failuresInRow++);
+    this.#retryAt = this.#deps.clock.now() + Math.min(retryLastMs, retryFirstMs * 2 ** this.#failuresInRow++);
   }
 
   /** The first records, of one batch. */
@@ -113,7 +113,7 @@ export class Lane {
     mapping: Mapping, records: readonly StreamRecord[],
     what: Pick<GivenUp, "requestId" | "functionArn" | "condition">,
   ): Promise<void> {
-    const { clock, shard: shardId } = this.#doors;
+    const { clock, shard: shardId } = this.#deps;
     const message = givenUpMessage({
       ...what, functionError: this.#lastError, invocations: this.#attempts, streamArn: mapping.streamArn, shardId,
       records, now: clock.wallNow(),
@@ -127,7 +127,7 @@ export class Lane {
 
   /** What nobody would hear of is not given up. */
   async #tell({ onFailure = "" }: Mapping, { count, message }: Owed): Promise<void> {
-    if (onFailure !== "" && !await this.#doors.door.send(destinationName(onFailure), message)) return this.#wait();
+    if (onFailure !== "" && !await this.#deps.invoker.send(destinationName(onFailure), message)) return this.#wait();
     this.#owed = undefined;
     this.#drop(count);
   }

@@ -15,7 +15,7 @@ import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-repo
 import {
   noteMissing, viewCluster, type AutoadminOptions, type Observations, type ReceivedReport,
 } from "./observations.ts";
-import { isBusy } from "./gather-leaders.ts";
+import { isBusy } from "./colocate-leaders.ts";
 import { LeaderLoads } from "./leader-loads.ts";
 import type { Action } from "./action.ts";
 import { leadersOf } from "./plan-archives.ts";
@@ -23,7 +23,7 @@ import { plan } from "./plan.ts";
 
 export type { AutoadminOptions } from "./observations.ts";
 
-export interface AutoadminDoors {
+export interface AutoadminDeps {
   readonly clock: Clock;
   readonly log: Logger;
   run(command: ControlCommand, done: (answer: ControlAnswer) => void): void;
@@ -55,7 +55,7 @@ interface Memory extends Observations {
   readonly loads: LeaderLoads;
 }
 
-export function createAutoadmin(doors: AutoadminDoors, options: AutoadminOptions): Autoadmin {
+export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions): Autoadmin {
   const blankAt = (now: number): Memory => blank(now, options);
   let memory = blankAt(0);
   let commandsUnderWay = 0;
@@ -63,56 +63,56 @@ export function createAutoadmin(doors: AutoadminDoors, options: AutoadminOptions
   const carryOut = (action: Action): void => {
     if (action.kind === "command") {
       commandsUnderWay++;
-      logCommand(doors.log, action.command);
-      doors.run(action.command, () => commandsUnderWay--);
+      logCommand(deps.log, action.command);
+      deps.run(action.command, () => commandsUnderWay--);
       return;
     }
     const { node, instruction } = action;
-    doors.log.info("autoadmin instructs a leader", { node, kind: instruction.kind, group: instruction.group });
+    deps.log.info("autoadmin instructs a leader", { node, kind: instruction.kind, group: instruction.group });
     if (instruction.kind === "transfer-leader") {
-      memory.lastTransferByGroup.set(instruction.group, doors.clock.now());
-      memory.lastBalanceAt = doors.clock.now();
+      memory.lastTransferByGroup.set(instruction.group, deps.clock.now());
+      memory.lastBalanceAt = deps.clock.now();
     }
-    doors.instruct(node, instruction);
+    deps.instruct(node, instruction);
   };
 
   return {
     start() {
-      memory = blankAt(doors.clock.now());
+      memory = blankAt(deps.clock.now());
     },
     stop() {
-      memory = blankAt(doors.clock.now());
+      memory = blankAt(deps.clock.now());
     },
     report(report) {
       const before = memory.reports.get(report.node)?.report;
       const isOld = before?.session === report.session && report.sequence <= before.sequence;
       if (isOld) return false;
-      memory.reports.set(report.node, { report, receivedAt: doors.clock.now() });
-      memory.loads.note(report.groups, doors.clock.now());
+      memory.reports.set(report.node, { report, receivedAt: deps.clock.now() });
+      memory.loads.note(report.groups, deps.clock.now());
       return before === undefined || hasOtherShape(before.groups, report.groups);
     },
     run(state) {
       // Its own commands change what the next plan should see: wait for them.
       if (commandsUnderWay > 0) return;
-      const now = doors.clock.now();
+      const now = deps.clock.now();
       memory.missingSince = noteMissing(viewCluster(state, memory, options, now));
-      const view = viewCluster(state, memory, options, now, doors.clock.wallNow());
+      const view = viewCluster(state, memory, options, now, deps.clock.wallNow());
       if (isBusy(view)) memory.lastBusyAt = now;
       for (const action of plan(view)) carryOut(action);
     },
     restorableTo(state, table) {
-      const { clock } = doors;
+      const { clock } = deps;
       const view = viewCluster(state, memory, options, clock.now());
       const behind = state.partitionsOf(table.tableId).map(({ partition }) => view.group(partition).leader?.archived)
         .flatMap((archived) => (archived?.isFailing === true ? archived.settled : []));
       return Math.min(clock.wallNow(), ...behind);
     },
     archivedThrough(state, table) {
-      const leaders = leadersOf(viewCluster(state, memory, options, doors.clock.now()), table) ?? [];
+      const leaders = leadersOf(viewCluster(state, memory, options, deps.clock.now()), table) ?? [];
       return leaders.length === 0 ? 0 : Math.min(...leaders.map(({ archived }) => archived?.settled ?? 0));
     },
     tableSizes(state, table) {
-      const view = viewCluster(state, memory, options, doors.clock.now());
+      const view = viewCluster(state, memory, options, deps.clock.now());
       const reportsOf = (tableOrIndexId: number): readonly GroupReport[] =>
         state.partitionsOf(tableOrIndexId).flatMap(({ partition }) => {
           const { leader, freshest } = view.group(partition);

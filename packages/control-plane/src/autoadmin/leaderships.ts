@@ -1,5 +1,5 @@
-// What the plans for leaders (plan-leaders.ts, gather-leaders.ts) look at: which node leads which partitions, and which
-// of those can be handed over now, and to whom.
+// What the plans for leaders (plan-leaders.ts, colocate-leaders.ts) look at: which node leads which partitions, and
+// which of those can be handed over now, and to whom.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
@@ -38,7 +38,7 @@ export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
 }
 
 /** Voters on live nodes that could take over at once. */
-export function heirs(view: ClusterView, { leader }: Led): readonly number[] {
+export function transferCandidates(view: ClusterView, { leader }: Led): readonly number[] {
   return leader.progress
     .filter(({ replica, match, active }) => active && leader.voters.includes(replica)
       && view.isLive(nodeOfReplica(replica)) && match + view.options.caughtUpLagMax >= leader.lastIndex)

@@ -34,8 +34,8 @@ export interface AutoadminOptions {
   readonly balancePeriodMs: number;
   readonly transfersPerRoundMax: number;
   readonly transferCooldownMs: number;
-  /** The nodes share one machine: the leaders of a busy cluster go to one zone (gather-leaders.ts). */
-  readonly gathersLeaders: boolean;
+  /** The nodes share one machine: the leaders of a busy cluster go to one zone (colocate-leaders.ts). */
+  readonly colocatesLeaders: boolean;
   /** Replicas move within a zone when one node has this many more than another; 0 turns it off. */
   readonly replicaImbalanceMin: number;
   /** What a partition may serve, by which it is told how busy its leader is. */
@@ -54,7 +54,7 @@ export const defaultAutoadminOptions: AutoadminOptions = {
   balancePeriodMs: 2000,
   transfersPerRoundMax: 4,
   transferCooldownMs: 15_000,
-  gathersLeaders: false,
+  colocatesLeaders: false,
   replicaImbalanceMin: 2,
   partitionUnits: partitionCeiling,
 };
@@ -73,7 +73,7 @@ export interface Observations {
   readonly missingSince: ReadonlyMap<number, ReadonlyMap<number, number>>;
   readonly lastTransferByGroup: ReadonlyMap<number, number>;
   readonly lastBalanceAt: number;
-  /** When the cluster was last found busy (gather-leaders.ts). */
+  /** When the cluster was last found busy (colocate-leaders.ts). */
   readonly lastBusyAt: number;
   readonly loads: Pick<LeaderLoads, "of">;
 }

@@ -4,11 +4,11 @@
 //
 // A transfer is asked for only if it makes both nodes more alike, so the end is stable; a group is left alone for a
 // while after a transfer, settled or not; and a node that is draining hands over everything it leads.
-// A busy cluster on one machine does the opposite (gather-leaders.ts).
+// A busy cluster on one machine does the opposite (colocate-leaders.ts).
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Action } from "./action.ts";
-import { gathersLeaders, planGathering } from "./gather-leaders.ts";
-import { groupsByLeader, heirs, isAtRest, transfer, type Led } from "./leaderships.ts";
+import { colocatesLeaders, planColocation } from "./colocate-leaders.ts";
+import { groupsByLeader, transferCandidates, isAtRest, transfer, type Led } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 
 /** What a partition counts for beyond one when it serves all that it may. */
@@ -19,7 +19,7 @@ const drainingWeight = 1e9;
 export function planLeaders(view: ClusterView): readonly Action[] {
   const { observations, options, now } = view;
   if (now - observations.lastBalanceAt < options.balancePeriodMs) return [];
-  if (gathersLeaders(view)) return planGathering(view);
+  if (colocatesLeaders(view)) return planColocation(view);
   const ledByNode = groupsByLeader(view);
   const weightByNode = new Map<number, number>(view.liveNodes.map((node) => [node.number, 0]));
   for (const [node, led] of ledByNode) weightByNode.set(node, led.reduce((sum, each) => sum + weightOfLed(each), 0));
@@ -53,10 +53,10 @@ function bestMove(
     for (const led of ledByNode.get(from) as readonly Led[]) {
       if (moved.has(led.record.partition) || !isAtRest(view, led)) continue;
       const weight = weightOfLed(led);
-      for (const to of heirs(view, led)) {
-        const heir = weightByNode.get(nodeOfReplica(to)) as number;
+      for (const to of transferCandidates(view, led)) {
+        const successor = weightByNode.get(nodeOfReplica(to)) as number;
         // By how much the squares of what both have sink together (half of it). As it always sinks, there is an end.
-        const gain = weight * (weightOf(from) - heir - weight);
+        const gain = weight * (weightOf(from) - successor - weight);
         if (gain > (best?.gain ?? 0)) best = { led, from, to, gain };
       }
     }

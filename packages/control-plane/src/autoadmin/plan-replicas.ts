@@ -150,10 +150,10 @@ function hasCaughtUp(view: ClusterView, leader: GroupReport, add: number): boole
 
 /** A leader that is to be removed hands over first, to the one whose log is longest. */
 function moveLeadership(record: PartitionRecord, leader: GroupReport): Action | undefined {
-  const heirs = leader.progress.filter((other) => other.active && leader.voters.includes(other.replica));
-  const heir = heirs.toSorted((left, right) => right.match - left.match)[0];
-  if (heir === undefined) return undefined;
-  const instruction = { kind: "transfer-leader" as const, group: record.partition, to: heir.replica };
+  const transferCandidates = leader.progress.filter((other) => other.active && leader.voters.includes(other.replica));
+  const successor = transferCandidates.toSorted((left, right) => right.match - left.match)[0];
+  if (successor === undefined) return undefined;
+  const instruction = { kind: "transfer-leader" as const, group: record.partition, to: successor.replica };
   return { kind: "instruct", node: nodeOfReplica(leader.replica), instruction };
 }
 

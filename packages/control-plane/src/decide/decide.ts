@@ -11,7 +11,7 @@ import { decideIndexEvent } from "./index.ts";
 import {
   decideArchiveEncrypted, decideBootstrap, decideForgetNode, decideRegisterNode, decideSetNodeState,
 } from "./node.ts";
-import { decideNodeWish } from "./node-wish.ts";
+import { decideNodeAction } from "./node-action.ts";
 import {
   decideCreateTable, decideDeleteTable, decideDescribeTable, decideListTables, decideTableEvent, decideUpdateTable,
   decideUpdateTimeToLive,
@@ -83,7 +83,7 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
     case "SetNodeState":
       return decideSetNodeState(state, command);
     case "NodeWish":
-      return decideNodeWish(state, command, context);
+      return decideNodeAction(state, command, context);
     case "ForgetNode":
       return decideForgetNode(state, command);
     case "StartReplacement":

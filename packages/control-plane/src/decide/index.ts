@@ -39,7 +39,7 @@ export function withIds(indexes: readonly NewIndex[], firstId: number): readonly
     ({ ...index, indexId: firstId + position, status: "CREATING", backfilling: false }));
 }
 
-export interface PartitionWishes {
+export interface PartitionHints {
   /** Of a table or a global index. */
   readonly id: number;
   readonly billingMode: TableDefinition["billingMode"];
@@ -50,7 +50,7 @@ export interface PartitionWishes {
 
 /** The first partitions of a table or an index, numbered from `firstPartition` on. */
 export function newPartitions(
-  placer: Placer, wishes: PartitionWishes, firstPartition: number,
+  placer: Placer, wishes: PartitionHints, firstPartition: number,
 ): readonly ControlEffect[] {
   const count = wishes.count ?? initialPartitionCount(wishes);
   assert(count >= 1 && count <= partitionsPerTableMax, `a table cannot start with ${count} partitions`);

@@ -2,11 +2,11 @@
 // describes the form; the fields of a fault are those of packages/faults.
 import { isSeed, parseFault, seedMax } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
-import { lastEndMs, type Claim, type Drill, type DrillStep } from "../drill.ts";
+import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
 import { loadNames } from "../load/load-names.ts";
-import { parseIgnoreRule, type IgnoreRule } from "../mistakes/group-mistakes.ts";
+import { parseIgnoreRule, type IgnoreRule } from "../findings/group-findings.ts";
 import { parseDuration } from "./duration.ts";
-import { Fields, FileMistake, readAmount, readText } from "./yaml-fields.ts";
+import { Fields, DrillFileError, readAmount, readText } from "./yaml-fields.ts";
 import { excessOfYaml } from "./yaml-limits.ts";
 
 export type DrillFile =
@@ -33,7 +33,7 @@ export function readDrillFile(text: string): DrillFile {
   try {
     return { kind: "drill", drill: readDrill(new Fields(document.contents, "a drill", lines), lines) };
   } catch (mistake) {
-    if (!(mistake instanceof FileMistake)) throw mistake;
+    if (!(mistake instanceof DrillFileError)) throw mistake;
     return { kind: "mistake", line: mistake.line, sentence: mistake.message };
   }
 }
@@ -48,14 +48,14 @@ function readDrill(fields: Fields, lines: LineCounter): Drill {
     steadyMs: fields.read("steady", durationExample, parseDuration) ?? steadyMsDefault,
     steps: fields.list("steps").map((node) => readStep(new Fields(node, "a step", lines, fields.line))),
     recoveryMs: fields.read("recovery", durationExample, parseDuration) ?? recoveryMsDefault,
-    claims: fields.list("claims").map((node) => readClaim(new Fields(node, "a claim", lines, fields.line))),
+    claims: fields.list("claims").map((node) => readAssertion(new Fields(node, "a claim", lines, fields.line))),
   };
   fields.end();
   if (drill.load !== undefined && drill.run !== undefined) {
     throw fields.mistake("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
   }
   if (drill.steadyMs + lastEndMs(drill.steps) + drill.recoveryMs > drillMsMax) {
-    throw new FileMistake(fields.line, "a drill lasts an hour at most");
+    throw new DrillFileError(fields.line, "a drill lasts an hour at most");
   }
   return drill;
 }
@@ -76,7 +76,7 @@ function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "
   const ignore = fields.list("ignore").map((node): IgnoreRule => {
     const own = new Fields(node, "a rule to ignore", lines, fields.line);
     const rule = parseIgnoreRule(Object.fromEntries(own.names().map((name) => [name, own.value(name)])));
-    if (typeof rule === "string") throw new FileMistake(own.line, rule);
+    if (typeof rule === "string") throw new DrillFileError(own.line, rule);
     return rule;
   });
   return given({
@@ -117,7 +117,7 @@ function readStep(fields: Fields): DrillStep {
   return { atMs, fault: parsed.wish };
 }
 
-const claimReaders: Readonly<Record<string, (fields: Fields) => Claim>> = {
+const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> = {
   errors: (fields) =>
     ({ kind: "errors", percentMax: fields.require("errors", "a share like 0.5%", readPercent) }),
   latency: (fields) => {
@@ -139,12 +139,12 @@ const claimReaders: Readonly<Record<string, (fields: Fields) => Claim>> = {
   command: (fields) => ({ kind: "command", command: fields.require("command", "a command for the shell", readText) }),
 };
 
-function readClaim(fields: Fields): Claim {
+function readAssertion(fields: Fields): Assertion {
   const names = fields.names();
-  const kind = names.find((name) => Object.hasOwn(claimReaders, name));
-  const read = kind === undefined ? undefined : claimReaders[kind];
+  const kind = names.find((name) => Object.hasOwn(assertionReaders, name));
+  const read = kind === undefined ? undefined : assertionReaders[kind];
   if (read === undefined) {
-    const known = Object.keys(claimReaders).join(", ");
+    const known = Object.keys(assertionReaders).join(", ");
     throw fields.mistake(names[0] ?? "", `there is no claim "${names[0] ?? ""}"; there are ${known}`);
   }
   const claim = read(fields);

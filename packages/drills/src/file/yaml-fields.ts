@@ -3,7 +3,7 @@
 import { isMap, isScalar, isSeq, type LineCounter, type Node, type Pair, type YAMLMap } from "yaml";
 
 /** Ends the reading of a file; never leaves this folder. */
-export class FileMistake extends Error {
+export class DrillFileError extends Error {
   readonly line: number;
 
   constructor(line: number, sentence: string) {
@@ -25,7 +25,7 @@ export class Fields {
   constructor(node: unknown, what: string, lines: LineCounter, line = 1) {
     this.#lines = lines;
     this.line = (node as Node | null)?.range ? lineOf(lines, node as Node) : line;
-    if (!isMap(node)) throw new FileMistake(this.line, `${what} must have fields, each as "name: value"`);
+    if (!isMap(node)) throw new DrillFileError(this.line, `${what} must have fields, each as "name: value"`);
     this.#map = node as YAMLMap<Node, Node | null>;
     this.#what = what;
   }
@@ -58,7 +58,7 @@ export class Fields {
 
   require<Value>(name: string, expected: string, read: (value: unknown) => Value | undefined): Value {
     const value = this.read(name, expected, read);
-    if (value === undefined) throw new FileMistake(this.line, `${this.#what} needs "${name}": ${expected}`);
+    if (value === undefined) throw new DrillFileError(this.line, `${this.#what} needs "${name}": ${expected}`);
     return value;
   }
 
@@ -69,9 +69,9 @@ export class Fields {
     return node.items;
   }
 
-  mistake(name: string, sentence: string): FileMistake {
+  mistake(name: string, sentence: string): DrillFileError {
     const key = this.#entry(name)?.key;
-    return new FileMistake(key === undefined ? this.line : lineOf(this.#lines, key), sentence);
+    return new DrillFileError(key === undefined ? this.line : lineOf(this.#lines, key), sentence);
   }
 
   /** To be called when everything known was asked for. */

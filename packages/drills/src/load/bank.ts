@@ -1,7 +1,7 @@
 // The drill load `bank`: clients transfer money between accounts by transactions, and some read all accounts at one
 // moment. The total must always be the same, and no account may be overdrawn.
 import { bodyOf, makeTable, transact, type Load } from "./load.ts";
-import type { ServiceClient, ServiceDoors } from "./service-client.ts";
+import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
 const table = "drill-accounts";
 const accounts = 10;
@@ -11,8 +11,8 @@ const auditShare = 0.2;
 
 const nameAccount = (account: number): object => ({ TableName: table, Key: { id: { S: `account-${account}` } } });
 
-export function createBankLoad(doors: ServiceDoors): Load {
-  const { clock, random } = doors;
+export function createBankLoad(deps: ServiceDeps): Load {
+  const { clock, random } = deps;
   const all = Array.from({ length: accounts }, (_, account) => account);
   let wrong: string | undefined;
 
@@ -40,7 +40,7 @@ export function createBankLoad(doors: ServiceDoors): Load {
       if (random.chance(auditShare)) return void (await balances(client));
       const [from = 0, to = 1] = random.shuffle(all);
       const ExpressionAttributeValues = { ":amount": { N: String(random.between(1, amountMax)) } };
-      await transact(doors, client, [
+      await transact(deps, client, [
         { Update: {
           ...nameAccount(from), UpdateExpression: "SET balance = balance - :amount",
           ConditionExpression: "balance >= :amount", ExpressionAttributeValues,

@@ -2,7 +2,7 @@
 // attribute of its own and writes it whole, so a write that is repeated after a lost answer counts once; the sum of
 // the attributes is the number of views. An ADD would be shorter, and wrong.
 import { bodyOf, makeTable, type Load } from "./load.ts";
-import type { ServiceClient, ServiceDoors } from "./service-client.ts";
+import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
 const table = "drill-counters";
 const counters = 10;
@@ -12,7 +12,7 @@ type Counter = Readonly<Record<string, { readonly N?: string; readonly S?: strin
 
 const keyOf = (counter: number): object => ({ id: { S: `page-${counter}` } });
 
-export function createCounterLoad({ clock, random }: ServiceDoors): Load {
+export function createCounterLoad({ clock, random }: ServiceDeps): Load {
   const countByWriter = new Map<string, number>();
   /** Least and most views that there must be. */
   const views = { least: 0, most: 0 };

@@ -2,7 +2,7 @@
 // application that uses the database correctly, so whatever a drill finds wrong with it is the cluster's fault.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { sleep } from "../sleep.ts";
-import type { Answer, ServiceClient, ServiceDoors } from "./service-client.ts";
+import type { Answer, ServiceClient, ServiceDeps } from "./service-client.ts";
 
 export interface Load {
   /** Makes its tables and what has to be in them; what an earlier drill has left there does not matter. */
@@ -51,7 +51,7 @@ export async function makeTable(
 
 /** TransactWriteItems that lets others go first when they hold an item: done, refused by a condition, or unknown. */
 export async function transact(
-  { clock, random }: ServiceDoors, client: ServiceClient, TransactItems: readonly object[],
+  { clock, random }: ServiceDeps, client: ServiceClient, TransactItems: readonly object[],
 ): Promise<"done" | "refused" | "unknown"> {
   const ClientRequestToken = Buffer.from(random.bytes(16)).toString("hex");
   for (let round = 1; ; round++) {

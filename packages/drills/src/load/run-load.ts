@@ -6,7 +6,7 @@ import { createBankLoad } from "./bank.ts";
 import { createCounterLoad } from "./counter.ts";
 import type { Load, LoadAudit } from "./load.ts";
 import type { LoadName } from "./load-names.ts";
-import { ServiceClient, type Service, type ServiceDoors } from "./service-client.ts";
+import { ServiceClient, type Service, type ServiceDeps } from "./service-client.ts";
 import { createShopLoad } from "./shop.ts";
 
 export interface RunningLoad {
@@ -15,7 +15,7 @@ export interface RunningLoad {
   audit(): Promise<LoadAudit>;
 }
 
-const createByName: Readonly<Record<LoadName, (doors: ServiceDoors) => Load>> = {
+const createByName: Readonly<Record<LoadName, (deps: ServiceDeps) => Load>> = {
   shop: createShopLoad, counter: createCounterLoad, bank: createBankLoad,
 };
 /** Customers, each a client of its own in the record. */
@@ -24,21 +24,21 @@ const customers = 8;
 const waitingMax = 500;
 
 export async function startLoad(
-  doors: ServiceDoors, service: Service, options: { readonly name: string; readonly perSecond: number },
+  deps: ServiceDeps, service: Service, options: { readonly name: string; readonly perSecond: number },
   seed: number,
 ): Promise<RunningLoad> {
   // The seed decides what the load does. Ids and idempotency tokens must be new in every drill.
-  const random = { ...createSeededRandom(seed), bytes: (length: number) => doors.random.bytes(length) };
-  const load = createByName[options.name as LoadName]({ ...doors, random });
+  const random = { ...createSeededRandom(seed), bytes: (length: number) => deps.random.bytes(length) };
+  const load = createByName[options.name as LoadName]({ ...deps, random });
   const clients = Array.from({ length: customers }, (_, at) =>
-    new ServiceClient(doors, service, `${options.name}-${at + 1}`));
-  const auditor = new ServiceClient(doors, service, `${options.name}-auditor`);
+    new ServiceClient(deps, service, `${options.name}-${at + 1}`));
+  const auditor = new ServiceClient(deps, service, `${options.name}-auditor`);
   await load.setUp(auditor);
   const ending = new Ending();
   const waiting = new Set<Promise<void>>();
   let number = 0;
   const pace = async (): Promise<void> => {
-    const began = doors.clock.now();
+    const began = deps.clock.now();
     while (!ending.isOver) {
       if (waiting.size < waitingMax) {
         const action = load.act(clients[number % customers] as ServiceClient);
@@ -46,7 +46,7 @@ export async function startLoad(
         void action.finally(() => waiting.delete(action));
       }
       number++;
-      await sleep(doors.clock, began + (number * 1_000) / options.perSecond - doors.clock.now(), ending);
+      await sleep(deps.clock, began + (number * 1_000) / options.perSecond - deps.clock.now(), ending);
     }
   };
   const pacing = pace();

@@ -8,7 +8,7 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { sleep } from "../sleep.ts";
 
-export interface ServiceDoors {
+export interface ServiceDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly fetchJson: FetchJson;
@@ -42,19 +42,19 @@ const patienceMs = 1_000;
 const throttling = /Throttling|ThroughputExceeded|RequestLimitExceeded/;
 
 export class ServiceClient {
-  readonly #doors: ServiceDoors;
+  readonly #deps: ServiceDeps;
   readonly #service: Service;
   readonly name: string;
 
   /** `name` is part of the user agent, by which the record tells clients apart. */
-  constructor(doors: ServiceDoors, service: Service, name: string) {
-    this.#doors = doors;
+  constructor(deps: ServiceDeps, service: Service, name: string) {
+    this.#deps = deps;
     this.#service = service;
     this.name = name;
   }
 
   async call(operation: string, input: object): Promise<Answer> {
-    const { clock, random } = this.#doors;
+    const { clock, random } = this.#deps;
     const invocation = Buffer.from(random.bytes(16)).toString("hex");
     let failure = "";
     for (let attempt = 1; attempt <= attemptsMax; attempt++) {
@@ -70,8 +70,8 @@ export class ServiceClient {
   }
 
   /** Calls again after a failure, with pauses, as long as it is not `until` by the stopwatch. */
-  async callPatiently(operation: string, input: object, until: number): Promise<Answer> {
-    const { clock } = this.#doors;
+  async callWithRetries(operation: string, input: object, until: number): Promise<Answer> {
+    const { clock } = this.#deps;
     for (;;) {
       const answer = await this.call(operation, input);
       if (answer.kind !== "failed" || clock.now() >= until) return answer;
@@ -80,7 +80,7 @@ export class ServiceClient {
   }
 
   async #attempt(operation: string, input: object, { invocation, attempt }: Attempt): Promise<Answer> {
-    const { clock, fetchJson } = this.#doors;
+    const { clock, fetchJson } = this.#deps;
     const { endpoint, region, credentials } = this.#service;
     const body = JSON.stringify(input);
     const request = { host: new URL(endpoint).host, region, operation, body, now: clock.wallNow() };

@@ -1,7 +1,7 @@
 // The drill load `shop`: customers look at products, order them and look at their orders. An order and the stock that
 // it takes are written in one transaction, so at the end the orders must agree with what has left the stock.
 import { bodyOf, makeTable, transact, type Load } from "./load.ts";
-import type { ServiceClient, ServiceDoors } from "./service-client.ts";
+import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
 const tables = { products: "drill-products", stock: "drill-stock", orders: "drill-orders" } as const;
 const products = 20;
@@ -11,8 +11,8 @@ const orderShare = 0.25;
 
 const keyOf = (product: number): object => ({ id: { S: `product-${product}` } });
 
-export function createShopLoad(doors: ServiceDoors): Load {
-  const { clock, random } = doors;
+export function createShopLoad(deps: ServiceDeps): Load {
+  const { clock, random } = deps;
   /** Orders of earlier drills stay in the table. */
   const run = Buffer.from(random.bytes(6)).toString("hex");
   const buyers = new Set<string>();
@@ -24,7 +24,7 @@ export function createShopLoad(doors: ServiceDoors): Load {
     const number = ++numbered;
     orders.most++;
     const product = random.integer(products);
-    const outcome = await transact(doors, client, [
+    const outcome = await transact(deps, client, [
       { Update: {
         TableName: tables.stock, Key: keyOf(product), UpdateExpression: "SET pieces = pieces - :one",
         ConditionExpression: "pieces >= :one", ExpressionAttributeValues: { ":one": { N: "1" } },

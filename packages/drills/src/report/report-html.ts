@@ -2,13 +2,13 @@
 // it can be mailed, kept by continuous integration, and shown by the console.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
-import { groupMistakes } from "../mistakes/group-mistakes.ts";
-import type { Mistake } from "../mistakes/mistake.ts";
-import type { JudgedClaim } from "../verdict/claims.ts";
+import { groupFindings } from "../findings/group-findings.ts";
+import type { Finding } from "../findings/finding.ts";
+import type { JudgedAssertion } from "../verdict/assertions.ts";
 import type { Latency } from "../verdict/what-it-saw.ts";
 import { escaped } from "./escape.ts";
 import { htmlPage } from "./html-page.ts";
-import { mistakeSvg } from "./mistake-svg.ts";
+import { findingSvg } from "./finding-svg.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { timelineSvg } from "./timeline-svg.ts";
 
@@ -27,12 +27,12 @@ ${durationText(times.ended - times.began)}${drill.load === undefined ? ", the ap
     : `, load ${escaped(drill.load.name)} at ${drill.load.perSecond} per second`}, seed ${seed}</p>
 </header>
 <main>
-${claimsPart(verdict)}
+${assertionsPart(verdict)}
 ${sightPart(verdict)}
 ${faultsPart(verdict)}
 ${findingsPart("<h2>Findings</h2>", mistakes)}
 ${findingsPart(warningsHeading, warnings)}
-${debtsPart(verdict)}
+${guaranteesPart(verdict)}
 ${applicationPart(verdict)}
 ${remarks.length === 0 ? "" : `<h2>Notes</h2>\n${listOf(remarks.map(escaped))}`}
 </main>`);
@@ -72,13 +72,13 @@ function faultsPart({ faults }: DrillVerdict): string {
   return `<h2>Faults</h2>\n${listOf(lines, "judged")}`;
 }
 
-function findingsPart(heading: string, findings: readonly Mistake[]): string {
+function findingsPart(heading: string, findings: readonly Finding[]): string {
   if (findings.length === 0) return "";
-  return `${heading}\n${groupMistakes(findings).map(({ title, members }) => {
+  return `${heading}\n${groupFindings(findings).map(({ title, members }) => {
     const more = members.length - examplesMax;
     return `<h3>${escaped(title)} <span class="quiet">${timesText(members.length)}</span></h3>
 <p><strong>Fix:</strong> ${escaped(members[0].mend)}</p>
-${members.slice(0, examplesMax).map(mistakePart).join("\n")}
+${members.slice(0, examplesMax).map(findingPart).join("\n")}
 ${more > 0 ? `<p class="quiet">and ${more} more, in the JSON report</p>` : ""}`;
   }).join("\n")}`;
 }
@@ -89,22 +89,22 @@ function applicationPart({ application }: DrillVerdict): string {
   return `<h2>Output of ${escaped(application.command)}</h2>\n${output}`;
 }
 
-function mark(result: JudgedClaim["result"]): string {
+function mark(result: JudgedAssertion["result"]): string {
   return `<span class="${{ passed: "good", failed: "bad", untested: "open" }[result]}">${result}</span> `;
 }
 
-function mistakePart(mistake: Mistake, at: number): string {
+function findingPart(mistake: Finding, at: number): string {
   const rows = mistake.requests.map(({ what, end, began, ended, client, requestId }) =>
     `<tr><td>${new Date(began).toISOString().slice(11, 23)}</td><td>${durationText(ended - began)}</td>` +
     `<td>${escaped(what)}</td><td>${escaped(end)}</td><td>${escaped(client)}</td><td>${escaped(requestId)}</td></tr>`);
   return `<details${at === 0 ? " open" : ""}><summary>${escaped(mistake.sentence)}</summary>
-${picture(mistakeSvg(mistake), mistake.sentence)}
+${picture(findingSvg(mistake), mistake.sentence)}
 <div class="wide"><table><thead>
 <tr><th>began</th><th>took</th><th>request</th><th>end</th><th>client</th><th>request id</th></tr>
 </thead><tbody>${rows.join("")}</tbody></table></div></details>`;
 }
 
-function debtsPart({ debts }: DrillVerdict): string {
+function guaranteesPart({ debts }: DrillVerdict): string {
   if (debts.length === 0) return "";
   const results = { kept: "passed", broken: "failed", unknown: "untested" } as const;
   const lines = debts.map(({ promise, verdict, sentence, pictures }) => {
@@ -114,7 +114,7 @@ function debtsPart({ debts }: DrillVerdict): string {
   return `<h2>Database guarantees</h2>\n${listOf(lines, "judged")}`;
 }
 
-function claimsPart({ claims }: DrillVerdict): string {
+function assertionsPart({ claims }: DrillVerdict): string {
   if (claims.length === 0) return "";
   const lines = claims.map(({ claim, result, found }) => `${mark(result)}${escaped(claim)}: ${escaped(found)}`);
   return `<h2>Assertions</h2>\n${listOf(lines, "judged")}`;

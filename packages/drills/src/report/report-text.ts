@@ -2,8 +2,8 @@
 import { lastLines } from "@azimuth/operator/programs/program.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
-import { groupMistakes } from "../mistakes/group-mistakes.ts";
-import type { Mistake } from "../mistakes/mistake.ts";
+import { groupFindings } from "../findings/group-findings.ts";
+import type { Finding } from "../findings/finding.ts";
 import type { Latency } from "../verdict/what-it-saw.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { painter } from "./terminal-colours.ts";
@@ -23,8 +23,8 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
   const { sight, faults, mistakes, warnings, debts, claims, remarks, application, outcome, why, drill, seed } = verdict;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     (lines.length === 0 ? [] : [`\n${paint(title, "bold")}`, ...lines.map((line) => `  ${line}`)]);
-  const findings = (all: readonly Mistake[], tone: "red" | "yellow"): readonly string[] => {
-    const groups = groupMistakes(all);
+  const findings = (all: readonly Finding[], tone: "red" | "yellow"): readonly string[] => {
+    const groups = groupFindings(all);
     return [
       ...groups.slice(0, groupsShown).flatMap(({ title, members: [first, ...more] }) =>
         [`${paint(title, tone)}, ${timesText(more.length + 1)}`, `  ${first.sentence}`, `  Fix: ${first.mend}`]),

@@ -1,7 +1,7 @@
 // Sentences that the text report, the HTML report and the console share.
-import type { DrillVerdict, StruckFault } from "../drill-verdict.ts";
+import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
-import { lossText } from "../verdict/claims.ts";
+import { lossText } from "../verdict/assertions.ts";
 
 export function recoveryText({ sight, times, faults }: DrillVerdict): readonly string[] {
   const { trafficLosses, recoveryMs, after } = sight;
@@ -11,7 +11,7 @@ export function recoveryText({ sight, times, faults }: DrillVerdict): readonly s
   return [after.calls === 0 ? "No call came after the last fault." : "It had not recovered when the drill ended."];
 }
 
-export function touchedText({ touched }: StruckFault): string {
+export function touchedText({ touched }: InjectedFault): string {
   if (touched === null) return "not judged";
   return touched === 0 ? "it touched no request" : `it touched ${touched} ${touched === 1 ? "request" : "requests"}`;
 }

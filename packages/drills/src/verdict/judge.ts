@@ -3,20 +3,20 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Drill } from "../drill.ts";
-import type { DrillDoors } from "../drill-doors.ts";
+import type { DrillDeps } from "../drill-deps.ts";
 import type { TimedEvent } from "../drill-events.ts";
-import type { DrillVerdict, StruckFault } from "../drill-verdict.ts";
+import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import type { LoadAudit } from "../load/load.ts";
 import { ServiceClient } from "../load/service-client.ts";
-import { findMistakes } from "../mistakes/find-mistakes.ts";
-import { isIgnored } from "../mistakes/group-mistakes.ts";
-import { judgeDebts } from "../owed/judge-debts.ts";
+import { detectFindings } from "../findings/detect-findings.ts";
+import { isIgnored } from "../findings/group-findings.ts";
+import { judgeGuarantees } from "../guarantees/judge-guarantees.ts";
 import { chaptersOf } from "../traffic/chapters.ts";
 import { readTraffic, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf, type Call } from "./calls.ts";
-import { judgeClaim, judged, judgeExit, type Evidence, type JudgedClaim } from "./claims.ts";
+import { judgeAssertion, judged, judgeExit, type Evidence, type JudgedAssertion } from "./assertions.ts";
 import { countTouched } from "./fault-effects.ts";
 import { describeTables, judgeName, readWrittenItems } from "./look-at-data.ts";
 import { describeMoments } from "./moments.ts";
@@ -46,7 +46,7 @@ const lookingMsMax = 30_000;
 /** A call that began earlier than this before the end has been waiting, and still counts. */
 const cutOffMs = 1_000;
 
-export async function judge(doors: DrillDoors, trial: Trial): Promise<DrillVerdict> {
+export async function judge(deps: DrillDeps, trial: Trial): Promise<DrillVerdict> {
   const { drill, traffic, events, application, seed } = trial;
   // Somebody may break things by hand long after the steady time.
   const faultsBegan = trial.faults[0]?.began ?? trial.times.faultsBegan;
@@ -63,14 +63,14 @@ export async function judge(doors: DrillDoors, trial: Trial): Promise<DrillVerdi
   const sight = describeSight(calls, times, traffic.unserved, expectsTraffic);
   const unjudged = trial.why ?? nothingToJudge(traffic, sight.calls);
   const { mistakes, warnings, debts, claims, touched, remarks } = unjudged === undefined
-    ? await examine(doors, trial, { records, calls, sight, times }) : unexamined;
-  const faults = trial.faults.map(({ fault, processes, began, ended }, at): StruckFault =>
+    ? await examine(deps, trial, { records, calls, sight, times }) : unexamined;
+  const faults = trial.faults.map(({ fault, processes, began, ended }, at): InjectedFault =>
     ({ fault, processes, began, ended, touched: touched[at] ?? null }));
-  const hasFailedClaim = claims.some(({ result }) => result === "failed");
-  const hasFailed = hasFailedClaim || debts.some(({ verdict }) => verdict === "broken");
+  const hasFailedAssertion = claims.some(({ result }) => result === "failed");
+  const hasFailed = hasFailedAssertion || debts.some(({ verdict }) => verdict === "broken");
   const why = unjudged ?? (hasFailed ? undefined : untestedText(faults, claims));
   // A broken promise of the database is one on any machine.
-  const overload = hasFailedClaim ? describeOverload(calls, faultsBegan) : undefined;
+  const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
     times, faults, sight, mistakes, warnings, debts, claims, application, events,
@@ -87,14 +87,14 @@ interface Examination extends Pick<DrillVerdict, "mistakes" | "warnings" | "debt
 const unexamined: Examination = { mistakes: [], warnings: [], debts: [], claims: [], touched: [], remarks: [] };
 
 async function examine(
-  doors: DrillDoors, { drill, traffic, faults, audit, application }: Trial,
+  deps: DrillDeps, { drill, traffic, faults, audit, application }: Trial,
   { records, ...seen }: Pick<Evidence, "calls" | "sight" | "times"> & { readonly records: readonly RequestRecord[] },
 ): Promise<Examination> {
-  const client = new ServiceClient(doors, doors.service, judgeName);
-  const until = doors.clock.now() + lookingMsMax;
+  const client = new ServiceClient(deps, deps.service, judgeName);
+  const until = deps.clock.now() + lookingMsMax;
   const { found: tables, gaps: undescribed } = await describeTables(client, records, until);
   const watched = chaptersOf(records, traffic.gaps).map((chapter) => readTraffic(chapter, tables, seen.times.ended));
-  const all = findMistakes(...watched);
+  const all = detectFindings(...watched);
   const findings = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
   const { gaps: unread } = await readWrittenItems(client, records, tables, until);
   await traffic.read();
@@ -107,13 +107,14 @@ async function examine(
       .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
   };
   const claims = application === null ? [] : [judgeExit(application, drill.mayExit === true, seen.times)];
-  for (const claim of drill.claims) claims.push(await judgeClaim(claim, evidence, client, doors.runCommand));
+  for (const claim of drill.claims) claims.push(await judgeAssertion(claim, evidence, client, deps.runCommand));
   if (audit !== undefined) {
     claims.push(judged(`the books of the load ${drill.load?.name} are right`, audit.holds, audit.sentence));
   }
   const ignored = all.length - findings.length;
   return {
-    mistakes: evidence.mistakes, warnings: evidence.warnings, claims, debts: judgeDebts(chapters, traffic.clockErrorMs),
+    mistakes: evidence.mistakes, warnings: evidence.warnings, claims,
+    debts: judgeGuarantees(chapters, traffic.clockErrorMs),
     touched: faults.map((fault) => countTouched(fault, { requests: records, tables })),
     remarks: [
       ...undescribed, ...unread, ...describeBlindness(chapters),
@@ -122,7 +123,7 @@ async function examine(
   };
 }
 
-function untestedText(faults: readonly StruckFault[], claims: readonly JudgedClaim[]): string | undefined {
+function untestedText(faults: readonly InjectedFault[], claims: readonly JudgedAssertion[]): string | undefined {
   const untested = [
     ...faults.filter(({ touched }) => touched === 0).map(({ fault }) => `the fault "${fault}" touched no request`),
     ...claims.filter(({ result }) => result === "untested").map(({ claim, found }) => `"${claim}" (${found})`),

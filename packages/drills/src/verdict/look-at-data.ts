@@ -27,8 +27,8 @@ export async function describeTables(
   const descriptions: TableDescription[] = [];
   const gaps: string[] = [];
   for (const TableName of new Set(records.flatMap(({ tables }) => tables))) {
-    const table = await client.callPatiently("DescribeTable", { TableName }, until);
-    const expiry = await client.callPatiently("DescribeTimeToLive", { TableName }, until);
+    const table = await client.callWithRetries("DescribeTable", { TableName }, until);
+    const expiry = await client.callWithRetries("DescribeTimeToLive", { TableName }, until);
     const failed = [table, expiry].find(({ kind }) => kind === "failed");
     if (failed?.kind === "failed") {
       gaps.push(`The table ${TableName} could not be described (${failed.reason}), so its requests were not judged.`);
@@ -58,7 +58,7 @@ export async function readWrittenItems(
   const failures: string[] = [];
   const read = async (): Promise<void> => {
     for (let input = waiting.pop(); input !== undefined; input = waiting.pop()) {
-      const answer = await client.callPatiently("GetItem", input, until);
+      const answer = await client.callWithRetries("GetItem", input, until);
       if (answer.kind === "failed") failures.push(answer.reason);
     }
   };

@@ -17,11 +17,11 @@ export interface Moment {
   readonly p99Ms: number | null;
 }
 
-const momentsWished = 240;
+const requestedMoments = 240;
 const momentMsMin = 250;
 
 export function describeMoments(calls: readonly Call[], { began, ended }: DrillTimes): readonly Moment[] {
-  const momentMs = Math.max(momentMsMin, Math.ceil((ended - began) / momentsWished));
+  const momentMs = Math.max(momentMsMin, Math.ceil((ended - began) / requestedMoments));
   const count = Math.max(1, Math.ceil((ended - began) / momentMs));
   const indexOf = (time: number): number => Math.min(count - 1, Math.floor((time - began) / momentMs));
   const inside = calls.filter((call) => call.ended >= began && call.began <= ended);

@@ -1,5 +1,5 @@
 // Converts items to the plain form in which people write them in a drill file, { n: 5 } for {"n": {"N": "5"}}, and
-// compares two lists of them. A claim about the data (claims.ts) needs both. The order of the rows does not count,
+// compares two lists of them. A claim about the data (assertions.ts) needs both. The order of the rows does not count,
 // because DynamoDB promises none across partitions.
 
 type Attribute = Readonly<Record<string, unknown>>;

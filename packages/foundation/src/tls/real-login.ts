@@ -6,7 +6,7 @@ import { authoritySecret } from "./real-certificates.ts";
 
 export const loginFlags = { login: { kind: "text" }, "no-login": { kind: "boolean" } } as const;
 
-export interface LoginWish {
+export interface LoginOptions {
   readonly given: string | undefined;
   /** True: something else protects the port, so none is made. One that is given holds all the same. */
   readonly isWaived: boolean;
@@ -19,7 +19,7 @@ export interface Login {
   readonly isAskedOnLoopback: boolean;
 }
 
-export function loginIn({ login, "no-login": isWaived }: FlagValues<typeof loginFlags>): LoginWish {
+export function loginIn({ login, "no-login": isWaived }: FlagValues<typeof loginFlags>): LoginOptions {
   if (login !== "" && !/^[^:]+:./.test(login)) throw new FlagError("--login is of the form NAME:PASSWORD");
   return { given: login || undefined, isWaived };
 }

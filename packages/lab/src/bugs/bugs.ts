@@ -1,6 +1,6 @@
-// The bugs that the lab can put into its cluster: mutations (scripts/mutations.ts) that a person can provoke by hand.
-// Each quotes an expression of the sources and a wrong one for its place. The sources have no switch: plant.ts writes
-// it in while the lab is built or loaded. convictions/NAME.yaml is a run that shows the bug NAME.
+// The bugs that the lab can put into its cluster: mutations (scripts/mutation/catalog/mutations.ts) that a person can
+// provoke by hand. Each quotes an expression of the sources and a wrong one for its place. The sources have no switch:
+// plant.ts writes it in while the lab is built or loaded. convictions/NAME.yaml is a run that shows the bug NAME.
 
 export interface Bug {
   readonly name: string;

@@ -3,7 +3,7 @@
 // the cluster has changed, the lesson says so and ends: it never tells of what did not happen.
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
-import type { Camera } from "../film/camera.ts";
+import type { Recorder } from "../recording/recorder.ts";
 import type { Action, Request } from "../run/experiment.ts";
 import type { Load } from "../run/load.ts";
 import { tableName } from "../run/requests.ts";
@@ -15,7 +15,7 @@ import { parseStep, type Cast, type Lesson, type Step } from "./lesson.ts";
 interface Stage {
   readonly world: World;
   readonly operator: Operator;
-  readonly camera: Camera;
+  readonly recorder: Recorder;
   readonly load: Load;
   act(action: Action): void;
   call(client: string, zone: string, request: Request): Promise<Answer>;
@@ -62,7 +62,7 @@ export class Director {
     const stage = this.#stage;
     switch (step.kind) {
       case "say": case "ask":
-        stage.camera.stop({ ...step, kind: this.#steps.length === 0 ? "end" : step.kind });
+        stage.recorder.stop({ ...step, kind: this.#steps.length === 0 ? "end" : step.kind });
         // The next step must not be in the picture of this one.
         return this.#sleep(0.25);
       case "wait":
@@ -71,7 +71,7 @@ export class Director {
         if (step.holds(this.#scene())) return undefined;
         this.#steps.length = 0;
         const text = `The lesson expected "${step.text}", but ${this.#foundInsteadOf(step.text)}.`;
-        return stage.camera.stop({ kind: "astray", text, speed: 1 });
+        return stage.recorder.stop({ kind: "astray", text, speed: 1 });
       }
       case "act": {
         const { action, client = "" } = step;
@@ -104,7 +104,7 @@ export class Director {
         replicas.set(name, { ...status, stored, queued: partition?.statistics.queued ?? 0 });
       });
     }
-    const { load: { throttled }, camera: { snapshotChunks } } = this.#stage;
+    const { load: { throttled }, recorder: { snapshotChunks } } = this.#stage;
     return { replicas, answers: this.#answers, partitions: this.#partitions().length, throttled, snapshotChunks };
   }
 

@@ -4,7 +4,7 @@
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { parse } from "yaml";
 import {
-  choiceOf, listOf, Mistake, objectOf, parseAction, parseSettings, runMsMax, textOf, wholeOf,
+  choiceOf, listOf, Finding, objectOf, parseAction, parseSettings, runMsMax, textOf, wholeOf,
   type Action, type Request, type Settings,
 } from "../run/experiment.ts";
 import { add, findByColour, get, put, putTogether } from "../run/requests.ts";
@@ -39,10 +39,10 @@ const extrasByVerb = {
 
 /** Throws a Mistake. */
 export function parseLesson(text: string): Lesson {
-  if (text.length > lessonLengthMax) throw new Mistake(`A lesson must have at most ${lessonLengthMax} characters.`);
+  if (text.length > lessonLengthMax) throw new Finding(`A lesson must have at most ${lessonLengthMax} characters.`);
   const { title, settings = {}, choices = [], answer, steps, ...others } = objectOf("A lesson", parseYaml(text));
   const [other] = Object.keys(others);
-  if (other !== undefined) throw new Mistake(`A lesson has no "${other}".`);
+  if (other !== undefined) throw new Finding(`A lesson has no "${other}".`);
   const written = listOf("A lesson's steps", steps);
   const senders = new Set<string | undefined>();
   const kinds = written.map((one, position) => {
@@ -50,16 +50,16 @@ export function parseLesson(text: string): Lesson {
       const step = parseStep(one, standIns);
       if (step.kind === "act") senders.add(step.client);
       const client = "holds" in step ? clientOf(step.text) : undefined;
-      if (client !== undefined && !senders.has(client)) throw new Mistake(`No step before it is sent by ${client}.`);
+      if (client !== undefined && !senders.has(client)) throw new Finding(`No step before it is sent by ${client}.`);
       return step.kind;
     } catch (error) {
-      throw new Mistake(`Step ${position + 1}: ${(error as Error).message}`);
+      throw new Finding(`Step ${position + 1}: ${(error as Error).message}`);
     }
   });
-  if (kinds.at(-1) !== "say") throw new Mistake('A lesson must end with a step "say".');
+  if (kinds.at(-1) !== "say") throw new Finding('A lesson must end with a step "say".');
   const answers = listOf("A lesson's choices", choices).map(String);
   if (kinds.filter((kind) => kind === "ask").length !== Math.min(1, answers.length)) {
-    throw new Mistake('A lesson must have "choices" and one step "ask", or neither.');
+    throw new Finding('A lesson must have "choices" and one step "ask", or neither.');
   }
   return {
     title: textOf("A lesson's title", title),
@@ -72,11 +72,11 @@ export function parseLesson(text: string): Lesson {
 
 function parseYaml(text: string): unknown {
   const excess = excessOfYaml(text);
-  if (excess !== undefined) throw new Mistake(`The lesson cannot be read: ${excess}.`);
+  if (excess !== undefined) throw new Finding(`The lesson cannot be read: ${excess}.`);
   try {
     return parse(text);
   } catch (error) {
-    throw new Mistake(`The lesson is not YAML: ${(error as Error).message.split(/:?\n/)[0]}.`);
+    throw new Finding(`The lesson is not YAML: ${(error as Error).message.split(/:?\n/)[0]}.`);
   }
 }
 
@@ -85,9 +85,9 @@ export function parseStep(written: unknown, cast: Cast): Step {
   const [first, ...extras] = Object.keys(step);
   const verb = choiceOf("Its first word", first, Object.keys(extrasByVerb) as (keyof typeof extrasByVerb)[]);
   const other = extras.find((extra) => !(extrasByVerb[verb] as readonly string[]).includes(extra));
-  if (other !== undefined) throw new Mistake(`"${verb}" has no "${other}".`);
+  if (other !== undefined) throw new Finding(`"${verb}" has no "${other}".`);
   const [unknownPart] = /\$[A-Za-z]\w*/.exec(JSON.stringify({ ...step, input: undefined })) ?? [];
-  if (unknownPart !== undefined) throw new Mistake(`${unknownPart} is none of $A, $B, $C, $leader and $partition.`);
+  if (unknownPart !== undefined) throw new Finding(`${unknownPart} is none of $A, $B, $C, $leader and $partition.`);
   const text = (): string => textOf(`"${verb}"`, step[verb]);
   const act = (action: object) => ({ kind: "act", action: parseAction({ kind: verb, ...action }) }) as const;
   switch (verb) {
@@ -115,7 +115,7 @@ const requestForms: readonly (readonly [RegExp, (words: readonly string[]) => Re
   [/^(put .+) and (put .+)$/, (puts) => putTogether(puts.map(parseRequest))],
   [/^put (\S+) = (\d+)(?: coloured (\S+))?(?: if (\d+))?$/,
     ([id = "", v = "", colour, expected]) => put(id, v, { colour, expected })],
-  [/^get (\S+) (strongly|eventually)$/, ([id = "", manner]) => get(id, manner as "strongly" | "eventually")],
+  [/^get (\S+) (strongly|eventually)$/, ([id = "", readMode]) => get(id, readMode as "strongly" | "eventually")],
   [/^add (-?\d+) to (\S+)$/, ([amount = "", id = ""]) => add(id, amount)],
   [/^find (\S+)$/, ([colour = ""]) => findByColour(colour)],
 ];
@@ -125,5 +125,5 @@ function parseRequest(text: string): Request {
     const match = form.exec(text);
     if (match !== null) return make(match.slice(1));
   }
-  throw new Mistake(`"${text}" is no request like "put cart = 1" or "get cart strongly", and has no "input".`);
+  throw new Finding(`"${text}" is no request like "put cart = 1" or "get cart strongly", and has no "input".`);
 }

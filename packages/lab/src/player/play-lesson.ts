@@ -4,6 +4,6 @@ import { Session } from "./session.ts";
 
 export async function playLesson(settings: Settings): Promise<Session> {
   const session = await Session.open({ settings, actions: [] });
-  await session.goTo(Infinity, () => ["end", "astray"].includes(session.film.stops.at(-1)?.kind ?? ""));
+  await session.goTo(Infinity, () => ["end", "astray"].includes(session.recording.stops.at(-1)?.kind ?? ""));
   return session;
 }

@@ -1,7 +1,7 @@
 // What the lab's worker does: it obeys the page's commands, lets virtual time pass at the chosen speed, and makes the
 // views that the page draws. It works in short turns, so that a command never waits long, however busy the cluster
 // is.
-import { latest, type Note } from "../film/film.ts";
+import { latest, type Note } from "../recording/recording.ts";
 import { parseLesson, type Lesson } from "../lessons/lesson.ts";
 import { parseAction, parseSettings, type Action, type Settings } from "../run/experiment.ts";
 import { differentRun, formatLink, parseLink, type Link } from "../run/link.ts";
@@ -85,7 +85,7 @@ export class Player {
       await this.#open(parseLink(command.text));
     } else if (command.kind === "open-lesson") {
       await this.#open({ settings: parseLesson(command.text).settings, actions: [], at: 0 });
-      this.#isPlaying = this.#session?.film.stops.length === 0;
+      this.#isPlaying = this.#session?.recording.stops.length === 0;
     } else if (this.#session !== undefined) await this.#steer(this.#session, command);
     this.#playedAt = this.#now();
   }
@@ -110,13 +110,13 @@ export class Player {
       case "seek": return session.goTo(Math.min(command.at, session.newest));
       case "skip": return session.goTo(Math.min(session.at + command.ms, session.newest));
       case "select": return void (this.#selected = command.thing);
-      case "judge": return void (this.#judgement = judge(session.film, session.at));
+      case "judge": return void (this.#judgement = judge(session.recording, session.at));
       case "link": return this.#report({ kind: "link", text: formatLink(session.link()) });
       case "act": {
         await session.act(parseAction(command.action), this.#progressTo(session.at));
         this.#heading = undefined;
         if ((this.#judgement?.at ?? 0) > session.at) this.#judgement = undefined;
-        const sent = session.film.ownCalls.at(-1);
+        const sent = session.recording.ownCalls.at(-1);
         if (command.action.kind === "request" && sent !== undefined) this.#selected = { kind: "call", id: sent.id };
       }
     }
@@ -147,14 +147,14 @@ export class Player {
       await session.goTo(link.at, isOver);
       if (session.at < link.at && session.ending === undefined) return true;
       this.#heading = undefined;
-      this.#speed = latest(session.film.stops, session.at)?.speed ?? 1;
-      const isSame = link.fingerprint === undefined || link.fingerprint === session.film.fingerprintAt(link.at);
+      this.#speed = latest(session.recording.stops, session.at)?.speed ?? 1;
+      const isSame = link.fingerprint === undefined || link.fingerprint === session.recording.fingerprintAt(link.at);
       if (!isSame) this.#report({ kind: "problem", text: differentRun });
     } else if (this.#isPlaying) {
       // In 1024ths of a millisecond, which add up without rounding.
       const until = Math.ceil((session.at + passedMs * this.#speed) * 1024) / 1024;
-      const isAtStop = await session.forward(until, session.film.stops, isOver);
-      if (isAtStop) this.#speed = latest(session.film.stops, session.at)?.speed ?? 1;
+      const isAtStop = await session.forward(until, session.recording.stops, isOver);
+      if (isAtStop) this.#speed = latest(session.recording.stops, session.at)?.speed ?? 1;
       if (isAtStop || session.ending !== undefined) this.#halt();
     }
     while (!isOver()) if (!(await session.prepare(isOver))) return false;
@@ -163,14 +163,14 @@ export class Player {
 
   view(): View | undefined {
     if (this.#session === undefined) return undefined;
-    const { film, at, settings, newest, ending } = this.#session;
+    const { recording, at, settings, newest, ending } = this.#session;
     const trailMs = this.#isPlaying ? visibleMs * Math.min(this.#speed, 10) : 0;
-    const picture = pictureAt(film, at, trailMs);
+    const picture = pictureAt(recording, at, trailMs);
     return {
       ...picture, settings, newest, ending, trailMs,
       run: this.#runs, lesson: this.#lesson, isPlaying: this.#isPlaying, speed: this.#speed,
-      headingFor: this.#heading?.at, marks: film.notes.slice(-marksMax), judgement: this.#judgement,
-      selected: this.#selected, explanation: this.#selected && explain(film, picture, this.#selected),
+      headingFor: this.#heading?.at, marks: recording.notes.slice(-marksMax), judgement: this.#judgement,
+      selected: this.#selected, explanation: this.#selected && explain(recording, picture, this.#selected),
     };
   }
 }

@@ -1,7 +1,7 @@
 // An experiment with time that runs both ways. `at` is the moment shown. Up to the newest moment it only moves over the
 // film; beyond, the cluster runs. An action at an earlier moment drops all that came after it, and a spare run goes on.
-import { countUntil, Film, latest } from "../film/film.ts";
-import { Mistake, runMsMax, type Action, type Experiment, type Settings, type TimedAction } from "../run/experiment.ts";
+import { countUntil, Recording, latest } from "../recording/recording.ts";
+import { Finding, runMsMax, type Action, type Experiment, type Settings, type TimedAction } from "../run/experiment.ts";
 import { LabRun } from "../run/lab-run.ts";
 import type { Link } from "../run/link.ts";
 import { describeFailure } from "../view/failures.ts";
@@ -14,7 +14,7 @@ const stepMsMax = 100;
 
 export class Session {
   readonly settings: Settings;
-  readonly film: Film;
+  readonly recording: Recording;
   at = 0;
   /** Shared with all runs. */
   readonly #actions: TimedAction[];
@@ -23,14 +23,14 @@ export class Session {
 
   static async open({ settings, actions }: Experiment): Promise<Session> {
     const experiment = { settings, actions: [...actions] };
-    const film = new Film();
-    return new Session(experiment, film, await LabRun.start(experiment, film));
+    const recording = new Recording();
+    return new Session(experiment, recording, await LabRun.start(experiment, recording));
   }
 
-  private constructor(experiment: Experiment & { actions: TimedAction[] }, film: Film, run: LabRun) {
+  private constructor(experiment: Experiment & { actions: TimedAction[] }, recording: Recording, run: LabRun) {
     this.settings = experiment.settings;
     this.#actions = experiment.actions;
-    this.film = film;
+    this.recording = recording;
     this.#run = run;
     this.#spares = new Spares(experiment);
   }
@@ -64,7 +64,7 @@ export class Session {
   }
 
   async step(direction: "back" | "forward"): Promise<void> {
-    const { happenings } = this.film;
+    const { happenings } = this.recording;
     if (direction === "forward") await this.forward(this.at + stepMsMax, happenings);
     else this.at = happenings.findLast(({ at }) => at < this.at)?.at ?? 0;
   }
@@ -72,12 +72,12 @@ export class Session {
   /** `passing` is told of the moments that a spare run passes on its way to the one shown. */
   async act(action: Action, passing: (moment: number) => void = () => {}): Promise<void> {
     const { at, ending } = this;
-    if (ending !== undefined) throw new Mistake(ending);
+    if (ending !== undefined) throw new Finding(ending);
     this.#actions.length = countUntil(this.#actions, at);
     if (at < this.newest) {
       this.#run = await this.#spares.takeAt(at, passing);
-      this.film.cutAfter(at);
-      this.#run.camera.insert(this.film);
+      this.recording.cutAfter(at);
+      this.#run.recorder.insert(this.recording);
     }
     this.#actions.push({ ...action, at });
     await this.#run.advance(at);
@@ -85,16 +85,16 @@ export class Session {
 
   /** Uses idle time to make going back quick. Returns whether there is more to do. */
   prepare(shouldRest: () => boolean): Promise<boolean> {
-    const visited = this.at < this.newest ? latest(this.film.moments, this.at) : undefined;
+    const visited = this.at < this.newest ? latest(this.recording.moments, this.at) : undefined;
     return this.#spares.trail(this.#run, visited?.events ?? 0, shouldRest);
   }
 
   link(): Link {
     const { settings, at } = this;
-    return { settings, actions: [...this.#actions], at, fingerprint: this.film.fingerprintAt(at) };
+    return { settings, actions: [...this.#actions], at, fingerprint: this.recording.fingerprintAt(at) };
   }
 
   #isFull(): boolean {
-    return this.film.messages.length >= messagesMax;
+    return this.recording.messages.length >= messagesMax;
   }
 }

@@ -1,7 +1,7 @@
 // An experiment is all that decides a run of the lab: the settings, and every action with its moment. Experiments
 // come from forms, links and lesson files, so this file also checks them. Moments are milliseconds since the cluster
 // was ready.
-import type { FaultWish } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { bugs } from "../bugs/bugs.ts";
 
@@ -32,7 +32,7 @@ export interface Request {
 export type Action =
   | ({ readonly kind: "request"; readonly zone: string } & Request)
   | { readonly kind: "load"; readonly load: LoadName; readonly perSecond: number }
-  | { readonly kind: "fault"; readonly fault: FaultWish }
+  | { readonly kind: "fault"; readonly fault: FaultSpec }
   /** Ends the fault of that name, such as "kill node-1", or "all". */
   | { readonly kind: "heal"; readonly name: string }
   | { readonly kind: "split"; readonly partition: number };
@@ -49,15 +49,15 @@ export const partitionsMax = 8;
 const seedLengthMax = 64;
 
 /** Something that a person gave makes no sense; the message is one sentence for that person. */
-export class Mistake extends Error {}
+export class Finding extends Error {}
 
 export function parseSettings(value: unknown): Settings {
   const given: Record<string, unknown> = { ...defaultSettings, ...objectOf("The settings", value) };
   const { seed, nodes, partitions, writeUnits, bug, isSecret, lesson, ...others } = given;
   const [other] = Object.keys(others);
-  if (other !== undefined) throw new Mistake(`There is no setting "${other}".`);
+  if (other !== undefined) throw new Finding(`There is no setting "${other}".`);
   const seedText = textOf("The seed", typeof seed === "number" ? String(seed) : seed);
-  if (seedText.length > seedLengthMax) throw new Mistake(`The seed must have at most ${seedLengthMax} characters.`);
+  if (seedText.length > seedLengthMax) throw new Finding(`The seed must have at most ${seedLengthMax} characters.`);
   return {
     seed: seedText,
     nodes: choiceOf("The number of nodes", nodes, [3, 6]),
@@ -85,7 +85,7 @@ export function parseAction(value: unknown): Action {
       };
     case "fault": {
       const parsed = parseFault(given["fault"]);
-      if (parsed.kind === "mistake") throw new Mistake(parsed.sentence);
+      if (parsed.kind === "mistake") throw new Finding(parsed.sentence);
       return { kind, fault: parsed.wish };
     }
     case "heal": return { kind, name: textOf("The fault to heal", given["name"]) };
@@ -95,25 +95,25 @@ export function parseAction(value: unknown): Action {
 
 export function objectOf(what: string, value: unknown): Record<string, unknown> {
   if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-  throw new Mistake(`${what} must be an object.`);
+  throw new Finding(`${what} must be an object.`);
 }
 
 export function listOf(what: string, value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  throw new Mistake(`${what} must be a list.`);
+  throw new Finding(`${what} must be a list.`);
 }
 
 export function textOf(what: string, value: unknown): string {
   if (typeof value === "string" && value !== "") return value;
-  throw new Mistake(`${what} must be a text that is not empty.`);
+  throw new Finding(`${what} must be a text that is not empty.`);
 }
 
 export function choiceOf<Choice>(what: string, value: unknown, choices: readonly Choice[]): Choice {
   if (choices.includes(value as Choice)) return value as Choice;
-  throw new Mistake(`${what} must be one of: ${choices.join(", ")}.`);
+  throw new Finding(`${what} must be one of: ${choices.join(", ")}.`);
 }
 
 export function wholeOf(what: string, value: unknown, least: number, most: number): number {
   if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
-  throw new Mistake(`${what} must be a whole number from ${least} to ${most}.`);
+  throw new Finding(`${what} must be a whole number from ${least} to ${most}.`);
 }

@@ -4,15 +4,15 @@
 // in which `advance` is called, nor on whether a film is made. So advancing adds no event of its own, an action comes
 // after all events of its moment, and the run rests only between two moments.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
-import type { FaultWish } from "@azimuth/faults/fault.ts";
-import { WishedFaults, type StruckFault } from "@azimuth/simulation/faults/wished-faults.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { DrillFaults, type InjectedFault } from "@azimuth/simulation/faults/drill-faults.ts";
 import { Invariants } from "@azimuth/simulation/judges/invariants.ts";
 import { drainMicrotasks } from "@azimuth/simulation/world/drain-microtasks.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import { switchBugOn } from "../bugs/plant.ts";
-import { Camera } from "../film/camera.ts";
-import type { Film } from "../film/film.ts";
+import { Recorder } from "../recording/recorder.ts";
+import type { Recording } from "../recording/recording.ts";
 import { Director } from "../lessons/director.ts";
 import { parseLesson } from "../lessons/lesson.ts";
 import type { Action, Experiment, Request } from "./experiment.ts";
@@ -27,25 +27,25 @@ const failedSyncMs = 1000;
 export class LabRun {
   readonly world: World;
   readonly operator: Operator;
-  readonly camera: Camera;
+  readonly recorder: Recorder;
   readonly load: Load;
   /** Everything up to and including this moment has happened. */
   now = 0;
   readonly #experiment: Experiment;
   readonly #origin: number;
-  readonly #wished: WishedFaults;
-  readonly #faultsByName = new Map<string, StruckFault & Readonly<Record<"fault" | "wish", FaultWish>>>();
+  readonly #wished: DrillFaults;
+  readonly #faultsByName = new Map<string, InjectedFault & Readonly<Record<"fault" | "wish", FaultSpec>>>();
   readonly #invariants = new Invariants();
   readonly #director: Director | undefined;
   #actionsDone = 0;
   #inspectAt = 0;
 
   /** The experiment's actions may be changed later, as far as the run has not come to them. */
-  static async start(experiment: Experiment, film?: Film): Promise<LabRun> {
+  static async start(experiment: Experiment, recording?: Recording): Promise<LabRun> {
     switchBugOn(undefined);
     const { world, operator } = await startWorld(experiment.settings);
     const run = new LabRun(experiment, world, operator);
-    if (film !== undefined) run.camera.insert(film);
+    if (recording !== undefined) run.recorder.insert(recording);
     await run.advance(0);
     return run;
   }
@@ -55,8 +55,8 @@ export class LabRun {
     this.world = world;
     this.operator = operator;
     this.#origin = world.now();
-    this.camera = new Camera(world, operator, () => this.now);
-    this.#wished = new WishedFaults(world, world.random.split("wished-faults"));
+    this.recorder = new Recorder(world, operator, () => this.now);
+    this.#wished = new DrillFaults(world, world.random.split("wished-faults"));
     this.load = new Load(world, world.random.split("load"), (...call) => this.call(...call));
     const { lesson } = experiment.settings;
     this.#director = lesson === undefined ? undefined : new Director(parseLesson(lesson), this);
@@ -86,7 +86,7 @@ export class LabRun {
       await drainMicrotasks();
       if (this.#director?.proceed() === true) await drainMicrotasks();
       this.#maybeInspect();
-      this.camera.shoot();
+      this.recorder.shoot();
     }
   }
 
@@ -96,7 +96,8 @@ export class LabRun {
         return void this.call("you", action.zone, action);
       case "load": {
         const { load, perSecond } = action;
-        this.camera.note("action", perSecond === 0 ? "The load ends" : `A load begins: ${load}, ${perSecond} a second`);
+        this.recorder.note("action", perSecond === 0 ? "The load ends"
+          : `A load begins: ${load}, ${perSecond} a second`);
         return this.load.set(load, perSecond);
       }
       case "fault":
@@ -104,35 +105,35 @@ export class LabRun {
       case "heal":
         return this.#heal(action.name);
       case "split":
-        this.camera.note("action", `The control plane is asked to split P${action.partition}`);
+        this.recorder.note("action", `The control plane is asked to split P${action.partition}`);
         return this.operator.send({ operation: "StartSplit", partition: action.partition }, (outcome) => {
-          if (outcome?.refused !== undefined) this.camera.note("action", `No split: ${outcome.refused.type}`);
+          if (outcome?.refused !== undefined) this.recorder.note("action", `No split: ${outcome.refused.type}`);
         });
     }
   }
 
   async call(client: string, zone: string, request: Request): Promise<Answer> {
     const router = routerFor(this.world, zone);
-    const id = this.camera.callBegins({ client, zone, router, request });
+    const id = this.recorder.callBegins({ client, zone, router, request });
     const answer = await sendCall(this.world, router, request, `call-${id}`);
-    this.camera.callEnds(id, answer);
+    this.recorder.callEnds(id, answer);
     return answer;
   }
 
-  #strike(wish: FaultWish): void {
+  #strike(wish: FaultSpec): void {
     // A fault is known by its node, or killing the next leader would bring the last one back.
     const fault = wish.target === undefined ? wish : { ...wish, target: this.#wished.placeNow(wish.target) };
     const name = nameOf(fault);
     this.#faultsByName.get(name)?.end();
     const changed = (kind: "fault" | "healed", text: string): void => {
-      this.camera.note(kind, text);
-      this.camera.faultsAre([...this.#faultsByName.values()].map((one) => ({ fault: one.fault, names: one.names })));
+      this.recorder.note(kind, text);
+      this.recorder.faultsAre([...this.#faultsByName.values()].map((one) => ({ fault: one.fault, names: one.names })));
     };
     const struck = this.#wished.strike(fault.kind === "failed-sync" ? { ...fault, forMs: failedSyncMs } : fault, () => {
       this.#faultsByName.delete(name);
       changed("healed", `Healed: ${name}`);
     });
-    if (struck === undefined) return this.camera.note("action", `"${nameOf(wish)}" finds no process to strike`);
+    if (struck === undefined) return this.recorder.note("action", `"${nameOf(wish)}" finds no process to strike`);
     this.#faultsByName.set(name, { ...struck, fault, wish });
     changed("fault", describeFault(fault));
   }
@@ -140,7 +141,7 @@ export class LabRun {
   #heal(wanted: string): void {
     const named = [...this.#faultsByName].filter(([name, { wish }]) => ["all", name, nameOf(wish)].includes(wanted));
     for (const [, { end }] of named) end();
-    if (named.length === 0 && wanted !== "all") this.camera.note("action", `There is no fault "${wanted}" to heal`);
+    if (named.length === 0 && wanted !== "all") this.recorder.note("action", `There is no fault "${wanted}" to heal`);
   }
 
   #maybeInspect(): void {

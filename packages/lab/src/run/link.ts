@@ -2,7 +2,7 @@
 // Azimuth notices that it runs differently. It is JSON, deflated, in base64url behind "#run=", so no server sees it.
 import { scanBrackets } from "@azimuth/transfer/json/brackets.ts";
 import { deflateSync, inflateSync } from "fflate";
-import { listOf, Mistake, objectOf, parseAction, parseSettings, runMsMax, type Experiment } from "./experiment.ts";
+import { listOf, Finding, objectOf, parseAction, parseSettings, runMsMax, type Experiment } from "./experiment.ts";
 
 export interface Link extends Experiment {
   readonly at: number;
@@ -16,7 +16,7 @@ export const differentRun = "This link was made by another version of Azimuth: t
 /** The part of an address from "#" on. */
 export function formatLink(link: Link): string {
   const json = Buffer.from(JSON.stringify(link));
-  if (json.length > jsonBytesMax) throw new Mistake("The requests of this run exceed the 1 MB that a link holds.");
+  if (json.length > jsonBytesMax) throw new Finding("The requests of this run exceed the 1 MB that a link holds.");
   return `#run=${Buffer.from(deflateSync(json)).toString("base64url")}`;
 }
 
@@ -37,20 +37,20 @@ export function parseLink(address: string): Link {
 
 function unpack(address: string): unknown {
   const [, packed] = /(?:^|#)run=([\w-]+)/.exec(address) ?? [];
-  if (packed === undefined) throw new Mistake('This is no link to a run of the lab: it has no "#run=".');
+  if (packed === undefined) throw new Finding('This is no link to a run of the lab: it has no "#run=".');
   try {
     const json = inflateSync(Buffer.from(packed, "base64url"), { out: new Uint8Array(jsonBytesMax + 1) });
-    if (json.length > jsonBytesMax) throw new Mistake("This link exceeds the limit of 1 MB.");
+    if (json.length > jsonBytesMax) throw new Finding("This link exceeds the limit of 1 MB.");
     const text = Buffer.from(json).toString();
     if (scanBrackets(text).depthMax <= depthMax) return JSON.parse(text);
-    throw new Mistake(`This link is nested deeper than the limit of ${depthMax} levels.`);
+    throw new Finding(`This link is nested deeper than the limit of ${depthMax} levels.`);
   } catch (error) {
-    if (error instanceof Mistake) throw error;
-    throw new Mistake("This link cannot be read; perhaps its end was cut off.");
+    if (error instanceof Finding) throw error;
+    throw new Finding("This link cannot be read; perhaps its end was cut off.");
   }
 }
 
 function momentOf(value: unknown, least: number): number {
   if (typeof value === "number" && value >= least && value <= runMsMax) return value;
-  throw new Mistake(`A link's moments must be in order and within ${runMsMax / 60_000} minutes.`);
+  throw new Finding(`A link's moments must be in order and within ${runMsMax / 60_000} minutes.`);
 }

@@ -36,8 +36,8 @@ export function put(
   return { operation: "PutItem", input: { TableName: tableName, Item, ...condition } };
 }
 
-export function get(id: string, manner: "strongly" | "eventually"): Request {
-  return { operation: "GetItem", input: { ...keyed(id), ConsistentRead: manner === "strongly" } };
+export function get(id: string, readMode: "strongly" | "eventually"): Request {
+  return { operation: "GetItem", input: { ...keyed(id), ConsistentRead: readMode === "strongly" } };
 }
 
 export function add(id: string, amount: Amount): Request {

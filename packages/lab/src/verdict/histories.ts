@@ -2,7 +2,7 @@
 // the load's transactions. A call that is still open has an unknown outcome.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Operation, Outcome } from "@azimuth/history/history.ts";
-import { between, endOf, isOfLoad, type Call, type Film } from "../film/film.ts";
+import { between, endOf, isOfLoad, type Call, type Recording } from "../recording/recording.ts";
 import { listSteps } from "../run/list-requests.ts";
 import { textAt } from "../run/requests.ts";
 import { valueOf, type ItemOperation } from "./item-model.ts";
@@ -21,8 +21,8 @@ export interface ItemHistory extends ItemPlace {
 
 const isOnLists = (call: Call): boolean => isOfLoad(call) && call.request.operation.startsWith("Transact");
 
-export function listHistory(film: Film, at: number): readonly Operation[] {
-  return between(film.calls, 0, at).filter(isOnLists).map((call) => {
+export function listHistory(recording: Recording, at: number): readonly Operation[] {
+  return between(recording.calls, 0, at).filter(isOnLists).map((call) => {
     const end = knownEnd(call, at);
     const answer: unknown = end?.outcome === "ok" ? JSON.parse(end.body) : undefined;
     const steps = listSteps(call.request, answer);
@@ -31,7 +31,7 @@ export function listHistory(film: Film, at: number): readonly Operation[] {
   });
 }
 
-export function itemHistories(film: Film, at: number, tables: KnownTables): readonly ItemHistory[] {
+export function itemHistories(recording: Recording, at: number, tables: KnownTables): readonly ItemHistory[] {
   const historyByItem = new Map<string, ItemHistory>();
   const historyOf = ({ table, key }: ItemPlace): ItemHistory => {
     const id = `${table.tableId}/${toHex(key)}`;
@@ -40,9 +40,9 @@ export function itemHistories(film: Film, at: number, tables: KnownTables): read
     historyByItem.set(id, history);
     return history;
   };
-  const calls = between(film.calls, 0, at).filter((call) => !isOnLists(call))
+  const calls = between(recording.calls, 0, at).filter((call) => !isOnLists(call))
     .map((call) => ({ call, end: knownEnd(call, at), plan: tables.plan(call.request) }));
-  const tokens = between(film.ownCalls, 0, at).map(({ request }) => textAt(request.input, "ClientRequestToken"));
+  const tokens = between(recording.ownCalls, 0, at).map(({ request }) => textAt(request.input, "ClientRequestToken"));
   for (const { call, end, plan } of calls) {
     if (plan === undefined) {
       if (end?.outcome !== "refused") tables.maybeLeaveOut(call.request);

@@ -6,7 +6,7 @@ import { explainAsText } from "@azimuth/history/explain-text.ts";
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
 import { checkListAppend } from "@azimuth/history/list-append.ts";
 import type { Verdict } from "@azimuth/history/verdict.ts";
-import { between, type Film } from "../film/film.ts";
+import { between, type Recording } from "../recording/recording.ts";
 import { tableName } from "../run/requests.ts";
 import { counted, seconds } from "../view/words.ts";
 import { itemHistories, listHistory, type ItemHistory } from "./histories.ts";
@@ -24,9 +24,9 @@ export interface Judgement {
 /** For each item, so that a verdict takes seconds at most. */
 const stepsMax = 300_000;
 
-export function judge(film: Film, at: number): Judgement {
-  const { verdicts, sentences } = checkHistories(film, at);
-  const broken = between(film.notes, 0, at).find(({ kind }) => kind === "broken");
+export function judge(recording: Recording, at: number): Judgement {
+  const { verdicts, sentences } = checkHistories(recording, at);
+  const broken = between(recording.notes, 0, at).find(({ kind }) => kind === "broken");
   if (broken !== undefined) sentences.unshift(`At ${seconds(broken.at)} an invariant broke: ${broken.text}.`);
   const [smallest] = verdicts.flatMap(({ anomalies }) => anomalies)
     .toSorted((one, other) => one.operations.length - other.operations.length);
@@ -39,9 +39,9 @@ export function judge(film: Film, at: number): Judgement {
   return { at, verdict: "violated", sentences: [smallest.explanation, ...sentences], proof };
 }
 
-function checkHistories(film: Film, at: number): { verdicts: Verdict[]; sentences: string[] } {
-  const tables = new KnownTables(film, at);
-  const [all, ofLists] = [itemHistories(film, at, tables), listHistory(film, at)];
+function checkHistories(recording: Recording, at: number): { verdicts: Verdict[]; sentences: string[] } {
+  const tables = new KnownTables(recording, at);
+  const [all, ofLists] = [itemHistories(recording, at, tables), listHistory(recording, at)];
   const isList = ({ name }: ItemHistory): boolean => ofLists.length > 0 && /^list-\d+-\d+$/.test(name);
   const items = all.filter((item) => !isList(item));
   const verdicts = items.map(checkItem);

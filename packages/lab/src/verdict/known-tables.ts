@@ -7,7 +7,7 @@ import type { Plan } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import { parseBounded } from "@azimuth/request-router/outcomes.ts";
 import { decodeItemKey } from "@azimuth/storage/keys/item-key.ts";
-import { between, endOf, type Film } from "../film/film.ts";
+import { between, endOf, type Recording } from "../recording/recording.ts";
 import type { Request } from "../run/experiment.ts";
 import { tableName, textAt } from "../run/requests.ts";
 
@@ -30,11 +30,11 @@ export class KnownTables {
   readonly leftOut = new Map<string, string>();
   readonly #byName = new Map<string, TableDefinition>();
 
-  constructor(film: Film, at: number) {
-    for (const table of between(film.maps, 0, at).flatMap(({ tables }) => tables)) {
+  constructor(recording: Recording, at: number) {
+    for (const table of between(recording.maps, 0, at).flatMap(({ tables }) => tables)) {
       this.#byName.set(table.name, { ...table, status: "ACTIVE" });
     }
-    for (const call of between(film.ownCalls, 0, at)) {
+    for (const call of between(recording.ownCalls, 0, at)) {
       const { operation, input } = call.request;
       const reason = reasonByOperation.get(operation);
       if (reason === undefined || endOf(call, at)?.outcome === "refused") continue;

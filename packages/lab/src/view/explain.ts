@@ -1,6 +1,8 @@
 // Says in plain words what a thing on the page is, and why it is as it is at the moment shown.
 import { describeFault } from "@azimuth/faults/fault-names.ts";
-import { endOf, entryName, type Call, type Film, type Message, type ReplicaState } from "../film/film.ts";
+import {
+  endOf, entryName, type Call, type Recording, type Message, type ReplicaState,
+} from "../recording/recording.ts";
 import type { LabProcess } from "../run/processes.ts";
 import { textAt } from "../run/requests.ts";
 import { describeEntry } from "./entries.ts";
@@ -27,7 +29,7 @@ export interface Explanation {
 const jsonLengthMax = 20_000;
 
 /** Undefined when the thing does not exist at the picture's moment. */
-export function explain(film: Film, picture: Picture, thing: Thing): Explanation | undefined {
+export function explain(recording: Recording, picture: Picture, thing: Thing): Explanation | undefined {
   switch (thing.kind) {
     case "zone": case "node": case "router":
       return explainPlace(picture, thing.kind, thing.name);
@@ -38,15 +40,15 @@ export function explain(film: Film, picture: Picture, thing: Thing): Explanation
     case "replica": case "entry": {
       const replica = picture.replicas.find(({ node, group }) => node === thing.node && group === thing.group);
       if (replica === undefined) return undefined;
-      return thing.kind === "entry" ? explainEntry(film, replica, thing.index) : explainReplica(picture, replica);
+      return thing.kind === "entry" ? explainEntry(recording, replica, thing.index) : explainReplica(picture, replica);
     }
     case "message": {
-      const message = film.messages[thing.id];
+      const message = recording.messages[thing.id];
       return message === undefined || message.at > picture.at ? undefined : explainMessage(message, picture.at);
     }
     case "call": {
-      const call = film.calls[thing.id];
-      return call === undefined || call.at > picture.at ? undefined : explainCall(film, call, picture.at);
+      const call = recording.calls[thing.id];
+      return call === undefined || call.at > picture.at ? undefined : explainCall(recording, call, picture.at);
     }
   }
 }
@@ -135,11 +137,11 @@ function roleSentence({ role, term, leader }: ReplicaState): string {
   }
 }
 
-function explainEntry(film: Film, replica: ReplicaState, index: number): Explanation | undefined {
+function explainEntry(recording: Recording, replica: ReplicaState, index: number): Explanation | undefined {
   const { node, group, last, stored, commit, applied, terms } = replica;
   if (index > last) return undefined;
   const term = index > stored ? replica.term : terms[stored - index];
-  const entry = term === undefined ? undefined : film.entries.get(entryName(group, index, term))?.entry;
+  const entry = term === undefined ? undefined : recording.entries.get(entryName(group, index, term))?.entry;
   const state = index <= applied ? "It is committed and applied: reads at this replica see it."
     : index <= commit ? "It is committed, so no election can take it back. This replica has yet to apply it."
     : index <= stored ? "It is on this disk, but not known here to be on a majority. A new leader may still replace it."
@@ -189,7 +191,7 @@ const outcomes = {
   unknown: "The client cannot know what became of it: a write may have happened, or may happen yet.",
 };
 
-function explainCall(film: Film, call: Call, at: number): Explanation {
+function explainCall(recording: Recording, call: Call, at: number): Explanation {
   const end = endOf(call, at);
   const answer: unknown = end && JSON.parse(end.body);
   const parts = [call.request.input, ...(end === undefined ? [] : [answer])];
@@ -197,7 +199,7 @@ function explainCall(film: Film, call: Call, at: number): Explanation {
   return {
     title: requestLabel(call.request),
     sentences: [outcomes[end?.outcome ?? "waiting"], ...(reason ? [`The answer says: ${reason}`] : [])],
-    story: follow(film, call, at),
+    story: follow(recording, call, at),
     json: parts.map((part) => JSON.stringify(part, undefined, 1).slice(0, jsonLengthMax)).join("\n→\n"),
   };
 }

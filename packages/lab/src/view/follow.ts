@@ -1,7 +1,7 @@
 // Follows one call through the film: the router's requests and their answers, the log entries that it became and
 // their way to each disk, and the faults and elections meanwhile. Requests carry the call's id, and entries the
 // identity of the write.
-import { between, endOf, entryName, latest, type Call, type Film, type Message } from "../film/film.ts";
+import { between, endOf, entryName, latest, type Call, type Recording, type Message } from "../recording/recording.ts";
 import { tokenOfEntry } from "./entries.ts";
 import { answerLabel, groupName, requestLabel } from "./words.ts";
 
@@ -16,7 +16,7 @@ export interface Story {
 /** A router that finds no leader asks again and again; the middle of such a story is left out. */
 const linesMax = 40;
 
-export function follow(film: Film, call: Call, at: number): Story {
+export function follow(recording: Recording, call: Call, at: number): Story {
   const end = endOf(call, at);
   const until = end?.at ?? at;
   const sent = `${requestLabel(call.request)} goes from ${call.client} to ${call.router ?? "no router"}`;
@@ -25,7 +25,7 @@ export function follow(film: Film, call: Call, at: number): Story {
     story.messages.push(message.id);
     story.lines.push({ at: message.at, text: (message.lostAt ?? Infinity) <= at ? `${text} (lost)` : text });
   };
-  const messages = between(film.messages, call.at, until);
+  const messages = between(recording.messages, call.at, until);
   const requests = messages.filter((message) => message.call === call.id);
   for (const request of requests) {
     const { from, to, group, type } = request;
@@ -33,11 +33,12 @@ export function follow(film: Film, call: Call, at: number): Story {
     const answer = messages.find((one) => one.index === request.index && one.from === to && one.to === from);
     const meanwhile = request.lostAt === request.at || answer?.refuses === true && answer.at === request.arrivesAt
       ? [] : between(messages, request.arrivesAt, answer?.at ?? until).filter((one) => one.group === group);
-    if (type === "write") story.lines.push(...followEntry(film, request, { meanwhile, until, tell }));
+    if (type === "write") story.lines.push(...followEntry(recording, request, { meanwhile, until, tell }));
     else if (answer?.at !== request.arrivesAt) followRead(to, meanwhile, tell);
-    if (answer !== undefined) tell(answer, `${to} answers ${from}: ${answer.type}${whyNotLeader(film, answer, group)}`);
+    if (answer !== undefined) tell(answer,
+      `${to} answers ${from}: ${answer.type}${whyNotLeader(recording, answer, group)}`);
   }
-  story.lines.push(...between(film.notes, call.at, until)
+  story.lines.push(...between(recording.notes, call.at, until)
     .filter(({ group }) => group === undefined || requests.some((request) => request.group === group)));
   if (end !== undefined) story.lines.push({ at: end.at, text: `The call ends: ${answerLabel(call.request, end)}` });
   const lines = [...new Map(story.lines.map((line) => [`${line.at} ${line.text}`, line])).values()]
@@ -50,8 +51,8 @@ export function follow(film: Film, call: Call, at: number): Story {
 }
 
 /** Without this, "not-leader" from a node that has just been elected reads like a contradiction. */
-function whyNotLeader(film: Film, { type, from, at }: Message, group: number): string {
-  const state = latest(film.replicas.get(from)?.get(group) ?? [], at);
+function whyNotLeader(recording: Recording, { type, from, at }: Message, group: number): string {
+  const state = latest(recording.replicas.get(from)?.get(group) ?? [], at);
   if (type !== "not-leader" || state?.role !== "leader") return "";
   const isReady = state.terms[state.stored - state.applied] === state.term;
   return isReady ? "" : " (it is elected, but serves only when an entry of its term is committed)";
@@ -71,7 +72,7 @@ function followRead(leader: string, meanwhile: readonly Message[], tell: Tell): 
 
 /** Tells of the messages, and returns the line on the commit. */
 function followEntry(
-  film: Film, request: Message, parts: { meanwhile: readonly Message[]; until: number; tell: Tell },
+  recording: Recording, request: Message, parts: { meanwhile: readonly Message[]; until: number; tell: Tell },
 ): Story["lines"] {
   const { meanwhile, until, tell } = parts;
   const { to: leader, group } = request;
@@ -80,7 +81,7 @@ function followEntry(
   for (const append of meanwhile) {
     if (append.kind !== "append" || append.from !== leader || followers.has(append.to)) continue;
     for (let index = append.index - append.entries + 1; index <= append.index; index++) {
-      const entry = film.entries.get(entryName(group, index, append.term))?.entry;
+      const entry = recording.entries.get(entryName(group, index, append.term))?.entry;
       if (entry === undefined || tokenOfEntry(group, entry) !== request.token) continue;
       own = entry;
       followers.add(append.to);
@@ -93,7 +94,7 @@ function followEntry(
   }
   if (own === undefined) return [];
   const { index, term } = own;
-  const committed = between(film.replicas.get(leader)?.get(group) ?? [], request.at, until)
+  const committed = between(recording.replicas.get(leader)?.get(group) ?? [], request.at, until)
     .find((state) => state.term === term && state.commit >= index);
   return committed === undefined ? [] : [{ at: committed.at, text: `${leader} commits entry ${index}` }];
 }

@@ -2,9 +2,10 @@
 // whether the run has just come to that moment or the reader has gone back to it.
 import {
   between, countUntil, endOf, latest,
-  type Call, type FaultState, type Film, type Message, type Note, type PartitionState, type Power, type ReplicaState,
+  type Call, type FaultState, type Recording, type Message, type Note, type PartitionState, type Power,
+  type ReplicaState,
   type Stop,
-} from "../film/film.ts";
+} from "../recording/recording.ts";
 import type { LabProcess } from "../run/processes.ts";
 import type { Answer } from "../run/send-call.ts";
 import { answerLabel, requestLabel } from "./words.ts";
@@ -42,7 +43,7 @@ const ownCallsMax = 6;
 const notesMax = 30;
 
 /** `trailMs`: messages that set out so shortly before are in the picture though they have arrived. */
-export function pictureAt(film: Film, at: number, trailMs = 0): Picture {
+export function pictureAt(recording: Recording, at: number, trailMs = 0): Picture {
   const lastOf = <Item extends { readonly at: number }>(list: readonly Item[], most: number): Item[] => {
     const count = countUntil(list, at);
     return list.slice(Math.max(0, count - most), count);
@@ -51,23 +52,24 @@ export function pictureAt(film: Film, at: number, trailMs = 0): Picture {
     const { at: to = at, outcome = "waiting" } = endOf(call, at) ?? {};
     return { id: call.id, client: call.client, zone: call.zone, from: call.at, to, outcome };
   };
-  const own = new Set(between(film.ownCalls, at - callMsMax, at));
+  const own = new Set(between(recording.ownCalls, at - callMsMax, at));
   return {
     at,
-    fingerprint: film.fingerprintAt(at),
-    power: Object.fromEntries([...film.powerByProcess]
+    fingerprint: recording.fingerprintAt(at),
+    power: Object.fromEntries([...recording.powerByProcess]
       .map(([name, track]) => [name, latest(track, at)?.power ?? "off"])),
-    replicas: film.replicaTracks().flatMap((track) => latest(track, at) ?? []).filter(({ role }) => role !== "removed")
+    replicas: recording.replicaTracks().flatMap((track) => latest(track, at) ?? [])
+      .filter(({ role }) => role !== "removed")
       .toSorted((one, other) => one.group - other.group),
-    partitions: latest(film.maps, at)?.partitions ?? [],
-    faults: latest(film.faults, at)?.faults ?? [],
-    messages: messagesAt(film, at, trailMs),
-    ownCalls: lastOf(film.ownCalls, ownCallsMax).map((call) =>
+    partitions: latest(recording.maps, at)?.partitions ?? [],
+    faults: latest(recording.faults, at)?.faults ?? [],
+    messages: messagesAt(recording, at, trailMs),
+    ownCalls: lastOf(recording.ownCalls, ownCallsMax).map((call) =>
       ({ ...barOf(call), label: requestLabel(call.request), answer: answerLabel(call.request, endOf(call, at)) })),
-    loadCalls: between(film.calls, at - callMsMax, at)
+    loadCalls: between(recording.calls, at - callMsMax, at)
       .filter((call) => (call.end?.at ?? at) > at - loadWindowMs && !own.has(call)).map(barOf),
-    notes: lastOf(film.notes, notesMax),
-    stop: latest(film.stops, at),
+    notes: lastOf(recording.notes, notesMax),
+    stop: latest(recording.stops, at),
   };
 }
 
@@ -87,8 +89,8 @@ export function leaderOf({ replicas, power }: Picture, group: number): ReplicaSt
 }
 
 /** Of too many, a sample by their ids, so that the same ones are in the next picture. */
-function messagesAt(film: Film, at: number, trailMs: number): readonly Message[] {
-  const all = between(film.messages, at - Math.max(film.flightMsMax, trailMs), at)
+function messagesAt(recording: Recording, at: number, trailMs: number): readonly Message[] {
+  const all = between(recording.messages, at - Math.max(recording.flightMsMax, trailMs), at)
     .filter((message) => message.arrivesAt > at || message.at > at - trailMs);
   let every = 1;
   while (all.length / every > messagesMax) every *= 3;

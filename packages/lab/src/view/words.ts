@@ -1,5 +1,5 @@
 // Short names for what the lab shows, the same on the page, in explanations and on the command line.
-import type { Message } from "../film/film.ts";
+import type { Message } from "../recording/recording.ts";
 import type { Request } from "../run/experiment.ts";
 import { idIn, textAt, valueAt } from "../run/requests.ts";
 import type { Answer } from "../run/send-call.ts";
@@ -22,8 +22,8 @@ export function counted(count: number, noun: string): string {
 /** "PutItem cart = 3". */
 export function requestLabel({ operation, input }: Request): string {
   const value = textAt(input, "Item", "v", "N");
-  const manner = operation === "GetItem" && (input["ConsistentRead"] === true ? "(strong)" : "(eventual)");
-  return [operation, idIn(input), value && `= ${value}`, manner].filter(Boolean).join(" ");
+  const readMode = operation === "GetItem" && (input["ConsistentRead"] === true ? "(strong)" : "(eventual)");
+  return [operation, idIn(input), value && `= ${value}`, readMode].filter(Boolean).join(" ");
 }
 
 /** What an answer holds: "3", "2 items", "nothing". */

@@ -3,7 +3,7 @@
 import { tableArn } from "../request/table-name.ts";
 import type { ArnContext, TransferState } from "./import-job.ts";
 
-export interface ExportWish {
+export interface ExportSpec {
   readonly table: string;
   /** Absent: now. */
   readonly time?: number | undefined;
@@ -55,7 +55,7 @@ export interface ExportJob {
   /** The last part of its ARN. */
   readonly id: string;
   readonly startedAt: number;
-  readonly wish: ExportWish;
+  readonly wish: ExportSpec;
   /** UUID of the table. */
   readonly tableId: string;
   /** The table is exported as it was at this moment. */
@@ -95,7 +95,7 @@ export function describeExport(job: ExportJob, context: ArnContext): object {
   };
 }
 
-export function exportType({ changes }: ExportWish): "FULL_EXPORT" | "INCREMENTAL_EXPORT" {
+export function exportType({ changes }: ExportSpec): "FULL_EXPORT" | "INCREMENTAL_EXPORT" {
   return changes === undefined ? "FULL_EXPORT" : "INCREMENTAL_EXPORT";
 }
 

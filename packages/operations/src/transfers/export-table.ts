@@ -7,7 +7,7 @@ import type { ParseContext } from "../operation.ts";
 import type { RouterOperation } from "../plan.ts";
 import { placeholderMembers } from "../items/write-request.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
-import { describeExport, type ExportFilter, type ExportWish } from "./export-job.ts";
+import { describeExport, type ExportFilter, type ExportSpec } from "./export-job.ts";
 import type { TransferPlan } from "./transfer-plan.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 import { isOfRegion, namedTable } from "../request/table-name.ts";
@@ -20,9 +20,9 @@ interface ExportRequest {
   readonly S3Bucket: string;
   readonly S3BucketOwner?: string;
   readonly S3Prefix?: string;
-  readonly S3SseAlgorithm?: ExportWish["encryption"];
+  readonly S3SseAlgorithm?: ExportSpec["encryption"];
   readonly S3SseKmsKeyId?: string;
-  readonly ExportFormat?: ExportWish["format"];
+  readonly ExportFormat?: ExportSpec["format"];
   readonly ExportType?: "FULL_EXPORT" | "INCREMENTAL_EXPORT";
   readonly IncrementalExportSpecification?: {
     readonly ExportFromTime?: number;
@@ -60,7 +60,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   checkMembers("ExportTableToPointInTime", request, context);
   if (!isOfRegion(request.TableArn, context)) throw notFound(request);
   const json = input as JsonObject;
-  const wish: ExportWish = {
+  const wish: ExportSpec = {
     table: namedTable(request.TableArn, context),
     time: timeIn(json, "ExportTime"),
     bucket: request.S3Bucket, owner: request.S3BucketOwner, prefix: request.S3Prefix,
@@ -86,7 +86,7 @@ function notFound({ TableArn }: ExportRequest): DynamoDbException {
   return new DynamoDbException("TableNotFoundException", `Table not found: ${TableArn}`);
 }
 
-function changesOf(request: ExportRequest, input: JsonObject, now: number): ExportWish["changes"] {
+function changesOf(request: ExportRequest, input: JsonObject, now: number): ExportSpec["changes"] {
   const { IncrementalExportSpecification: specified } = request;
   if (specified === undefined) return undefined;
   if ((input["ExportTime"] ?? null) !== null) {

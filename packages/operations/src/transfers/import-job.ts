@@ -3,7 +3,7 @@
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import { tableArn } from "../request/table-name.ts";
 
-export interface ImportWish {
+export interface ImportSpec {
   readonly definition: NewTable;
   readonly bucket: string;
   readonly owner?: string | undefined;
@@ -50,7 +50,7 @@ export interface ImportJob {
   /** The last part of its ARN. */
   readonly id: string;
   readonly startedAt: number;
-  readonly wish: ImportWish;
+  readonly wish: ImportSpec;
   readonly state: ImportState;
 }
 

@@ -8,7 +8,7 @@ import type { ParseContext } from "../operation.ts";
 import type { RouterOperation } from "../plan.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { createTableOnRouter } from "../tables/create-table.ts";
-import { describeImport, type ImportWish } from "./import-job.ts";
+import { describeImport, type ImportSpec } from "./import-job.ts";
 import type { TransferPlan } from "./transfer-plan.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
@@ -19,11 +19,11 @@ interface ImportTableRequest {
     readonly S3Bucket: string;
     readonly S3KeyPrefix?: string;
   };
-  readonly InputFormat: ImportWish["format"];
+  readonly InputFormat: ImportSpec["format"];
   readonly InputFormatOptions?: {
     readonly Csv?: { readonly Delimiter?: string; readonly HeaderList?: readonly string[] };
   };
-  readonly InputCompressionType?: ImportWish["compression"];
+  readonly InputCompressionType?: ImportSpec["compression"];
 }
 
 const members: Members = {
@@ -54,7 +54,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   const parameters = Object.fromEntries(creationMembers.filter((name) => (given[name] ?? null) !== null)
     .map((name) => [name, given[name]])) as JsonObject;
   const { S3BucketSource: source, InputFormatOptions: options, ClientToken: clientToken } = request;
-  const wish: ImportWish = {
+  const wish: ImportSpec = {
     definition: definitionOf(parameters, context),
     bucket: source.S3Bucket, owner: source.S3BucketOwner, prefix: source.S3KeyPrefix ?? "",
     format: request.InputFormat, compression: request.InputCompressionType ?? "NONE",
@@ -70,7 +70,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
 }
 
 /** As CreateTable reads it; what is wrong is named by its place in this request. */
-function definitionOf(parameters: JsonObject, context: ParseContext): ImportWish["definition"] {
+function definitionOf(parameters: JsonObject, context: ParseContext): ImportSpec["definition"] {
   try {
     const plan = createTableOnRouter.parse(parameters, context);
     return (plan as { readonly command: CreateTableCommand }).command.definition;

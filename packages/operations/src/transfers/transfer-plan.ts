@@ -1,16 +1,16 @@
 // What the operations on exports and imports ask of the router: to begin one, or for those that there are. The router
 // keeps them in a hidden table and carries them out in the background (services/request-router/src/transfers).
-import type { ExportJob, ExportWish } from "./export-job.ts";
-import type { ImportJob, ImportWish } from "./import-job.ts";
+import type { ExportJob, ExportSpec } from "./export-job.ts";
+import type { ImportJob, ImportSpec } from "./import-job.ts";
 
 export type TransferRequest =
   | {
       readonly kind: "begin-import";
-      readonly wish: ImportWish;
+      readonly wish: ImportSpec;
       /** Of the whole request, to tell a repeated one from another with the same client token. */
       readonly digest: string;
     }
-  | { readonly kind: "begin-export"; readonly wish: ExportWish; readonly digest: string }
+  | { readonly kind: "begin-export"; readonly wish: ExportSpec; readonly digest: string }
   | { readonly kind: "find-import" | "find-export"; readonly id: string }
   | { readonly kind: "list-imports" | "list-exports" };
 

@@ -2,7 +2,7 @@
 // order of their hashes (tokens), a row for each partition that there is now. A partition from before a split spans the
 // rows of all that came from it. The console draws it, and `azimuth capacity --heat` prints it.
 import type { HeatSpan } from "@azimuth/capacity/heat-history.ts";
-import { requestsIn, type HeatReport } from "./gather-heat.ts";
+import { requestsIn, type HeatReport } from "./collect-heat.ts";
 import { fieldsOf, type HeatBlock } from "./heat-fields.ts";
 import { notesOnHot, notesOnSplits, type HeatNote } from "./heat-notes.ts";
 import { findSplits, type HeatSplit } from "./heat-splits.ts";

@@ -2,12 +2,12 @@
 // repeat any step, so no failure of theirs has to end the process.
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import type { Backoff } from "@azimuth/foundation/errors/backoff.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { archiveRetryPauseMs } from "../limits.ts";
 
 /** Returns the milliseconds until the retry. */
 export function pauseAfterFailure(
-  { archive, log }: Pick<PartitionDoors, "archive" | "log">, error: unknown, backoff: Backoff,
+  { archive, log }: Pick<PartitionDeps, "archive" | "log">, error: unknown, backoff: Backoff,
 ): number {
   if (error instanceof StoreProblem) {
     archive?.failed(error);

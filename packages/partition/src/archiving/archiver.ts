@@ -25,7 +25,7 @@ import { archiveRecordKey, indexOfArchiveRecord } from "@azimuth/storage/keys/ar
 import { partitionRange, tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
-import type { ArchiveDoors, PartitionDoors } from "../doors.ts";
+import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import { decodeEntry } from "../entry-codec.ts";
 import {
   archivedPieceBytes, changesBetweenItemsMin, itemsLastMs, rangeChunkBytes, recordedBytesMax,
@@ -40,7 +40,7 @@ import { pauseAfterFailure } from "./archive-failure.ts";
 import type { ArchiveWork } from "./archive-work.ts";
 
 export class Archiver {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #busy = new Set<"table" | "changes" | "items">();
@@ -49,8 +49,8 @@ export class Archiver {
   readonly #backoff = new Backoff();
   #sentAt = 0;
 
-  constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
   }
@@ -63,17 +63,17 @@ export class Archiver {
   /** Does what is due; to be called when the map has changed, and now and then. */
   look(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
-    const { archive: doors, findTable, clock } = this.#doors;
+    const { archive: deps, findTable, clock } = this.#deps;
     const table = findTable(tableId);
-    if (doors === undefined || readyTerm === 0 || table?.tableId !== tableId) return;
+    if (deps === undefined || readyTerm === 0 || table?.tableId !== tableId) return;
     // The archive goes by the table's UUID, which no other table ever has.
     const { archiving, uuid } = table;
     if (archiving === undefined) return;
     const work = this.#wantedBy(archiving);
     if (work !== undefined) this.#run("table", () => this.#propose(() => work()));
     if (!archive.isOpen || clock.now() < this.#restsUntil) return;
-    if (this.#areChangesDue(archiving)) this.#run("changes", () => this.#archiveChanges(doors, uuid));
-    if (this.#areItemsDue()) this.#run("items", () => this.#archiveItems(doors, uuid));
+    if (this.#areChangesDue(archiving)) this.#run("changes", () => this.#archiveChanges(deps, uuid));
+    if (this.#areItemsDue()) this.#run("items", () => this.#archiveItems(deps, uuid));
   }
 
   #run(what: "table" | "changes" | "items", work: () => Promise<unknown>): void {
@@ -84,7 +84,7 @@ export class Archiver {
       this.#restsUntil = 0;
       this.#backoff.reset();
     }, (problem: unknown) => {
-      this.#restsUntil = this.#doors.clock.now() + pauseAfterFailure(this.#doors, problem, this.#backoff);
+      this.#restsUntil = this.#deps.clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
     }).finally(() => this.#busy.delete(what));
   }
 
@@ -92,7 +92,7 @@ export class Archiver {
   #wantedBy({ number, isOn, through = 0 }: TableArchiving): (() => ArchiveWork) | undefined {
     const { archive, changeClock, streams } = this.#state;
     if (streams.isRetired === true) return undefined;
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     if (isOn && number > archive.number) {
       return () => ({ kind: "open", number, time: changeClock.next(clock.wallNow()) });
     }
@@ -106,10 +106,10 @@ export class Archiver {
     if (through > archive.settled || archive.former.length > 0 || recordedBytes >= recordedBytesMax) return true;
     if (recordedBytes === 0) return false;
     if (buggify("changes are archived before their time")) return true;
-    return this.#doors.clock.now() - this.#sentAt >= recordedForMs;
+    return this.#deps.clock.now() - this.#sentAt >= recordedForMs;
   }
 
-  async #archiveChanges(doors: ArchiveDoors, table: string): Promise<void> {
+  async #archiveChanges(deps: ArchiveDeps, table: string): Promise<void> {
     const { archive, descriptor, readyTerm, recordedBytes } = this.#state;
     // What was recorded before a split goes first, under the range that it is from.
     const [former] = archive.former;
@@ -127,11 +127,11 @@ export class Archiver {
       after = piece.through;
       if (piece.changes.count === 0 && settled === archive.settled && former === undefined) continue;
       const object = piece.changes.finish();
-      await doors.store.put(changesKey(table, place), object);
-      doors.archived(object.length);
+      await deps.store.put(changesKey(table, place), object);
+      deps.archived(object.length);
       if (piece.changes.count > 0) bytes += object.length;
     }
-    this.#sentAt = this.#doors.clock.now();
+    this.#sentAt = this.#deps.clock.now();
     if (this.#isOver(readyTerm) || buggify("what was archived is archived again")) return;
     const isNothing = bytes === 0 && settled === archive.settled && former === undefined;
     const isDone = isNothing || await this.#propose(() => ({ kind: "archived", through, settled, bytes }));
@@ -157,7 +157,7 @@ export class Archiver {
     let isLast = true;
     const [start, end] = [archiveRecordKey(partition, after + 1), archiveRecordKey(partition, through + 1)];
     return new Promise((resolve) =>
-      walkRange(this.#doors.engine, { start, end, chunkBytes: rangeChunkBytes }, (pairs) => {
+      walkRange(this.#deps.engine, { start, end, chunkBytes: rangeChunkBytes }, (pairs) => {
         for (const { key, value } of pairs) {
           isLast = changes.bytes < archivedPieceBytes;
           if (!isLast) return "stop";
@@ -173,10 +173,10 @@ export class Archiver {
     if (streams.isRetired === true) return false;
     if (items === undefined || bytesSince >= Math.max(items.bytes, changesBetweenItemsMin)) return true;
     if (bytesSince === 0) return false;
-    return buggify("items are archived anew") || this.#doors.clock.wallNow() - items.time >= itemsLastMs;
+    return buggify("items are archived anew") || this.#deps.clock.wallNow() - items.time >= itemsLastMs;
   }
 
-  async #archiveItems(doors: ArchiveDoors, table: string): Promise<void> {
+  async #archiveItems(deps: ArchiveDeps, table: string): Promise<void> {
     const { readyTerm } = this.#state;
     // Changes that were decided before they were recorded are applied before this.
     const isLogged = await this.#propose(() => ({ kind: "advance", time: this.#state.changeClock.next(0) }));
@@ -189,7 +189,7 @@ export class Archiver {
     // In one turn: the next entry may be applied right after, and would be missing in the snapshot.
     const { descriptor, time, index, snapshot } = await this.#visible(() => ({
       descriptor: this.#state.descriptor, time: this.#state.changeClock.now, index: this.#applied(),
-      snapshot: this.#doors.engine.snapshot(),
+      snapshot: this.#deps.engine.snapshot(),
     }));
     const object: ItemsObject = { ...rangeOf(descriptor), index, time };
     let [pieces, bytes] = [0, 0];
@@ -197,8 +197,8 @@ export class Archiver {
       const [first] = items;
       if (first === undefined) return;
       const content = encodeItems(items);
-      await doors.store.put(itemsKey(table, object, pieces++, readToken(first.key, 0)), content);
-      doors.archived(content.length);
+      await deps.store.put(itemsKey(table, object, pieces++, readToken(first.key, 0)), content);
+      deps.archived(content.length);
       bytes += content.length;
     };
     try {
@@ -217,18 +217,18 @@ export class Archiver {
     } finally {
       snapshot.close();
     }
-    await doors.store.put(wholeItemsKey(table, object, pieces), new Uint8Array(0));
+    await deps.store.put(wholeItemsKey(table, object, pieces), new Uint8Array(0));
     if (!this.#isOver(readyTerm)) await this.#propose(() => ({ kind: "items", time, bytes }));
   }
 
   /** Index of the last entry applied; the state counts only those since it was loaded that do something. */
   #applied(): number {
     const { appliedIndex, descriptor: { partition } } = this.#state;
-    return Math.max(appliedIndex, this.#doors.host.status(partition)?.applied ?? 0);
+    return Math.max(appliedIndex, this.#deps.host.status(partition)?.applied ?? 0);
   }
 
   #isOver(term: number): boolean {
-    return this.#state.readyTerm !== term || this.#doors.findTable(this.#state.descriptor.tableId) === undefined;
+    return this.#state.readyTerm !== term || this.#deps.findTable(this.#state.descriptor.tableId) === undefined;
   }
 
   /** What `look` gives at a moment when every entry applied is visible in the engine. */
@@ -239,7 +239,7 @@ export class Archiver {
   #propose(work: () => ArchiveWork): Promise<boolean> {
     const task = ownTask(this.#state.descriptor, [], () => ({ ...nothingToDo({}), archiveWork: work() }));
     return new Promise((resolve) => this.#writes.submitTask(task, ({ status }) => {
-      if (status === "ok") this.#doors.changed();
+      if (status === "ok") this.#deps.changed();
       resolve(status === "ok");
     }));
   }

@@ -7,7 +7,7 @@ import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import type { TableDefinition, TableRestore } from "@azimuth/model/table.ts";
 import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
-import type { ArchiveDoors, PartitionDoors } from "../doors.ts";
+import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
 import {
   queuedChangesForSweepMax, queueRetryPauseMs, restoredBytesPerEntry, restoredItemsPerEntry,
@@ -19,7 +19,7 @@ import { nothingToDo, ownTask, type Look, type TaskDecision, type WriteTask } fr
 import { pauseAfterFailure } from "./archive-failure.ts";
 
 export class Restorer {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #indexQueue: IndexQueue;
@@ -28,8 +28,8 @@ export class Restorer {
   /** By Clock.now. */
   #restsUntil = 0;
 
-  constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
     this.#indexQueue = indexQueue;
@@ -38,20 +38,20 @@ export class Restorer {
   /** Begins if there is something to load; to be called now and then. */
   look(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
-    const { archive: doors, clock } = this.#doors;
-    const table = this.#doors.findTable(tableId);
+    const { archive: deps, clock } = this.#deps;
+    const table = this.#deps.findTable(tableId);
     const restore = table?.tableId === tableId ? table.restored : undefined;
-    if (doors === undefined || readyTerm === 0 || this.#isBusy || archive.restored === "all") return;
+    if (deps === undefined || readyTerm === 0 || this.#isBusy || archive.restored === "all") return;
     if (restore?.isReady !== true || restore.isDone || clock.now() < this.#restsUntil) return;
     this.#isBusy = true;
-    this.#load(doors, restore).catch((problem: unknown) => {
-      this.#restsUntil = clock.now() + pauseAfterFailure(this.#doors, problem, this.#backoff);
+    this.#load(deps, restore).catch((problem: unknown) => {
+      this.#restsUntil = clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
     }).finally(() => {
       this.#isBusy = false;
     });
   }
 
-  async #load({ store }: ArchiveDoors, { source, time }: TableRestore): Promise<void> {
+  async #load({ store }: ArchiveDeps, { source, time }: TableRestore): Promise<void> {
     const { archive: { restored }, descriptor, readyTerm } = this.#state;
     const isOver = (): boolean =>
       this.#state.readyTerm !== readyTerm || this.#state.descriptor.epoch !== descriptor.epoch;
@@ -64,18 +64,18 @@ export class Restorer {
         if (isOver()) return;
       }
     }
-    const applied = this.#doors.host.status(descriptor.partition)?.applied ?? 0;
+    const applied = this.#deps.host.status(descriptor.partition)?.applied ?? 0;
     while (!isOver() && !this.#indexQueue.isThrough(applied)) await this.#pause();
     if (isOver()) return;
     const done = { ...nothingToDo({}), archiveWork: { kind: "restored", upTo: "all" } } as const;
     await this.#submit(ownTask(this.#state.descriptor, [], () => done));
-    this.#doors.changed();
+    this.#deps.changed();
   }
 
   /** Puts some items with one log entry. */
   #put(items: readonly ArchivedItem[]): WriteTask {
     const { descriptor } = this.#state;
-    const known = this.#doors.findTable(descriptor.tableId) as TableDefinition;
+    const known = this.#deps.findTable(descriptor.tableId) as TableDefinition;
     const found = items.map(({ key, value: after }) => ({
       key: concatBytes(tablePrefix(descriptor.tableId), key), collection: collectionKeyOf(known, key), after,
     }));
@@ -101,7 +101,7 @@ export class Restorer {
   }
 
   #pause(): Promise<void> {
-    return new Promise((resolve) => void this.#doors.clock.after(queueRetryPauseMs, resolve));
+    return new Promise((resolve) => void this.#deps.clock.after(queueRetryPauseMs, resolve));
   }
 }
 

@@ -7,7 +7,7 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import { nothingMetered, PartitionMeter, type Metered } from "@azimuth/capacity/partition-meter.ts";
 import { throttled } from "@azimuth/capacity/throttling.ts";
 import type { PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { PartitionReply, ReadRequest, WriteRequest } from "../requests.ts";
 import { isWithin } from "../splits/split.ts";
@@ -19,13 +19,13 @@ type Done = (reply: PartitionReply) => void;
 type Submit = (done: Done) => void;
 
 export class Admission {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #meter: PartitionMeter | undefined;
 
-  constructor(doors: PartitionDoors, state: ReplicaState) {
-    const { capacity, clock } = doors;
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState) {
+    const { capacity, clock } = deps;
+    this.#deps = deps;
     this.#state = state;
     if (capacity !== undefined) this.#meter = new PartitionMeter({ clock, ...capacity }, capacity.ceiling);
   }
@@ -56,7 +56,7 @@ export class Admission {
     const direction = command.kind === "write" ? "write" : "read";
     const isOver = !meter.admits(direction);
     if (isOver && mayRefuse) {
-      const { capacity, findTable } = this.#doors;
+      const { capacity, findTable } = this.#deps;
       const table = findTable(command.tableId);
       if (table !== undefined && capacity?.isEnforced(table) === true) {
         probe("a partition refused what was more than it may serve");

@@ -10,7 +10,7 @@
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { indexEntryOf } from "@azimuth/operations/index-entries.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import type { IndexWork } from "../entry-codec.ts";
 import type { IndexQueue } from "./index-queue.ts";
 import { queueRetryPauseMs } from "../limits.ts";
@@ -20,14 +20,14 @@ import type { WritePath } from "../writes/write-path.ts";
 import { nothingToDo, ownTask, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
 
 export class IndexBuilds {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #queue: IndexQueue;
   #building = false;
 
-  constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath, queue: IndexQueue) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, queue: IndexQueue) {
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
     this.#queue = queue;
@@ -49,19 +49,19 @@ export class IndexBuilds {
 
   #toBuild(): IndexDefinition | undefined {
     const { descriptor, statistics } = this.#state;
-    const table = this.#doors.findTable(descriptor.tableId);
+    const table = this.#deps.findTable(descriptor.tableId);
     if (table?.tableId !== descriptor.tableId) return undefined;
     return table.indexes?.find((index) => index.kind === "global" && index.status === "CREATING"
       && index.backfilling && !statistics.builtIndexes.includes(index.indexId));
   }
 
   #fill(indexId: number, isOver: () => boolean, stop: () => void): void {
-    sweepItems(this.#doors, this.#state, this.#writes, {
+    sweepItems(this.#deps, this.#state, this.#writes, {
       taskOf: (key, value) => this.#taskOf(indexId, key, value),
       done: (complete) => {
         if (!complete) return stop();
         const { partition } = this.#state.descriptor;
-        const through = this.#doors.host.status(partition)?.applied ?? 0;
+        const through = this.#deps.host.status(partition)?.applied ?? 0;
         this.#finish(indexId, through, isOver, stop);
       },
     });
@@ -70,7 +70,7 @@ export class IndexBuilds {
   /** An item that is not in the index now will come to it by the write that puts it there. */
   #taskOf(indexId: number, key: Uint8Array, found: Uint8Array): WriteTask | undefined {
     const { descriptor } = this.#state;
-    const current = this.#doors.findTable(descriptor.tableId);
+    const current = this.#deps.findTable(descriptor.tableId);
     if (current === undefined || entryOf(current, indexId, found) === undefined) return undefined;
     const task = ownTask(descriptor, [key], (look, table): TaskDecision => {
       const item = look(key);
@@ -85,11 +85,11 @@ export class IndexBuilds {
   #finish(indexId: number, through: number, isOver: () => boolean, stop: () => void): void {
     if (isOver()) return stop();
     if (!this.#queue.isThrough(through)) {
-      this.#doors.clock.after(queueRetryPauseMs, () => this.#finish(indexId, through, isOver, stop));
+      this.#deps.clock.after(queueRetryPauseMs, () => this.#finish(indexId, through, isOver, stop));
       return;
     }
     const { descriptor, statistics } = this.#state;
-    const known = this.#doors.findTable(descriptor.tableId)?.indexes ?? [];
+    const known = this.#deps.findTable(descriptor.tableId)?.indexes ?? [];
     const stillThere = statistics.builtIndexes.filter((id) => known.some((index) => index.indexId === id));
     this.#submit({ built: [...stillThere, indexId] }, stop);
   }

@@ -8,7 +8,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { decodeIndexQueueKey, indexQueueRange, type QueuePosition } from "@azimuth/storage/keys/index-queue-key.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { decodeChange, type QueuedChange } from "../entry-codec.ts";
 import type { IndexWriteCommand } from "./index-writes.ts";
 import { queueBatchBytes, queueBatchMax, queueRetryPauseMs } from "../limits.ts";
@@ -23,7 +23,7 @@ interface WaitingRecord {
 }
 
 export class IndexQueue {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   /** Rises whenever what is under way has lost its meaning. */
@@ -38,8 +38,8 @@ export class IndexQueue {
   #oldest: number | undefined;
   #isFailing = false;
 
-  constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
   }
@@ -80,7 +80,7 @@ export class IndexQueue {
     const from = this.#cursor === undefined ? start : Buffer.concat([this.#cursor, Buffer.of(0)]);
     this.#busy = true;
     this.#mayHaveMore = false;
-    const iterator = this.#doors.engine.iterate({ start: from, end });
+    const iterator = this.#deps.engine.iterate({ start: from, end });
     iterator.next(queueBatchBytes, (pairs) => {
       const records = pairs.slice(0, queueBatchMax).map(({ key, value }): WaitingRecord => ({
         storedKey: Uint8Array.from(key),
@@ -108,13 +108,13 @@ export class IndexQueue {
       this.#isFailing = failed.length > 0;
       if (!this.#isFailing) return this.#acknowledged(batch);
       const inOrder = remaining.filter((record) => failed.includes(record));
-      this.#doors.clock.after(queueRetryPauseMs, () => {
+      this.#deps.clock.after(queueRetryPauseMs, () => {
         if (run === this.#run) this.#deliver(batch, inOrder);
       });
     };
     if (waiting === 0) return settle();
     for (const [target, records] of wanted) {
-      this.#doors.indexes.deliver(target, this.#commandOf(records), (taken) => {
+      this.#deps.indexes.deliver(target, this.#commandOf(records), (taken) => {
         waiting--;
         if (!taken) failed.push(...records);
         settle();
@@ -125,7 +125,7 @@ export class IndexQueue {
   /** By the partition that holds them; changes of indexes that are given up are left out. */
   #sort(records: readonly WaitingRecord[]) {
     const { tableId } = this.#state.descriptor;
-    const table = this.#doors.findTable(tableId);
+    const table = this.#deps.findTable(tableId);
     const live = new Set((table?.indexes ?? [])
       .filter((index) => index.status !== "DELETING").map((index) => index.indexId));
     // By an older map an index that is not known may be a new one, and not one that is no more.
@@ -135,7 +135,7 @@ export class IndexQueue {
     for (const record of records) {
       const { indexId, token } = record.change;
       if (!live.has(indexId) && !isOld) continue;
-      const target = live.has(indexId) ? this.#doors.indexes.locate(indexId, token) : undefined;
+      const target = live.has(indexId) ? this.#deps.indexes.locate(indexId, token) : undefined;
       if (target === undefined) unplaced.push(record);
       else wanted.set(target, [...(wanted.get(target) ?? []), record]);
     }
@@ -189,7 +189,7 @@ export class IndexQueue {
       }
       if (status !== "unavailable") return;
       this.#toRemove = [...keys, ...this.#toRemove];
-      this.#doors.clock.after(queueRetryPauseMs, () => {
+      this.#deps.clock.after(queueRetryPauseMs, () => {
         if (run === this.#run) this.#remove();
       });
     });

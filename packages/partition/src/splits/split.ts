@@ -40,7 +40,7 @@ export interface Split {
 }
 
 /** A child whose replica on this node is to be created. */
-export interface Birth {
+export interface PendingChild {
   readonly descriptor: PartitionDescriptor;
   readonly voters: readonly number[];
   /** The parent's, as of the split. It is not stored: after a restart the child does without. */
@@ -92,10 +92,10 @@ export function divide(
   };
 }
 
-export function encodeBirth({ descriptor, voters }: Birth): Uint8Array {
+export function encodePendingChild({ descriptor, voters }: PendingChild): Uint8Array {
   return encodeBody({ descriptor, voters } as unknown as Plain);
 }
 
-export function decodeBirth(value: Uint8Array): Birth {
-  return decodeBody<Birth>(value);
+export function decodePendingChild(value: Uint8Array): PendingChild {
+  return decodeBody<PendingChild>(value);
 }

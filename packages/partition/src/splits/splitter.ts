@@ -14,7 +14,7 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { indexMarkKey, indexMarkRange, sourceOfIndexMark } from "@azimuth/storage/keys/index-mark-key.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { encodeEntry, type EntryEffect } from "../entry-codec.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
 import { queuedChangesForSplitMax, rangeChunkBytes, sealedInVainPauseMs, sealedMsMax } from "../limits.ts";
@@ -25,21 +25,21 @@ import type { IndexSize } from "../statistics.ts";
 import { openShard } from "../streams/stream-state.ts";
 import type { WritePath } from "../writes/write-path.ts";
 
-export interface SplitWish {
+export interface SplitRequest {
   /** Number of the partition that is to begin. */
   readonly child: number;
   /** Its first token. */
   readonly at: string;
 }
 
-interface Run extends SplitWish {
+interface Run extends SplitRequest {
   readonly measure: SplitMeasure;
   /** The entry is being put together or is under way. */
   proposing: boolean;
 }
 
 export class Splitter {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #indexQueue: IndexQueue;
@@ -47,8 +47,8 @@ export class Splitter {
   /** Clock.now, after an attempt in vain. */
   #restsUntil = 0;
 
-  constructor(doors: PartitionDoors, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
+    this.#deps = deps;
     this.#state = state;
     this.#writes = writes;
     this.#indexQueue = indexQueue;
@@ -58,7 +58,7 @@ export class Splitter {
    * False when it does not begin: another is under way, this replica does not lead, the range is another by now, the
    * membership is changing, or the indexes are too far behind.
    */
-  begin(wish: SplitWish): boolean {
+  begin(wish: SplitRequest): boolean {
     const { descriptor, readyTerm } = this.#state;
     if (readyTerm === 0 || this.#run !== undefined || !isWithin(descriptor, wish.at)) return false;
     if (!this.#isMembershipSettled() || this.rests) return false;
@@ -67,14 +67,14 @@ export class Splitter {
     const run: Run = { ...wish, measure, proposing: false };
     this.#run = run;
     this.#state.whenVisible(() => {
-      if (this.#run === run) measure.walk(this.#doors.engine, () => this.#seal(run));
+      if (this.#run === run) measure.walk(this.#deps.engine, () => this.#seal(run));
     });
     return true;
   }
 
   /** The indexes are too far behind, or were just waited for in vain. */
   get rests(): boolean {
-    return this.#doors.clock.now() < this.#restsUntil || this.#isIndexBehind();
+    return this.#deps.clock.now() < this.#restsUntil || this.#isIndexBehind();
   }
 
   /** To be told every effect that is applied. */
@@ -92,7 +92,7 @@ export class Splitter {
   }
 
   #isMembershipSettled(): boolean {
-    const config = this.#doors.host.status(this.#state.descriptor.partition)?.config;
+    const config = this.#deps.host.status(this.#state.descriptor.partition)?.config;
     return config !== undefined && isSettled(config);
   }
 
@@ -103,7 +103,7 @@ export class Splitter {
 
   #seal(run: Run): void {
     if (this.#isIndexBehind()) return this.reset();
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     clock.after(sealedMsMax, () => {
       if (this.#run !== run || run.proposing) return;
       probe("a split waited for an index in vain");
@@ -123,14 +123,14 @@ export class Splitter {
   #readMarks(done: (marks: readonly KeyValue[]) => void): void {
     const marks: KeyValue[] = [];
     const range = { ...indexMarkRange(this.#state.descriptor.partition), chunkBytes: rangeChunkBytes };
-    walkRange(this.#doors.engine, range, (pairs) => {
+    walkRange(this.#deps.engine, range, (pairs) => {
       for (const { key, value } of pairs) marks.push({ key: Uint8Array.from(key), value: Uint8Array.from(value) });
     }, () => done(marks));
   }
 
   #propose(run: Run, [own, ...localIndexes]: readonly IndexSize[], marks: readonly KeyValue[]): void {
     const { partition, epoch } = this.#state.descriptor;
-    const status = this.#doors.host.status(partition);
+    const status = this.#deps.host.status(partition);
     if (this.#run !== run || own === undefined || status === undefined) return;
     if (!isSettled(status.config)) return this.reset();
     const { child, at } = run;
@@ -140,12 +140,12 @@ export class Splitter {
     const split = { child, at, voters: status.config.voters, preparedAt, items, bytes, localIndexes };
     const effects = marks.map(({ key, value }): EntryEffect =>
       ({ kind: "put", key: indexMarkKey(child, sourceOfIndexMark(key)), value }));
-    const streamWork = openShard(this.#state.streams) && { kind: "divide" as const, time: this.#doors.clock.wallNow() };
+    const streamWork = openShard(this.#state.streams) && { kind: "divide" as const, time: this.#deps.clock.wallNow() };
     const data = encodeEntry({
       epoch, generation: 0, expires: false, itemCountDelta: 0, itemBytesDelta: 0, record: undefined, split, streamWork,
       effects,
     });
-    this.#doors.host.propose(partition, data, () => {
+    this.#deps.host.propose(partition, data, () => {
       if (this.#run === run) this.reset();
     });
   }

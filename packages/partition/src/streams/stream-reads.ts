@@ -12,7 +12,7 @@ import { walkRange } from "@azimuth/storage/walk-range.ts";
 import { recordBytesPerReadMax } from "@azimuth/streams/limits.ts";
 import type { ShardPosition } from "@azimuth/streams/shard-iterator.ts";
 import { timeOfRecord, wholeBytesOfRecord } from "@azimuth/streams/stream-record.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import { refusalOf } from "../refusal.ts";
 import type { ReplicaState } from "../replica-state.ts";
@@ -22,11 +22,11 @@ import type { Shard } from "./stream-state.ts";
 type Answer = (outcome: Outcome) => void;
 
 export class StreamReads {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
 
-  constructor(doors: PartitionDoors, state: ReplicaState) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState) {
+    this.#deps = deps;
     this.#state = state;
   }
 
@@ -41,7 +41,7 @@ export class StreamReads {
       if (state.isClosed || state.loads !== loads) done({ status: "unavailable", reason: "this replica has no state" });
       else done({ status: "ok", outcome });
     };
-    this.#doors.host.readIndex(state.descriptor.partition, (result) => {
+    this.#deps.host.readIndex(state.descriptor.partition, (result) => {
       if (result.kind === "not-leader") return done({ status: "not-leader", leader: nodeOfReplica(result.leader) });
       // The list of shards may be ahead of the records: a shard that is closed there could lack its last ones here.
       state.whenVisible(() => {
@@ -49,7 +49,7 @@ export class StreamReads {
         try {
           this.#serve(command, answer);
         } catch (error) {
-          answer(refusalOf(error, this.#doors.log));
+          answer(refusalOf(error, this.#deps.log));
         }
       });
     });
@@ -84,7 +84,7 @@ export class StreamReads {
 
   /** Log index of a closed shard's last record; where it began, if it has none. */
   #lastOf({ after }: Shard, through: number, done: (index: number) => void): void {
-    const iterator = this.#doors.engine.iterate({ ...this.#between(after + 1, through), reverse: true });
+    const iterator = this.#deps.engine.iterate({ ...this.#between(after + 1, through), reverse: true });
     iterator.next(1, ([last]) => {
       const index = last === undefined ? after : indexOfStreamRecord(last.key);
       iterator.close();
@@ -94,7 +94,7 @@ export class StreamReads {
 
   #begin(shard: Shard, start: StreamStart, answer: Answer): void {
     const begins = (position: ShardPosition): void => answer({ position } satisfies ShardPositionOutcome);
-    const applied = this.#doors.host.status(this.#state.descriptor.partition)?.applied ?? 0;
+    const applied = this.#deps.host.status(this.#state.descriptor.partition)?.applied ?? 0;
     const last = shard.closed?.through ?? applied;
     switch (start.type) {
       case "TRIM_HORIZON":
@@ -119,7 +119,7 @@ export class StreamReads {
   #seek(from: number, to: number, time: number, done: (index: number) => void): void {
     if (from >= to) return done(to);
     const middle = from + Math.floor((to - from) / 2);
-    const iterator = this.#doors.engine.iterate(this.#between(middle, to - 1));
+    const iterator = this.#deps.engine.iterate(this.#between(middle, to - 1));
     iterator.next(1, ([found]) => {
       const isLater = found === undefined || timeOfRecord(found.value) >= time;
       const behind = found === undefined ? 0 : indexOfStreamRecord(found.key) + 1;
@@ -137,7 +137,7 @@ export class StreamReads {
     let bytes = 0;
     let isFull = false;
     const range = this.#between(first, shard.closed?.through ?? Number.MAX_SAFE_INTEGER - 1);
-    walkRange(this.#doors.engine, { ...range, chunkBytes: rangeChunkBytes }, (pairs) => {
+    walkRange(this.#deps.engine, { ...range, chunkBytes: rangeChunkBytes }, (pairs) => {
       for (const { key, value } of pairs) {
         bytes += wholeBytesOfRecord(value);
         isFull = records.length >= limit || (records.length > 0 && bytes > recordBytesPerReadMax);

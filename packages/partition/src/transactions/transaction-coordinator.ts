@@ -31,7 +31,7 @@ export type DeliveryFailure =
 /** Gets a write to the leader of its item's partition, trying again until the deadline (Clock.now). */
 export type Deliver = (command: WriteCommand, deadline: number) => Promise<DeliveryResult>;
 
-export interface CoordinatorDoors {
+export interface CoordinatorDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly deliver: Deliver;
@@ -67,21 +67,21 @@ const ageDigits = 15;
 const joinPauseMs = 100;
 
 export async function runTransaction(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: WriteTransaction,
 ): Promise<TransactionResult> {
   const { payloadHash, parts, attempt } = transaction;
-  const name = toHex(doors.random.bytes(nameBytes));
+  const name = toHex(deps.random.bytes(nameBytes));
   const participants = parts.map(({ tableId, position }) => ({ tableId, position }));
   const event = { event: "begin", run: name, owner: name, payloadHash, participants, attempt } as const;
-  const begun = await beginOrJoin(doors, transaction, event);
+  const begun = await beginOrJoin(deps, transaction, event);
   switch (begun.state) {
     case "silent":
       return { kind: "unavailable", reason: begun.reason };
     case "begun":
-      return prepareAndCommit(doors, transaction, begun.run);
+      return prepareAndCommit(deps, transaction, begun.run);
     case "committed":
-      return complete(doors, transaction, begun.record, true);
+      return complete(deps, transaction, begun.record, true);
     case "done":
       return { kind: "done", answers: begun.record.answers, replayed: true };
     case "in-progress":
@@ -97,11 +97,11 @@ export async function runTransaction(
  * take over after a while. A first attempt with an id that is in use is told so at once.
  */
 async function beginOrJoin(
-  doors: CoordinatorDoors, transaction: WriteTransaction, event: LedgerEvent,
+  deps: CoordinatorDeps, transaction: WriteTransaction, event: LedgerEvent,
 ): Promise<LedgerAnswer | SilentLedger> {
-  const { clock, random } = doors;
+  const { clock, random } = deps;
   for (;;) {
-    const answer = await askLedger(doors, transaction, event);
+    const answer = await askLedger(deps, transaction, event);
     const pauseMs = joinPauseMs * (0.5 + random.next());
     const isRetry = transaction.attempt !== undefined && transaction.attempt.number > 0;
     const mayJoin = isRetry && clock.now() + pauseMs < transaction.deadline;
@@ -112,34 +112,34 @@ async function beginOrJoin(
 }
 
 async function prepareAndCommit(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: WriteTransaction,
   run: string,
 ): Promise<TransactionResult> {
   const { parts, deadline } = transaction;
-  const now = doors.clock.now();
+  const now = deps.clock.now();
   const prepareBy = now + (deadline - now) * prepareShare;
-  const age = `${String(doors.clock.wallNow()).padStart(ageDigits, "0")}/${run}`;
+  const age = `${String(deps.clock.wallNow()).padStart(ageDigits, "0")}/${run}`;
   const patience = deadline - now > coordinatorMs ? { patienceMs: Math.ceil(deadline - now) } : {};
   const results = await Promise.all(parts.map((part) => {
     const command = { ...itemCommand("TransactionPrepare", transaction, run, part), part, age, ...patience };
-    return prepareItem(doors, transaction, command, prepareBy);
+    return prepareItem(deps, transaction, command, prepareBy);
   }));
   const answers = results.map(answerOf);
-  if (!answers.every((answer) => answer !== undefined)) return cancel(doors, transaction, run, results);
-  const committed = await askLedger(doors, transaction, { event: "commit", run, answers, ...latestTimeIn(results) });
+  if (!answers.every((answer) => answer !== undefined)) return cancel(deps, transaction, run, results);
+  const committed = await askLedger(deps, transaction, { event: "commit", run, answers, ...latestTimeIn(results) });
   switch (committed.state) {
     case "committed":
       if (buggify("a coordinator leaves what it has committed to others")) {
         return { kind: "unknown", reason: "mischief of the simulator" };
       }
-      return complete(doors, transaction, committed.record, false);
+      return complete(deps, transaction, committed.record, false);
     case "done":
       return { kind: "done", answers: committed.record.answers, replayed: false };
     case "over":
       // Another process has aborted it meanwhile, because it took too long.
       probe("a transaction was aborted before its coordinator could commit it");
-      await endAll(doors, transaction, run, parts);
+      await endAll(deps, transaction, run, parts);
       return { kind: "unavailable", reason: tookTooLong };
     default:
       return { kind: "unknown", reason: reasonOf(committed) };
@@ -151,22 +151,22 @@ async function prepareAndCommit(
  * So of transactions that stand in each other's way one always gets through, and none waits in a circle.
  */
 async function prepareItem(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: WriteTransaction,
   command: TransactionCommand & { readonly age: string },
   deadline: number,
 ): Promise<DeliveryResult> {
-  const waitUntil = Math.min(deadline, doors.clock.now() + waitForYoungerMs);
+  const waitUntil = Math.min(deadline, deps.clock.now() + waitForYoungerMs);
   for (;;) {
-    const result = await doors.deliver(command, deadline);
+    const result = await deps.deliver(command, deadline);
     if (result.kind !== "ok" || result.outcome.refused?.type !== conflictRefusal.type) return result;
     const { holder, ownRun } = result.outcome as ConflictOutcome;
-    const mayEnd = ownRun !== undefined && doors.clock.now() < deadline;
-    if (mayEnd && await endOwnRun(doors, transaction, ownRun, command)) continue;
+    const mayEnd = ownRun !== undefined && deps.clock.now() < deadline;
+    if (mayEnd && await endOwnRun(deps, transaction, ownRun, command)) continue;
     const isHolderYounger = command.age < holder;
-    const pauseMs = waitPauseMs * (0.5 + doors.random.next());
-    if (!isHolderYounger || doors.clock.now() + pauseMs >= waitUntil) return result;
-    await new Promise<void>((resolve) => void doors.clock.after(pauseMs, resolve));
+    const pauseMs = waitPauseMs * (0.5 + deps.random.next());
+    if (!isHolderYounger || deps.clock.now() + pauseMs >= waitUntil) return result;
+    await new Promise<void>((resolve) => void deps.clock.after(pauseMs, resolve));
   }
 }
 
@@ -175,12 +175,12 @@ async function prepareItem(
  * conflict, but only the ledger can tell that the run is over, and that is for good. False when the lock stays.
  */
 async function endOwnRun(
-  doors: CoordinatorDoors, transaction: WriteTransaction, run: string, item: ParticipantItem,
+  deps: CoordinatorDeps, transaction: WriteTransaction, run: string, item: ParticipantItem,
 ): Promise<boolean> {
-  const settled = await askLedger(doors, transaction, { event: "settle", run, force: false });
+  const settled = await askLedger(deps, transaction, { event: "settle", run, force: false });
   if (settled.state !== "over") return false;
   probe("a transaction ended what an earlier run of its own had left");
-  const ended = await doors.deliver(itemCommand("TransactionAbort", transaction, run, item), transaction.deadline);
+  const ended = await deps.deliver(itemCommand("TransactionAbort", transaction, run, item), transaction.deadline);
   return ended.kind === "ok";
 }
 
@@ -198,18 +198,18 @@ function answerOf(result: DeliveryResult): PartAnswer | undefined {
 
 /** Not every item was prepared. The ledger says whether another coordinator of the same run was luckier. */
 async function cancel(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: WriteTransaction,
   run: string,
   results: readonly DeliveryResult[],
 ): Promise<TransactionResult> {
-  const settled = await askLedger(doors, transaction, { event: "settle", run, force: true });
-  if (settled.state === "committed") return complete(doors, transaction, settled.record, false);
+  const settled = await askLedger(deps, transaction, { event: "settle", run, force: true });
+  if (settled.state === "committed") return complete(deps, transaction, settled.record, false);
   if (settled.state === "done") return { kind: "done", answers: settled.record.answers, replayed: false };
   if (settled.state !== "over") return { kind: "unknown", reason: reasonOf(settled) };
   const refusals = results.map((result) => (result.kind === "ok" ? (result.outcome.refused ?? undefined) : undefined));
   const touched = transaction.parts.filter((_, position) => refusals[position] === undefined);
-  await endAll(doors, transaction, run, touched);
+  await endAll(deps, transaction, run, touched);
   if (refusals.some((refusal) => refusal !== undefined)) return { kind: "cancelled", refusals };
   if (results.some((result) => result.kind === "gone")) return { kind: "gone" };
   return { kind: "unavailable", reason: firstReason(results) };
@@ -217,24 +217,24 @@ async function cancel(
 
 /** Ends the run's locks. Partitions that cannot be reached now release theirs later (transaction-recovery.ts). */
 async function endAll(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: WriteTransaction,
   run: string,
   items: readonly ParticipantItem[],
 ): Promise<void> {
   await Promise.all(items.map((item) =>
-    doors.deliver(itemCommand("TransactionAbort", transaction, run, item), transaction.deadline)));
+    deps.deliver(itemCommand("TransactionAbort", transaction, run, item), transaction.deadline)));
 }
 
 /** Brings a committed transaction to every item, and then says so in the ledger. */
 async function complete(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: Pick<WriteTransaction, "id" | "ledger" | "deadline">,
   record: LedgerRecord,
   replayed: boolean,
 ): Promise<TransactionResult> {
-  const obstacle = await commitAll(doors, transaction, record);
-  if (obstacle !== undefined) return { kind: "unknown", reason: obstacle };
+  const blocker = await commitAll(deps, transaction, record);
+  if (blocker !== undefined) return { kind: "unknown", reason: blocker };
   return { kind: "done", answers: record.answers, replayed };
 }
 
@@ -244,18 +244,18 @@ async function complete(
  * that was deleted took its items with it.
  */
 export async function commitAll(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   transaction: Pick<WriteTransaction, "id" | "ledger" | "deadline">,
   record: LedgerRecord,
 ): Promise<string | undefined> {
   const { participants, run } = record;
   const results = await Promise.all(participants.map((item) =>
-    doors.deliver(commitCommand(transaction, record, item), transaction.deadline)));
+    deps.deliver(commitCommand(transaction, record, item), transaction.deadline)));
   const isDone = ({ kind }: DeliveryResult, position: number): boolean =>
-    kind === "ok" || (kind === "gone" && doors.wasDeleted((participants[position] as ParticipantItem).tableId));
+    kind === "ok" || (kind === "gone" && deps.wasDeleted((participants[position] as ParticipantItem).tableId));
   if (!results.every(isDone)) return firstReason(results);
   const finish = ledgerCommand(transaction.ledger, transaction.id, { event: "finish", run });
-  void doors.deliver(finish, doors.clock.now() + finishWithinMs);
+  void deps.deliver(finish, deps.clock.now() + finishWithinMs);
   return undefined;
 }
 
@@ -276,11 +276,11 @@ function reasonOf(answer: LedgerAnswer | SilentLedger): string {
 }
 
 async function askLedger(
-  doors: CoordinatorDoors,
+  deps: CoordinatorDeps,
   { id, ledger, deadline }: Pick<WriteTransaction, "id" | "ledger" | "deadline">,
   event: LedgerEvent,
 ): Promise<LedgerAnswer | SilentLedger> {
-  const result = await doors.deliver(ledgerCommand(ledger, id, event), deadline);
+  const result = await deps.deliver(ledgerCommand(ledger, id, event), deadline);
   if (result.kind === "ok") return result.outcome as unknown as LedgerAnswer;
   return { state: "silent", reason: "reason" in result ? result.reason : "the ledger of transactions is gone" };
 }

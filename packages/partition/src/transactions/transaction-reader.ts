@@ -10,7 +10,7 @@ import { conflictRefusal, type TransactGetResult } from "@azimuth/operations/tra
 import type { DeliveryFailure, DeliveryResult } from "./transaction-coordinator.ts";
 import type { TransactionReadCommand, VerifiedOutcome } from "./transaction-reads.ts";
 
-export interface ReaderDoors {
+export interface ReaderDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly read: (command: PointReadCommand, deadline: number) => Promise<DeliveryResult>;
@@ -22,15 +22,15 @@ const roundsMax = 5;
 const watchBytes = 12;
 
 export async function readTransaction(
-  doors: ReaderDoors,
+  deps: ReaderDeps,
   parts: readonly PointReadCommand[],
   deadline: number,
 ): Promise<TransactionReadResult> {
   let changed: readonly boolean[] = [];
   for (let round = 0; round < roundsMax; round++) {
-    const name = toHex(doors.random.bytes(watchBytes));
+    const name = toHex(deps.random.bytes(watchBytes));
     const steps = (step: TransactionReadCommand["step"]): Promise<DeliveryResult[]> =>
-      Promise.all(parts.map((part, position) => doors.read(readCommand(part, step, `${name}/${position}`), deadline)));
+      Promise.all(parts.map((part, position) => deps.read(readCommand(part, step, `${name}/${position}`), deadline)));
     const looked = await steps("look");
     const outcomes = looked.map((result) => (result.kind === "ok" ? result.outcome : undefined));
     const failure = looked.find((result) => result.kind !== "ok");

@@ -10,7 +10,7 @@
 import type { Outcome, PointReadCommand } from "@azimuth/operations/operation.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { watchesMax } from "./read-watches.ts";
 import { committedItem, decodeLock, type Lock } from "./transaction-locks.ts";
@@ -42,7 +42,7 @@ export interface LockedReads {
   look(command: TransactionReadCommand, found: Found, locked: () => void): void;
 }
 
-export function createLockedReads(doors: PartitionDoors, state: ReplicaState): LockedReads {
+export function createLockedReads(deps: PartitionDeps, state: ReplicaState): LockedReads {
   /** Runs that the ledger no longer knows but whose locks are still here, as of the last time that was found. */
   const ended = new Set<string>();
 
@@ -53,11 +53,11 @@ export function createLockedReads(doors: PartitionDoors, state: ReplicaState): L
   /** The lock is read before the item: where it is gone, what the commit wrote is there. */
   function withLock(itemKey: Uint8Array, done: (lock: Lock | undefined) => void): void {
     if (!state.locks.inUse) return done(undefined);
-    doors.engine.get([lockKey(itemKey)], ([stored]) => done(stored && decodeLock(stored)));
+    deps.engine.get([lockKey(itemKey)], ([stored]) => done(stored && decodeLock(stored)));
   }
 
   function fetch(itemKey: Uint8Array, found: Found): void {
-    doors.engine.get([itemKey], ([stored]) => found(stored));
+    deps.engine.get([itemKey], ([stored]) => found(stored));
   }
 
   return {
@@ -65,7 +65,7 @@ export function createLockedReads(doors: PartitionDoors, state: ReplicaState): L
       const itemKey = itemKeyOf(command);
       withLock(itemKey, (lock) => {
         if (lock === undefined || ended.has(lock.run)) return fetch(itemKey, found);
-        doors.transactions.stateOf(lock, (fate) => {
+        deps.transactions.stateOf(lock, (fate) => {
           if (fate === "unknown") return undecided();
           if (fate === "pending") return fetch(itemKey, found);
           if (fate === "committed") return afterCommit(lock, itemKey, found);

@@ -17,13 +17,13 @@ import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import type { EngineReader } from "@azimuth/storage/engine.ts";
 import { partitionRange, tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
-import type { TransactionDoors } from "../doors.ts";
+import type { TransactionDeps } from "../deps.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import type { Partition } from "../partition.ts";
-import { commitAll, commitCommand, itemCommand, type CoordinatorDoors } from "./transaction-coordinator.ts";
+import { commitAll, commitCommand, itemCommand, type CoordinatorDeps } from "./transaction-coordinator.ts";
 import { coordinatorMs, decodeLock, type HeldLock, type Lock } from "./transaction-locks.ts";
 
-export interface RecoveryDoors extends CoordinatorDoors {
+export interface RecoveryDeps extends CoordinatorDeps {
   readonly engine: EngineReader;
   partitions(): Iterable<Partition>;
   /** Id of the ledger's table; undefined while there is none. */
@@ -38,13 +38,13 @@ const settleAfterMs = 30_000;
 const recordSweepMs = 20_000;
 const asksMax = 100;
 
-export interface TransactionRecovery extends TransactionDoors {
+export interface TransactionRecovery extends TransactionDeps {
   /** To be called about once a second. */
   look(): void;
 }
 
-export function createTransactionRecovery(doors: RecoveryDoors): TransactionRecovery {
-  const { clock } = doors;
+export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecovery {
+  const { clock } = deps;
   const asked = new Set<HeldLock>();
   const askedAt = new WeakMap<HeldLock, number>();
   const settling = new Set<string>();
@@ -55,9 +55,9 @@ export function createTransactionRecovery(doors: RecoveryDoors): TransactionReco
     const isEarly = buggify("a ledger is swept early");
     if (!isEarly && clock.now() - sweptAt < recordSweepMs) return;
     sweptAt = clock.now();
-    const ledger = doors.ledger();
+    const ledger = deps.ledger();
     const settleAgeMs = isEarly ? 0 : settleAfterMs;
-    for (const partition of doors.partitions()) {
+    for (const partition of deps.partitions()) {
       if (partition.readyTerm === 0 || partition.descriptor.tableId !== ledger) continue;
       sweepLedger(partition, ledger, settleAgeMs);
     }
@@ -66,7 +66,7 @@ export function createTransactionRecovery(doors: RecoveryDoors): TransactionReco
   /** Those first that were asked about longest ago: a part of the ledger that is away must not keep others waiting. */
   function endLocks(): void {
     const due: { readonly partition: Partition; readonly held: HeldLock; readonly isEarly: boolean }[] = [];
-    for (const partition of doors.partitions()) {
+    for (const partition of deps.partitions()) {
       if (partition.readyTerm === 0 || partition.locks.size === 0) continue;
       for (const held of partition.locks.all()) {
         if (asked.has(held)) continue;
@@ -98,7 +98,7 @@ export function createTransactionRecovery(doors: RecoveryDoors): TransactionReco
       const command = answer.state === "committed"
         ? commitCommand(lock, answer.record, item)
         : itemCommand("TransactionAbort", lock, lock.run, item);
-      await doors.deliver(command, clock.now() + askWithinMs);
+      await deps.deliver(command, clock.now() + askWithinMs);
     }
     asked.delete(held);
   }
@@ -108,14 +108,14 @@ export function createTransactionRecovery(doors: RecoveryDoors): TransactionReco
     { id, ledger }: Pick<Lock, "id" | "ledger">,
     event: LedgerEvent,
   ): Promise<LedgerAnswer | undefined> {
-    const result = await doors.deliver(ledgerCommand(ledger, id, event), clock.now() + askWithinMs);
+    const result = await deps.deliver(ledgerCommand(ledger, id, event), clock.now() + askWithinMs);
     return result.kind === "ok" ? (result.outcome as unknown as LedgerAnswer) : undefined;
   }
 
   function sweepLedger(partition: Partition, ledger: number, settleAgeMs: number): void {
     const { firstToken, lastToken } = partition.descriptor;
     const range = { ...partitionRange(ledger, firstToken, lastToken), chunkBytes: rangeChunkBytes };
-    walkRange(doors.engine, range, (pairs) => {
+    walkRange(deps.engine, range, (pairs) => {
       for (const { value } of pairs) {
         const { id, record } = decodeLedgerRecord(value);
         sweepRecord(ledger, Uint8Array.from(id), record, settleAgeMs);
@@ -133,7 +133,7 @@ export function createTransactionRecovery(doors: RecoveryDoors): TransactionReco
     const deadline = clock.now() + askWithinMs;
     const settle = async (): Promise<void> => {
       if (isOver) await ask({ id, ledger }, { event: "forget", run });
-      else if (state === "committed") await commitAll(doors, { id, ledger, deadline }, record);
+      else if (state === "committed") await commitAll(deps, { id, ledger, deadline }, record);
       else await ask({ id, ledger }, { event: "settle", run, force: true });
       settling.delete(run);
     };

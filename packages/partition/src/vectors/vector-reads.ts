@@ -18,7 +18,7 @@ import { tokenToNumber } from "@azimuth/placement/token.ts";
 import type { EngineReader } from "@azimuth/storage/engine.ts";
 import { partitionRange, tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { graphRowsMin, linkingPauseInSearchMs, linkingPauseMs, rangeChunkBytes } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { searchRows } from "./row-search.ts";
@@ -39,8 +39,8 @@ const searchesMax = 3;
 /** Room for entries that are written after the first search. */
 const spareRows = 16;
 
-export function createVectorReads(doors: PartitionDoors, state: ReplicaState): VectorReads {
-  const { clock, vectors } = doors;
+export function createVectorReads(deps: PartitionDeps, state: ReplicaState): VectorReads {
+  const { clock, vectors } = deps;
   let whenFilled: (() => void)[] = [];
   let isLinking = false;
   let searchesUnderWay = 0;
@@ -50,7 +50,7 @@ export function createVectorReads(doors: PartitionDoors, state: ReplicaState): V
     done: (outcome: SearchOutcome) => void,
   ): void {
     const opened = openSearch(command, table);
-    const isPresent = engine === doors.engine;
+    const isPresent = engine === deps.engine;
     const attempt = (count: number): void => find(opened, engine, range, isPresent, (nearest) => {
       engine.get(nearest.map(({ key }) => key), (entries) => {
         const hits = entries.flatMap((entry, place) =>
@@ -93,7 +93,7 @@ export function createVectorReads(doors: PartitionDoors, state: ReplicaState): V
     const rows = new VectorRows(definition, tablePrefix(tableId), count);
     state.vectors = rows;
     const range = { ...partitionRange(tableId, firstToken, lastToken), chunkBytes: rangeChunkBytes };
-    walkRange(doors.engine, range, (pairs) => {
+    walkRange(deps.engine, range, (pairs) => {
       for (const { key, value } of pairs) rows.put(key, value);
     }, () => {
       rows.filled(state.visibleIndex);

@@ -6,7 +6,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { WriteCommand, WriteOperation } from "@azimuth/operations/operation.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { refusalOf } from "../refusal.ts";
 import type { WriteRequest } from "../requests.ts";
 import { refuseLocked, type LockTable } from "../transactions/transaction-locks.ts";
@@ -14,7 +14,7 @@ import { collectionKeyOf, followDecision } from "./item-changes.ts";
 import { nothingToDo, type Growth, type WriteTask } from "./write-task.ts";
 
 export function clientWrite(
-  { clock, log }: Pick<PartitionDoors, "clock" | "log">,
+  { clock, log }: Pick<PartitionDeps, "clock" | "log">,
   { command, epoch, requestToken, attempt }: WriteRequest<WriteCommand>,
   table: TableDefinition,
   locks: LockTable,

@@ -21,7 +21,7 @@ import type { Plain } from "@azimuth/rpc/messages.ts";
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { isLockKey } from "@azimuth/storage/keys/lock-key.ts";
 import type { ArchiveWork } from "../archiving/archive-work.ts";
-import type { PartitionDoors } from "../doors.ts";
+import type { PartitionDeps } from "../deps.ts";
 import { encodeEntry } from "../entry-codec.ts";
 import { decideBatchMax, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { Overlay } from "./overlay.ts";
@@ -68,12 +68,12 @@ const throttled: Outcome = {
   },
 };
 
-export function createWritePath(doors: PartitionDoors, state: ReplicaState): WritePath {
-  return new LeaderWritePath(doors, state);
+export function createWritePath(deps: PartitionDeps, state: ReplicaState): WritePath {
+  return new LeaderWritePath(deps, state);
 }
 
 class LeaderWritePath implements WritePath {
-  readonly #doors: PartitionDoors;
+  readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #overlay = new Overlay();
   /** Outcomes of records in the overlay that await their entry: a retry answers when that entry is applied. */
@@ -89,8 +89,8 @@ class LeaderWritePath implements WritePath {
   /** While sealed. */
   #quiet: (() => void) | undefined;
 
-  constructor(doors: PartitionDoors, state: ReplicaState) {
-    this.#doors = doors;
+  constructor(deps: PartitionDeps, state: ReplicaState) {
+    this.#deps = deps;
     this.#state = state;
   }
 
@@ -101,7 +101,7 @@ class LeaderWritePath implements WritePath {
     const { tableId, firstToken, lastToken } = descriptor;
     const isServing = command.tableId === tableId && this.#state.streams.isRetired !== true;
     const isHere = isServing && token >= firstToken && token <= lastToken;
-    const table = this.#doors.findTable(command.tableId);
+    const table = this.#deps.findTable(command.tableId);
     if (!isHere || table === undefined) return done({ status: "wrong-epoch" });
     // What a transaction has prepared must be ended.
     const mayWait = this.#state.readyTerm !== 0 && !isTransactionCommand(command);
@@ -116,10 +116,10 @@ class LeaderWritePath implements WritePath {
   }
 
   #taskOf(request: WriteRequest<WriteCommand>, table: TableDefinition): WriteTask {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     const { locks, recordGenerations } = this.#state;
     const { command } = request;
-    if (!isTransactionCommand(command)) return clientWrite(this.#doors, request, table, locks);
+    if (!isTransactionCommand(command)) return clientWrite(this.#deps, request, table, locks);
     locks.noteUse();
     // Until it is decided the next one may begin.
     const current = recordGenerations.current();
@@ -127,7 +127,7 @@ class LeaderWritePath implements WritePath {
     const state = this.#state;
     const timeNow = (): number | undefined =>
       (state.archive.isOpen ? state.changeClock.next(clock.wallNow()) : undefined);
-    return transactionWrite(this.#doors, { ...request, command }, table, generations, timeNow);
+    return transactionWrite(this.#deps, { ...request, command }, table, generations, timeNow);
   }
 
   submitTask(task: WriteTask, done: (reply: PartitionReply) => void): void {
@@ -155,7 +155,7 @@ class LeaderWritePath implements WritePath {
     if (this.#scheduled || this.#reading) return;
     if (!this.#hasWork()) return this.#checkQuiet();
     this.#scheduled = true;
-    this.#doors.clock.defer(() => {
+    this.#deps.clock.defer(() => {
       this.#scheduled = false;
       this.#readBatch();
     });
@@ -179,7 +179,7 @@ class LeaderWritePath implements WritePath {
 
   seal(quiet: () => void): void {
     this.#quiet = quiet;
-    this.#doors.clock.defer(() => this.#checkQuiet());
+    this.#deps.clock.defer(() => this.#checkQuiet());
   }
 
   unseal(): void {
@@ -226,7 +226,7 @@ class LeaderWritePath implements WritePath {
       this.#schedule();
     };
     if (keys.length === 0) decide([]);
-    else this.#doors.engine.get(keys, decide);
+    else this.#deps.engine.get(keys, decide);
   }
 
   #recordKeysOf({ requestToken, attempt, token }: WriteTask, generation: number): readonly Uint8Array[] {
@@ -258,7 +258,7 @@ class LeaderWritePath implements WritePath {
   #decideOne(pending: Pending, found: ReadonlyMap<string, Uint8Array | undefined>, generation: number): void {
     const { task } = pending;
     const { descriptor, statistics } = this.#state;
-    const table = this.#doors.findTable(descriptor.tableId);
+    const table = this.#deps.findTable(descriptor.tableId);
     if (task.epoch !== descriptor.epoch || table === undefined) return pending.done({ status: "wrong-epoch" });
     if ((table.indexVersion ?? 0) < statistics.indexVersion) {
       return pending.done({ status: "unavailable", reason: "this node's map does not know the table's indexes yet" });
@@ -290,11 +290,11 @@ class LeaderWritePath implements WritePath {
     if (isNothing(decision) && task.attempt === 0) {
       return this.#answerWithoutEntry(seenIndex, decision.outcome, pending);
     }
-    const fullDisks = task.grows && !isNothing(decision) && this.#doors.fullDisks?.(descriptor.partition, task.grows);
+    const fullDisks = task.grows && !isNothing(decision) && this.#deps.fullDisks?.(descriptor.partition, task.grows);
     if (fullDisks) return pending.done({ status: "full", reason: fullDisks });
     const open = this.#opening ?? openShard(this.#state.streams);
     const streamWork = decision.streamWork ?? (open && changeOf(open, decision.effects, look, {
-      tableId: descriptor.tableId, time: this.#doors.clock.wallNow(), isExpiry: task.isExpiry === true,
+      tableId: descriptor.tableId, time: this.#deps.clock.wallNow(), isExpiry: task.isExpiry === true,
     }));
     const archiveWork = decision.archiveWork ?? this.#recordedChange(task, decision);
     this.#propose(pending, decision, generation, { streamWork, archiveWork });
@@ -304,7 +304,7 @@ class LeaderWritePath implements WritePath {
   #recordedChange({ committedAt }: WriteTask, { effects }: TaskDecision): ArchiveWork | undefined {
     const { archive, changeClock, descriptor: { tableId } } = this.#state;
     if (!archive.isOpen || changedItem(effects, tableId) === undefined) return undefined;
-    const clock = changeClock.next(Math.max(this.#doors.clock.wallNow(), committedAt ?? 0));
+    const clock = changeClock.next(Math.max(this.#deps.clock.wallNow(), committedAt ?? 0));
     return { kind: "change", time: committedAt ?? clock, clock };
   }
 
@@ -325,7 +325,7 @@ class LeaderWritePath implements WritePath {
       effects: unseen.length === 0 ? effects : [...effects, ...unseen],
     });
     this.#undecided++;
-    const index = this.#doors.host.propose(partition, data, (result) => {
+    const index = this.#deps.host.propose(partition, data, (result) => {
       this.#undecided--;
       if (this.#opening === works.streamWork) this.#opening = undefined;
       if (index !== 0) this.#settle(index, result);
@@ -379,14 +379,14 @@ class LeaderWritePath implements WritePath {
         else failed(result.kind === "not-leader" ? nodeOfReplica(result.leader) : 0);
       });
     }
-    this.#doors.host.readIndex(partition, (result) => {
+    this.#deps.host.readIndex(partition, (result) => {
       if (result.kind === "confirmed") met();
       else failed(nodeOfReplica(result.leader));
     });
   }
 
   #applied(): number {
-    return this.#doors.host.status(this.#state.descriptor.partition)?.applied ?? 0;
+    return this.#deps.host.status(this.#state.descriptor.partition)?.applied ?? 0;
   }
 
   #whenSettled(index: number, waiter: (result: ProposalResult) => void): void {

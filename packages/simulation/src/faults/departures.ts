@@ -4,7 +4,7 @@
 //
 // The process of a removed node ends a little later. Some are started again with their old disk, as a person might do
 // by mistake: the cluster must not take them back.
-import type { ControlOutcome, NodeWish } from "@azimuth/cluster/control/commands.ts";
+import type { ControlOutcome, NodeAction } from "@azimuth/cluster/control/commands.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { mentions } from "../judges/health.ts";
@@ -108,7 +108,7 @@ export class Departures {
     });
   }
 
-  #ask(going: Departure, wish: NodeWish, answered: (outcome: ControlOutcome) => void): void {
+  #ask(going: Departure, wish: NodeAction, answered: (outcome: ControlOutcome) => void): void {
     going.isAsking = true;
     this.#parts.operator.send({ operation: "NodeWish", name: going.name, wish }, (outcome) => {
       going.isAsking = false;

@@ -97,8 +97,8 @@ export class Nemesis {
   #next(): void {
     if (this.#stopped) return;
     this.#world.time.after(this.#exponential(this.#plan.pauseMeanMs), () => {
-      const mayStrike = !this.#stopped && this.#active.size < this.#plan.concurrentMax;
-      if (mayStrike && !this.needsQuiet) this.#strike(this.#random.pick(this.#plan.kinds));
+      const mayInject = !this.#stopped && this.#active.size < this.#plan.concurrentMax;
+      if (mayInject && !this.needsQuiet) this.#strike(this.#random.pick(this.#plan.kinds));
       this.#next();
     });
   }

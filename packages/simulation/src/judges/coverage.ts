@@ -1,6 +1,6 @@
 // Counts the rare states that a batch of seeds must reach to be worth its time, and how often each kind of fault
 // struck, and prints both as tables. Each state has the name of a probe in the code (foundation/probe.ts).
-import { buggifySites } from "../faults/mischief.ts";
+import { buggifySites } from "../faults/seeded-buggify.ts";
 
 export const expectedProbes: readonly string[] = [
   ...buggifySites,

@@ -1,6 +1,6 @@
 // Simulated clients call every operation by its name, also those of Lambda's REST API. This turns such a call into the
 // request that an SDK would send, and the answer into the form that the others have.
-import type { CompanionRequest } from "@azimuth/request-router/companions/companion.ts";
+import type { ServiceRequest } from "@azimuth/request-router/companions/companion.ts";
 import type { HttpAnswer } from "@azimuth/request-router/http-answer.ts";
 
 const methods: Readonly<Record<string, string>> = {
@@ -13,7 +13,7 @@ interface Refusal {
 }
 
 /** Undefined for an operation of DynamoDB. */
-export function restRequest(id: string, target: string, input: unknown): CompanionRequest | undefined {
+export function restRequest(id: string, target: string, input: unknown): ServiceRequest | undefined {
   const method = methods[/^(\w+)EventSourceMappings?$/.exec(target)?.[1] ?? ""];
   if (method === undefined) return undefined;
   const { UUID, ...members } = input as { readonly UUID?: string };

@@ -1,7 +1,7 @@
 // Functions that the simulated routers can call, as they call HTTP addresses and modules in production. A call takes
 // a while; it may get lost on its way, or its answer may, after the function has run. A function also runs when its
 // router has died meanwhile.
-import type { FunctionDoor } from "@azimuth/consumers/functions/function-door.ts";
+import type { FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { ProcessClock, VirtualTime } from "./virtual-time.ts";
 
@@ -17,7 +17,7 @@ export class SimulatedFunctions {
   readonly #random: Random;
   readonly #handlers = new Map<string, (event: unknown) => unknown>();
   /** True: nothing gets lost any more, and no call takes long. */
-  isWell = false;
+  isHealthy = false;
 
   constructor(time: VirtualTime, random: Random) {
     this.#time = time;
@@ -29,7 +29,7 @@ export class SimulatedFunctions {
   }
 
   /** For one life of a router. */
-  doorOf(clock: ProcessClock): FunctionDoor {
+  invokerOf(clock: ProcessClock): FunctionInvoker {
     const handlers = this.#handlers;
     return {
       get functions() {
@@ -39,7 +39,7 @@ export class SimulatedFunctions {
       send: async () => false,
       call: (name, { event }) => new Promise((resolve) => {
         const random = this.#random;
-        const fails = (probability: number): boolean => random.chance(probability) && !this.isWell;
+        const fails = (probability: number): boolean => random.chance(probability) && !this.isHealthy;
         const isLost = fails(lossProbability);
         const delay = (): number => random.next() * 2 * meanMs + (fails(slowProbability) ? slowMs : 0);
         clock.after(timeoutMs, () => resolve({ kind: "failed", error: "it takes too long" }));

@@ -14,17 +14,17 @@ import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { streamOperations } from "@azimuth/operations/registry.ts";
 import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
-import type { ReadManner } from "@azimuth/operator/read-manner.ts";
+import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import { createRequestRouter, type RequestRouter } from "@azimuth/request-router/request-router.ts";
 import { createLogStore } from "@azimuth/storage/create-log-store.ts";
-import type { DiskRoom } from "@azimuth/storage/disk.ts";
+import type { DiskSpace } from "@azimuth/storage/disk.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { createMemoryEngineDisk, openMemoryEngine, type MemoryEngineDisk } from "@azimuth/storage/memory-engine.ts";
-import { GatheringEngine, type GatherLimits } from "@azimuth/storage/gather/gathering-engine.ts";
-import { RecallingEngine } from "@azimuth/storage/recall/recalling-engine.ts";
+import { BufferingEngine, type WriteBufferLimits } from "@azimuth/storage/write-buffer/buffering-engine.ts";
+import { CachingEngine } from "@azimuth/storage/read-cache/caching-engine.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "@azimuth/storage/simulated-files.ts";
-import { strikeDisk, strikeFiles } from "@azimuth/storage/struck-disk.ts";
+import { withDiskFaults, withFileFaults } from "@azimuth/storage/faulty-disk.ts";
 import { createStorageNode, type StorageNode } from "@azimuth/storage-node/storage-node.ts";
 import type { WorkloadTime } from "@azimuth/workloads/workload.ts";
 import { drainMicrotasks } from "./drain-microtasks.ts";
@@ -53,7 +53,7 @@ export interface WorldOptions {
   readonly replication?: Partial<ReplicationLimits>;
   readonly routerDeadlineMs?: number;
   /** How old eventually consistent reads may be; "real" when left out. */
-  readonly reads?: ReadManner;
+  readonly reads?: ReadMode;
   /** True: all attempts of a client's call are one write, by the router's flag for that. */
   readonly recognisesRetries?: boolean;
   /** What partitions may serve, and whether more than that is refused; the service's limits, counted, if left out. */
@@ -63,8 +63,8 @@ export interface WorldOptions {
   /** True: routers check signatures, as in production; simulated clients send none. */
   readonly authentication?: boolean;
   /** How much room each node sees on its disk; absent: none looks. */
-  readonly roomOf?: (node: string) => DiskRoom;
-  /** True: processes can be told faults, as host agents do it (wished-faults.ts). */
+  readonly spaceOf?: (node: string) => DiskSpace;
+  /** True: processes can be told faults, as host agents do it (drill-faults.ts). */
   readonly canBeTold?: boolean;
   /** Called now and then between events, also in the middle of any work; throws when something is wrong. */
   readonly inspect?: (world: World) => void;
@@ -79,12 +79,12 @@ export interface SimulatedCapacity {
   readonly capacity: "count" | "enforce";
   readonly partitionUnits: { readonly readUnits: number; readonly writeUnits: number };
   readonly heatWindowMs: number;
-  readonly gathersLeaders?: boolean;
+  readonly colocatesLeaders?: boolean;
 }
 
 const eventsPerInspection = 1000;
 const restartDelayMs = 1000;
-const largeDisk: DiskRoom = { freeBytes: 2 ** 40, totalBytes: 2 ** 40 };
+const largeDisk: DiskSpace = { freeBytes: 2 ** 40, totalBytes: 2 ** 40 };
 
 /** One life of a storage node's process. */
 export interface NodeLife {
@@ -204,7 +204,7 @@ export class World implements WorkloadTime {
     this.note(name, "starts");
     clock.run(() => {
       const plainFiles = machine.disk.open(onFatal);
-      const files = faults === undefined ? plainFiles : strikeFiles(plainFiles, { clock, faults });
+      const files = faults === undefined ? plainFiles : withFileFaults(plainFiles, { clock, faults });
       const { segmentBytes, cacheBytes } = this.#options;
       const logStore = createLogStore({
         files,
@@ -219,15 +219,15 @@ export class World implements WorkloadTime {
         onFatal,
         ...(latency === undefined ? {} : { latencyMs: () => latency(random) }),
       });
-      const engine = new RecallingEngine(new GatheringEngine(database, clock, drawGatherLimits(random)));
+      const engine = new CachingEngine(new BufferingEngine(database, clock, randomWriteBufferLimits(random)));
       const transport = this.network.transport(name, clock);
       const metrics = createSilentMetrics();
       const { nodeDeadAfterMs, partitionsPerTable, replication, ttlSweepMs, recordSweepMs } = this.#options;
       const { zone, endpoint } = machine.member;
-      const { roomOf } = this.#options;
-      const room = roomOf ?? (faults === undefined ? undefined : () => largeDisk);
-      const plainDisk = room && { measure: (done: (rooms: readonly DiskRoom[]) => void) => done([room(name)]) };
-      const disk = plainDisk && faults ? strikeDisk(plainDisk, faults) : plainDisk;
+      const { spaceOf } = this.#options;
+      const room = spaceOf ?? (faults === undefined ? undefined : () => largeDisk);
+      const plainDisk = room && { measure: (done: (rooms: readonly DiskSpace[]) => void) => done([room(name)]) };
+      const disk = plainDisk && faults ? withDiskFaults(plainDisk, faults) : plainDisk;
       const node = createStorageNode(
         {
           clock, random: random.split("node"), log, metrics, engine, files, logStore, transport, disk, faults,
@@ -281,7 +281,7 @@ export class World implements WorkloadTime {
         transport: this.network.transport(name, clock),
         archive: this.archive,
         ...(this.#options.buckets === undefined ? {} : { buckets: this.#options.buckets }),
-        functions: this.functions.doorOf(clock),
+        functions: this.functions.invokerOf(clock),
       },
       {
         name,
@@ -570,7 +570,7 @@ export class World implements WorkloadTime {
 }
 
 /** From writes that each wait for the engine, as behind a stalled disk, to batches as large as a real node's. */
-function drawGatherLimits(random: Random): GatherLimits {
+function randomWriteBufferLimits(random: Random): WriteBufferLimits {
   return random.split("gathering").pick([
     { batchBytes: 1, batchMs: 1, sealedBatchesMax: 0 },
     { batchBytes: 2048, batchMs: 20, sealedBatchesMax: 1 },

@@ -7,8 +7,8 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Engine, EngineReader } from "../engine.ts";
-import { GatheredWrites } from "../gather/gathered-writes.ts";
-import type { TakesGathered } from "../gather/gathering-engine.ts";
+import { BufferedWrites } from "../write-buffer/buffered-writes.ts";
+import type { TakesBuffered } from "../write-buffer/buffering-engine.ts";
 import { EngineCipher } from "./engine-cipher.ts";
 import { assertBounds, type Form } from "./key-cipher.ts";
 import { pairSpacing } from "./pair-cipher.ts";
@@ -21,13 +21,13 @@ export interface EngineEncryption {
 
 export function encryptEngine(
   engine: Engine, dataKey: Uint8Array, { form, clock, random }: EngineEncryption,
-): Engine & TakesGathered {
+): Engine & TakesBuffered {
   const cipher = new EngineCipher(dataKey, form, random);
   const range = (start: Uint8Array, end: Uint8Array) => {
     assertBounds(start, end);
     return cipher.encryptKeys([start, end]) as [Uint8Array, Uint8Array];
   };
-  const writeGathered = (writes: GatheredWrites, done: () => void): void => {
+  const writeBuffered = (writes: BufferedWrites, done: () => void): void => {
     const { operations, release } = cipher.encryptWrites(writes);
     engine.write(operations, () => {
       release();
@@ -54,11 +54,11 @@ export function encryptEngine(
   return {
     ...latest,
     spacing: pairSpacing,
-    writeGathered,
+    writeBuffered,
     write(operations, done) {
-      const writes = new GatheredWrites(pairSpacing);
+      const writes = new BufferedWrites(pairSpacing);
       writes.add(operations);
-      writeGathered(writes, done);
+      writeBuffered(writes, done);
     },
     snapshot() {
       const snapshot = engine.snapshot();

@@ -3,7 +3,7 @@
 // are one block, and pairs are longer.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue, WriteOperation } from "../engine.ts";
-import type { GatheredWrites } from "../gather/gathered-writes.ts";
+import type { BufferedWrites } from "../write-buffer/buffered-writes.ts";
 import { blockBytes, copyBlock } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
 import { assertBounds, KeyCipher, type Form } from "./key-cipher.ts";
@@ -38,7 +38,7 @@ export class EngineCipher {
   }
 
   /** The operations lie in one piece of memory: the pairs, then the keys, then the outcomes. */
-  encryptWrites(writes: GatheredWrites): EncryptedWrites {
+  encryptWrites(writes: BufferedWrites): EncryptedWrites {
     const { memory } = writes;
     const places = writes.condensedPlaces();
     const keys = this.#keysOf(writes, places);
@@ -100,7 +100,7 @@ export class EngineCipher {
   }
 
   /** The deletion of a range has two. */
-  #keysOf(writes: GatheredWrites, places: readonly number[]): KeyList {
+  #keysOf(writes: BufferedWrites, places: readonly number[]): KeyList {
     const { memory } = writes;
     const keys = new KeyList(memory, 2 * places.length);
     for (let each = 0; each < places.length; each++) {

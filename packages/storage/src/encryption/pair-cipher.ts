@@ -9,7 +9,7 @@ import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue } from "../engine.ts";
-import type { GatheredWrites, Spacing } from "../gather/gathered-writes.ts";
+import type { BufferedWrites, Spacing } from "../write-buffer/buffered-writes.ts";
 import { blockBytes, Blocks, copyBlock, free, pieceBytes, viewOf } from "./blocks.ts";
 
 const nonceBytes = 12;
@@ -34,7 +34,7 @@ export class PairCipher {
    * Encrypts the memory of writes with `pairSpacing` to the same places of `into`. Returns what finishes the value of
    * one of the `places` there, and says where it begins.
    */
-  encrypt(writes: GatheredWrites, places: readonly number[], into: Uint8Array): (place: number) => number {
+  encrypt(writes: BufferedWrites, places: readonly number[], into: Uint8Array): (place: number) => number {
     const { memory } = writes;
     const [plain, stored] = [viewOf(memory), viewOf(into)];
     for (let each = 0; each < places.length; each++) {

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Engine, KeyValue } from "../engine.ts";
 import type { Files } from "../files.ts";
-import type { EngineBehind } from "../gather/gathering-engine.ts";
+import type { EngineBehind } from "../write-buffer/buffering-engine.ts";
 import { durabilityOf, thisSystem } from "../real-durability.ts";
 import { openRocksDbEngine, type RocksDbEngineOptions } from "../rocksdb-engine.ts";
 import { encryptEngine } from "./encrypted-engine.ts";

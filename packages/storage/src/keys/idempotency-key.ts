@@ -64,10 +64,10 @@ export function generationsIn(
   lookAt(0);
 }
 
-/** With `roomBytes` behind it, for the caller to fill. */
-function recordPrefix(tableId: number, generation: number, roomBytes = 0): Buffer {
+/** With `spaceBytes` behind it, for the caller to fill. */
+function recordPrefix(tableId: number, generation: number, spaceBytes = 0): Buffer {
   assert(tableId >>> 0 === tableId && generation >>> 0 === generation, "not a table id or generation");
-  const prefix = Buffer.allocUnsafe(prefixBytes + roomBytes);
+  const prefix = Buffer.allocUnsafe(prefixBytes + spaceBytes);
   prefix[0] = idempotencySpace;
   prefix.writeUInt32BE(generation, 1);
   prefix.writeUInt32BE(tableId, 5);

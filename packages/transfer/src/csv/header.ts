@@ -29,7 +29,7 @@ const separators = [",", ";", "\t", "|"];
 /** How far down the header may be. */
 const openingRowsMax = 30;
 
-interface Wishes {
+interface HeaderOptions {
   readonly keys: readonly string[];
   /** Names that are spelt as the table's indexes have them; a file may lack them. */
   readonly indexKeys: readonly string[];
@@ -40,19 +40,19 @@ interface Wishes {
 }
 
 /** `opening` is the beginning of the file: all of it, or `headerEndMax` characters. */
-export function findHeader(opening: string, wishes: Wishes): Header {
-  const header = headerWithKeys(opening, wishes);
-  const columns = withIndexKeys(header.columns, wishes);
+export function findHeader(opening: string, options: HeaderOptions): Header {
+  const header = headerWithKeys(opening, options);
+  const columns = withIndexKeys(header.columns, options);
   refuseTwins(columns, header);
   return { ...header, columns };
 }
 
-function headerWithKeys(opening: string, { keys, separator, headers }: Wishes): Header {
-  const wished = separator === undefined ? separators : [separator];
-  if (headers !== undefined) return givenHeader(opening, headers, keys, wished);
+function headerWithKeys(opening: string, { keys, separator, headers }: HeaderOptions): Header {
+  const candidates = separator === undefined ? separators : [separator];
+  if (headers !== undefined) return givenHeader(opening, headers, keys, candidates);
   // All separators that do not occur give the same rows.
-  const absent = wished.find((each) => !opening.includes(each));
-  const possible = wished.filter((each) => each === absent || opening.includes(each));
+  const absent = candidates.find((each) => !opening.includes(each));
+  const possible = candidates.filter((each) => each === absent || opening.includes(each));
   const found = possible.flatMap((each) => headerIn(firstRows(opening, each), each, keys) ?? []);
   // With a wrong separator, all names of a row are one.
   const [best] = found.toSorted((left, right) => right.columns.length - left.columns.length);
@@ -62,17 +62,17 @@ function headerWithKeys(opening: string, { keys, separator, headers }: Wishes): 
 
 /** The first row has as many cells as there are names, with the right separator. */
 function givenHeader(
-  opening: string, names: readonly string[], keys: readonly string[], wished: readonly string[],
+  opening: string, names: readonly string[], keys: readonly string[], candidates: readonly string[],
 ): Header {
   const columns = withKeys(names.map((name, index) => ({ index, name, type: undefined })), keys);
   if (columns === undefined) {
     throw new FileProblem(`The given header lacks ${keys.map((key) => shown(key)).join(" or ")}, a part of the key`);
   }
   const cellsWith = (separator: string): number => firstRows(opening, separator)[0]?.length ?? 0;
-  const fitting = wished.find((separator) => cellsWith(separator) === names.length);
+  const fitting = candidates.find((separator) => cellsWith(separator) === names.length);
   if (fitting !== undefined || opening.trim() === "") return { separator: fitting ?? ",", row: 0, columns };
   throw new FileProblem(`The given header has ${names.length} names, and the first row ` +
-    `${Math.max(...wished.map(cellsWith))} cells`);
+    `${Math.max(...candidates.map(cellsWith))} cells`);
 }
 
 function headerIn(
@@ -135,7 +135,7 @@ function withKeys(columns: readonly Column[], keys: readonly string[]): readonly
 }
 
 /** A column that has the exact name of a key keeps it. */
-function withIndexKeys(columns: readonly Column[], { keys, indexKeys }: Wishes): readonly Column[] {
+function withIndexKeys(columns: readonly Column[], { keys, indexKeys }: HeaderOptions): readonly Column[] {
   const exact = new Set([...keys, ...indexKeys]);
   const taken = new Set(columns.map(({ name }) => name));
   const open = [...exact].filter((key) => !taken.has(key));

@@ -4,23 +4,23 @@ import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
-import type { AuthenticatorDoors } from "../authenticate.ts";
-import type { Companion, CompanionGate } from "../companions/companion.ts";
+import type { AuthenticatorDeps } from "../authenticate.ts";
+import type { AwsService, ServiceGate } from "../companions/companion.ts";
 import { createKms } from "../kms/kms-service.ts";
 import { withTableKeys } from "../kms/table-keys.ts";
 import { createCloudTrail } from "../trail/cloudtrail.ts";
 import { TrailWriter } from "../trail/trail-writer.ts";
-import { AccountKeeper, type KeeperDoors } from "./account-keeper.ts";
+import { AccountStore, type AccountStoreDeps } from "./account-store.ts";
 import { createIamAndSts } from "./account-services.ts";
 import { Authorizer } from "./authorizer.ts";
-import { companionNeeds } from "./companion-needs.ts";
+import { servicePermissions } from "./companion-needs.ts";
 import { createExplainer } from "./explainer.ts";
 import type { Gate } from "./gate.ts";
 import { createKeyUsage } from "./key-usage.ts";
-import { createStrictCheck, type OwnHosts, type StrictDoors } from "./strict-signatures.ts";
-import { createTableGate, type TableGateDoors } from "./table-gate.ts";
+import { createStrictCheck, type OwnHosts, type StrictDeps } from "./strict-signatures.ts";
+import { createTableGate, type TableGateDeps } from "./table-gate.ts";
 
-export interface AccessDoors extends KeeperDoors, StrictDoors {
+export interface AccessDeps extends AccountStoreDeps, StrictDeps {
   readonly log: Logger;
   readonly region: string;
   /** False: every request is the root's, and no policy holds. */
@@ -35,35 +35,35 @@ export interface AccessDoors extends KeeperDoors, StrictDoors {
 }
 
 export interface Access {
-  readonly authentication: Pick<AuthenticatorDoors, "findKey" | "strictCheck">;
+  readonly authentication: Pick<AuthenticatorDeps, "findKey" | "strictCheck">;
   readonly gate: Gate;
-  readonly companionGate: CompanionGate;
-  readonly services: readonly Companion[];
+  readonly serviceGate: ServiceGate;
+  readonly services: readonly AwsService[];
   /** Writes what the trail still holds. */
   stop(done: () => void): void;
 }
 
-export function createAccess(doors: AccessDoors): Access {
-  const { clock, follower, region, accountId, isEnforced } = doors;
-  const random = doors.random.split("access");
-  const keeper = new AccountKeeper({ ...doors, random });
+export function createAccess(deps: AccessDeps): Access {
+  const { clock, follower, region, accountId, isEnforced } = deps;
+  const random = deps.random.split("access");
+  const accountStore = new AccountStore({ ...deps, random });
   const authorizer = new Authorizer(region);
   const tables: ParseContext = {
     region, accountId, findTable: (name) => follower.tableByName(name), tables: () => [...follower.tables()],
   };
-  const senderOf: TableGateDoors["senderOf"] = (request, { accessKeyId, identity }, now = clock.wallNow()) =>
-    ({ request, accessKeyId, identity: identity ?? keeper.copy.root, now });
-  const parts = { ...doors, random, keeper, authorizer, tables, senderOf };
+  const senderOf: TableGateDeps["senderOf"] = (request, { accessKeyId, identity }, now = clock.wallNow()) =>
+    ({ request, accessKeyId, identity: identity ?? accountStore.copy.root, now });
+  const parts = { ...deps, random, accountStore, authorizer, tables, senderOf };
   const trail = new TrailWriter(parts);
   const noteKeyUse = createKeyUsage(parts);
   return {
     authentication: {
       findKey(accessKeyId, token) {
-        const { keys } = keeper.copy;
+        const { keys } = accountStore.copy;
         if (!accessKeyId.startsWith("ASIA")) return token === "" ? keys.ofUser(accessKeyId) : undefined;
         return keys.ofSession({ accessKeyId, token }, clock.wallNow());
       },
-      strictCheck: doors.ownHosts && createStrictCheck(doors, doors.ownHosts),
+      strictCheck: deps.ownHosts && createStrictCheck(deps, deps.ownHosts),
     },
     gate: {
       ...withTableKeys(createTableGate(parts), parts),
@@ -73,14 +73,14 @@ export function createAccess(doors: AccessDoors): Access {
         trail.noteOfTables(senderOf(request, caller), { service: "dynamodb", operation, input }, answer);
       },
     },
-    companionGate: {
+    serviceGate: {
       senderOf,
       authorize(sender, call) {
-        if (isEnforced) for (const need of companionNeeds(call, tables)) authorizer.require(sender, need);
+        if (isEnforced) for (const need of servicePermissions(call, tables)) authorizer.require(sender, need);
       },
       answered(sender, call, result) {
         noteKeyUse(sender, call.service);
-        trail.noteOfCompanion(sender, call, result);
+        trail.noteOfService(sender, call, result);
       },
     },
     services: [

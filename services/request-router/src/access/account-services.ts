@@ -6,14 +6,14 @@ import { iamOperations } from "@azimuth/iam/api/iam.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import { stsOperations } from "@azimuth/iam/api/sts.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import type { Companion } from "../companions/companion.ts";
+import type { AwsService } from "../companions/companion.ts";
 import { queryCall } from "../companions/query-call.ts";
-import type { AccountKeeper } from "./account-keeper.ts";
+import type { AccountStore } from "./account-store.ts";
 import type { Authorizer } from "./authorizer.ts";
 
-export interface AccountServiceDoors {
+export interface AccountServiceDeps {
   readonly random: Random;
-  readonly keeper: AccountKeeper;
+  readonly accountStore: AccountStore;
   readonly authorizer: Pick<Authorizer, "require">;
 }
 
@@ -30,17 +30,17 @@ const queryErrors: Readonly<Record<string, readonly [code: string, status: numbe
   InternalServerError: ["ServiceFailure", 500],
 };
 
-export function createIamAndSts(doors: AccountServiceDoors): readonly Companion[] {
+export function createIamAndSts(deps: AccountServiceDeps): readonly AwsService[] {
   return [
-    { ...accountService(doors, "iam", iamOperations), read: readQuery("iam", "2010-05-08") },
-    { ...accountService(doors, "sts", stsOperations), read: readQuery("sts", "2011-06-15") },
+    { ...accountService(deps, "iam", iamOperations), read: readQuery("iam", "2010-05-08") },
+    { ...accountService(deps, "sts", stsOperations), read: readQuery("sts", "2011-06-15") },
   ];
 }
 
 /** Sessions are given from this router's copy of the account, so applications get them without the control plane. */
 export function accountService(
-  { random, keeper, authorizer }: AccountServiceDoors, service: string, operations: Operations,
-): Omit<Companion, "read"> {
+  { random, accountStore, authorizer }: AccountServiceDeps, service: string, operations: Operations,
+): Omit<AwsService, "read"> {
   return {
     signedFor: service,
     authorizesItself: true,
@@ -52,7 +52,7 @@ export function accountService(
         throw new DynamoDbException("UnrecognizedClientException",
           "The security token included in the request is invalid");
       }
-      return keeper.run((changes) => operations[name]!({
+      return accountStore.run((changes) => operations[name]!({
         ...changes, caller, now, input: new Input(members), random: random.forSecrets(),
         authorize: (resource, { action = `${service}:${name}`, keys, guard } = {}) =>
           authorizer.require(sender!, { action, resource, keys }, guard),
@@ -65,7 +65,7 @@ export function unsupported(operation: string): DynamoDbException {
   return new DynamoDbException("UnknownOperationException", `${operation}: not supported by this version of Azimuth`);
 }
 
-function readQuery(service: string, version: string): Companion["read"] {
+function readQuery(service: string, version: string): AwsService["read"] {
   const api = { version, namespace: `https://${service}.amazonaws.com/doc/${version}/` };
   return (request) => {
     const call = queryCall(request, api);

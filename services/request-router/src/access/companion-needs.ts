@@ -6,7 +6,7 @@ import { listIn, nameIn, need, objectIn, tableTarget, type Need } from "@azimuth
 import { arnTarget, kinesisArn } from "@azimuth/operations/permissions/needs.ts";
 import type { NamedCall } from "../companions/companion.ts";
 
-export function companionNeeds(call: NamedCall, tables: ParseContext): readonly Need[] {
+export function servicePermissions(call: NamedCall, tables: ParseContext): readonly Need[] {
   const action = `${call.service === "monitoring" ? "cloudwatch" : call.service}:${call.operation}`;
   const resources = resourcesOf(call, tables);
   const namespace = nameIn(objectIn(call.input)["ServiceNamespace"]) || undefined;

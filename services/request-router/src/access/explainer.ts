@@ -14,36 +14,36 @@ import { nameIn, objectIn } from "@azimuth/operations/permissions/need.ts";
 import { needsOf } from "@azimuth/operations/permissions/needs.ts";
 import { routerOperations, streamOperations } from "@azimuth/operations/registry.ts";
 import type { AdmittedRequest } from "../admission.ts";
-import type { Companion } from "../companions/companion.ts";
+import type { AwsService } from "../companions/companion.ts";
 import { jsonCall } from "../companions/json-call.ts";
 import { keysOfRequest } from "../kms/table-keys.ts";
 import { parseBounded } from "../outcomes.ts";
 import { unsupported } from "./account-services.ts";
-import { replaceRootKey, type RootKeyDoors } from "./root-key.ts";
+import { replaceRootKey, type RootKeyDeps } from "./root-key.ts";
 import type { Sender } from "./sender.ts";
-import type { TableGateDoors } from "./table-gate.ts";
+import type { TableGateDeps } from "./table-gate.ts";
 import { operationByAction, typicalRequest } from "./typical-request.ts";
 
-type ExplainerDoors = RootKeyDoors & TableGateDoors;
+type ExplainerDeps = RootKeyDeps & TableGateDeps;
 
-export function createExplainer(doors: ExplainerDoors): Companion {
+export function createExplainer(deps: ExplainerDeps): AwsService {
   return {
     signedFor: "azimuth",
     read: (request) => jsonCall(request, "Azimuth"),
     answer(operation, input, sender) {
-      if (operation === "ExplainAccess") return parseBounded(() => explainAccess(doors, new Input(input), sender!));
-      if (operation === "ReplaceRootKey") return replaceRootKey(doors, sender!);
+      if (operation === "ExplainAccess") return parseBounded(() => explainAccess(deps, new Input(input), sender!));
+      if (operation === "ReplaceRootKey") return replaceRootKey(deps, sender!);
       if (operation !== "DescribeAccess") throw unsupported(operation);
-      const holders = doors.keeper.copy.account.all("user", "role").map(({ kind, name }) => `${kind}/${name}`);
-      return { Principals: [...holders.sort(), "root"], Denials: doors.authorizer.denials };
+      const holders = deps.accountStore.copy.account.all("user", "role").map(({ kind, name }) => `${kind}/${name}`);
+      return { Principals: [...holders.sort(), "root"], Denials: deps.authorizer.denials };
     },
   };
 }
 
 /** The request is taken to come from where the question does, unless its Context says otherwise. */
-function explainAccess(doors: ExplainerDoors, input: Input, asker: Sender): object {
-  const { keeper, authorizer, tables } = doors;
-  const identity = namedIdentity(keeper.copy.account, input.text("Principal"), asker.now);
+function explainAccess(deps: ExplainerDeps, input: Input, asker: Sender): object {
+  const { accountStore, authorizer, tables } = deps;
+  const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), asker.now);
   const { name, operation } = namedOperation(input.text("Operation"));
   const { Request: written = {}, Context } = input.members;
   const given = keysOf(Object.entries(objectIn(Context)).map(([key, value]) => [key, nameIn(value)]));
@@ -57,7 +57,7 @@ function explainAccess(doors: ExplainerDoors, input: Input, asker: Sender): obje
   const typical = isShort ? typicalRequest(name, nameIn(TableName), tables) : undefined;
   const request = typical ?? written;
   const ofKeys: Explanation[] = [];
-  const keys = keeper.copy.hasKmsKeys && keysOfRequest(doors, sender, { operation, input: request },
+  const keys = accountStore.copy.hasKmsKeys && keysOfRequest(deps, sender, { operation, input: request },
     (need, guard) => ofKeys.push(authorizer.explain(sender, need, guard)));
   if (typical === undefined) validate(operation, request, { ...tables, now: asker.now, ...(keys && { keys }) });
   const own = needsOf(operation.name, request, tables).map((need) => authorizer.explain(sender, need));

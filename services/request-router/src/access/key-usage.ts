@@ -5,12 +5,12 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { AccessKey } from "@azimuth/iam/account/records.ts";
 import type { Caller } from "../authenticate.ts";
-import type { AccountKeeper } from "./account-keeper.ts";
+import type { AccountStore } from "./account-store.ts";
 
 export interface KeyUsageDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  readonly keeper: AccountKeeper;
+  readonly accountStore: AccountStore;
   readonly region: string;
 }
 
@@ -18,7 +18,7 @@ const periodMs = 15 * 60_000;
 
 /** Returns the function to call for every authenticated request. */
 export function createKeyUsage(deps: KeyUsageDeps): (caller: Caller, service: string) => void {
-  const { clock, log, keeper, region } = deps;
+  const { clock, log, accountStore, region } = deps;
   /** One attempt in a period is enough, also if it failed because the control plane is unavailable. */
   const attemptedAt = new WeakMap<AccessKey, number>();
   return ({ accessKeyId, identity }, service) => {
@@ -28,7 +28,7 @@ export function createKeyUsage(deps: KeyUsageDeps): (caller: Caller, service: st
     const isDue = (since = -Infinity): boolean => at - since >= periodMs;
     if (key === undefined || !isDue(key.lastUse?.at) || !isDue(attemptedAt.get(key))) return;
     attemptedAt.set(key, at);
-    keeper.run(({ account, put }) => {
+    accountStore.run(({ account, put }) => {
       const { user, key: stored } = account.key(accessKeyId) ?? {};
       if (user === undefined || !isDue(stored?.lastUse?.at)) return;
       const lastUse = { at, service, region };

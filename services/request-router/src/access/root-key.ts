@@ -4,16 +4,16 @@ import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { refusal } from "@azimuth/iam/api/call.ts";
 import { failureOf, promised } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
-import type { AccountKeeper, KeeperDoors } from "./account-keeper.ts";
+import type { AccountStore, AccountStoreDeps } from "./account-store.ts";
 import type { Sender } from "./sender.ts";
 
-export type RootKeyDoors = KeeperDoors & { readonly keeper: AccountKeeper; readonly isEnforced: boolean };
+export type RootKeyDeps = AccountStoreDeps & { readonly accountStore: AccountStore; readonly isEnforced: boolean };
 
 const deadlineMs = 10_000;
 
-export async function replaceRootKey(doors: RootKeyDoors, sender: Sender): Promise<object> {
-  const { clock, random, follower, controlClient, keeper } = doors;
-  const old = doors.isEnforced ? follower.credential(sender.accessKeyId) : undefined;
+export async function replaceRootKey(deps: RootKeyDeps, sender: Sender): Promise<object> {
+  const { clock, random, follower, controlClient, accountStore } = deps;
+  const old = deps.isEnforced ? follower.credential(sender.accessKeyId) : undefined;
   if (old === undefined) {
     throw refusal("AccessDeniedException", "Only the root access key can replace itself, and not with --no-auth.");
   }
@@ -28,7 +28,7 @@ export async function replaceRootKey(doors: RootKeyDoors, sender: Sender): Promi
   }
   const { refused, credential } = answer.outcome;
   if (refused !== undefined) throw refusal(refused.type, refused.message);
-  await keeper.follow(() => follower.credential(old.accessKeyId) === undefined, clock.now() + deadlineMs);
-  await keeper.run(({ account, remove }) => account.all("seal").forEach(remove), { mayBeOld: false });
+  await accountStore.follow(() => follower.credential(old.accessKeyId) === undefined, clock.now() + deadlineMs);
+  await accountStore.run(({ account, remove }) => account.all("seal").forEach(remove), { mayBeOld: false });
   return { AccessKeyId: credential!.accessKeyId, SecretAccessKey: credential!.secretAccessKey };
 }

@@ -20,7 +20,7 @@ export type OwnHosts = ReadonlyMap<string | undefined, ReadonlySet<string>>;
  */
 export type StrictCheck = (request: Omit<RouterRequest, "target">, claim: Claim) => Promise<void> | undefined;
 
-export interface StrictDoors {
+export interface StrictDeps {
   readonly clock: Clock;
   /** Goes on while the process stands still. */
   readonly steadyClock: Clock;
@@ -29,7 +29,7 @@ export interface StrictDoors {
 /** A refusal that may meet an honest client waits so long, so that its next attempt is signed in another second. */
 const signAgainMs = 1000;
 
-export function createStrictCheck({ clock, steadyClock }: StrictDoors, ownHosts: OwnHosts): StrictCheck {
+export function createStrictCheck({ clock, steadyClock }: StrictDeps, ownHosts: OwnHosts): StrictCheck {
   const used = new UsedSignatures();
   const began = steadyClock.now();
   return ({ headers, vpcEndpoint }, claim) => {

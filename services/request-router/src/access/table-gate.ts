@@ -10,15 +10,15 @@ import { needsOf } from "@azimuth/operations/permissions/needs.ts";
 import { checkedResourcePolicy } from "@azimuth/operations/tables/resource-policy.ts";
 import type { AdmittedRequest } from "../admission.ts";
 import type { Caller } from "../authenticate.ts";
-import type { AccountKeeper } from "./account-keeper.ts";
+import type { AccountStore } from "./account-store.ts";
 import type { Authorizer } from "./authorizer.ts";
 import type { Gate } from "./gate.ts";
 import type { Sender } from "./sender.ts";
 
-export interface TableGateDoors {
+export interface TableGateDeps {
   readonly clock: Clock;
   readonly follower: MapFollower;
-  readonly keeper: AccountKeeper;
+  readonly accountStore: AccountStore;
   readonly authorizer: Authorizer;
   /** Finds tables in every state. */
   readonly tables: ParseContext;
@@ -30,8 +30,8 @@ export interface TableGateDoors {
 /** How long the answer to a change of a policy waits for this router's map to show it. */
 const followMs = 2000;
 
-export function createTableGate(doors: TableGateDoors): Omit<Gate, "answered"> {
-  const { clock, follower, keeper, authorizer, tables, isEnforced } = doors;
+export function createTableGate(deps: TableGateDeps): Omit<Gate, "answered"> {
+  const { clock, follower, accountStore, authorizer, tables, isEnforced } = deps;
   let hasPolicies: boolean | undefined;
   follower.onChange(() => (hasPolicies = undefined));
 
@@ -65,7 +65,7 @@ export function createTableGate(doors: TableGateDoors): Omit<Gate, "answered"> {
       const isFree = caller.identity === undefined && !hasPolicies && operation.name !== "PutResourcePolicy";
       if (isFree || !isEnforced) return context;
       try {
-        return check(doors.senderOf(request, caller, context.now), admitted, context);
+        return check(deps.senderOf(request, caller, context.now), admitted, context);
       } catch (error) {
         // A request whose keys cannot be read is refused in any case; validation has DynamoDB's words for it.
         const isDenied = error instanceof DynamoDbException && error.type === "AccessDeniedException";
@@ -74,7 +74,8 @@ export function createTableGate(doors: TableGateDoors): Omit<Gate, "answered"> {
       }
     },
     followPolicies: (table) =>
-      keeper.follow(() => revisionsOf(follower.table(table.tableId)) === revisionsOf(table), clock.now() + followMs),
+      accountStore.follow(() =>
+        revisionsOf(follower.table(table.tableId)) === revisionsOf(table), clock.now() + followMs),
   };
 }
 

@@ -11,7 +11,7 @@ import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { drawPeriodMs } from "@azimuth/capacity/draw.ts";
 import { isEnforced, type Enforcement } from "@azimuth/capacity/enforcement.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
-import { TableBudgets, type Purse } from "@azimuth/capacity/table-budgets.ts";
+import { TableBudgets, type BucketKey } from "@azimuth/capacity/table-budgets.ts";
 import { tableLimit } from "@azimuth/capacity/table-limit.ts";
 import { throttled, type Throttled } from "@azimuth/capacity/throttling.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -22,7 +22,7 @@ import { globalUnitsOf, isCharged, unitsOf } from "@azimuth/partition/capacity/c
 import type { UnitsMeter } from "../metrics/request-meter.ts";
 import { TableUsage } from "./table-usage.ts";
 
-export interface TableAdmissionDoors {
+export interface TableAdmissionDeps {
   readonly clock: Clock;
   readonly follower: MapFollower;
   readonly controlClient: ControlClient;
@@ -37,19 +37,19 @@ type Command = WriteCommand | PointReadCommand | RangeReadCommand;
 type Done = (result: DispatchResult) => void;
 
 export class TableAdmission {
-  readonly #doors: TableAdmissionDoors;
+  readonly #deps: TableAdmissionDeps;
   readonly #budgets = new TableBudgets();
   readonly #usage: TableUsage;
   #timer: Timer | undefined;
   #isDrawing = false;
 
-  constructor(doors: TableAdmissionDoors) {
-    this.#doors = doors;
-    this.#usage = new TableUsage(doors.clock, doors.meter);
+  constructor(deps: TableAdmissionDeps) {
+    this.#deps = deps;
+    this.#usage = new TableUsage(deps.clock, deps.meter);
   }
 
   start(): void {
-    this.#timer = this.#doors.clock.every(drawPeriodMs, () => this.#draw());
+    this.#timer = this.#deps.clock.every(drawPeriodMs, () => this.#draw());
   }
 
   stop(): void {
@@ -57,7 +57,7 @@ export class TableAdmission {
   }
 
   usage(): readonly UsageOfOne[] {
-    const names = new Set(Array.from(this.#doors.follower.map().tables, ({ name }) => name));
+    const names = new Set(Array.from(this.#deps.follower.map().tables, ({ name }) => name));
     return this.#usage.all((table) => names.has(table));
   }
 
@@ -75,13 +75,13 @@ export class TableAdmission {
   }
 
   #pass(command: Command, mayRefuse: boolean, done: Done, deliver: (done: Done) => void): void {
-    const table = isCharged(command) ? this.#doors.follower.tableOwning(command.tableId) : undefined;
+    const table = isCharged(command) ? this.#deps.follower.tableOwning(command.tableId) : undefined;
     if (table === undefined) return deliver(done);
     const direction = command.kind === "write" ? "write" : "read";
-    const spent = this.#spentPurse(table, command.tableId, direction);
+    const spent = this.#spentBucketKey(table, command.tableId, direction);
     if (spent !== undefined) {
       const refused = throttled(table, spent.owner, direction, tableLimit(table, spent.owner, direction).kind);
-      const isRefused = mayRefuse && isEnforced(table, this.#doors.enforcement);
+      const isRefused = mayRefuse && isEnforced(table, this.#deps.enforcement);
       this.#exceeded(table, refused, isRefused ? "throttled" : "over");
       if (isRefused) {
         this.#budgets.refused(spent);
@@ -94,15 +94,15 @@ export class TableAdmission {
     });
   }
 
-  #spentPurse(table: TableDefinition, owner: number, direction: Direction): Purse | undefined {
-    const purseOf = (each: number): Purse => ({ tableId: table.tableId, owner: each, direction });
-    const isSpent = (purse: Purse): boolean =>
-      this.#budgets.isSpent(purse, tableLimit(table, purse.owner, direction).unitsPerSecond);
-    const own = purseOf(owner);
+  #spentBucketKey(table: TableDefinition, owner: number, direction: Direction): BucketKey | undefined {
+    const bucketKeyOf = (each: number): BucketKey => ({ tableId: table.tableId, owner: each, direction });
+    const isSpent = (bucketKey: BucketKey): boolean =>
+      this.#budgets.isSpent(bucketKey, tableLimit(table, bucketKey.owner, direction).unitsPerSecond);
+    const own = bucketKeyOf(owner);
     if (isSpent(own)) return own;
     if (direction === "read" || table.indexes === undefined) return undefined;
     for (const { kind, indexId } of table.indexes) {
-      if (kind === "global" && isSpent(purseOf(indexId))) return purseOf(indexId);
+      if (kind === "global" && isSpent(bucketKeyOf(indexId))) return bucketKeyOf(indexId);
     }
     return undefined;
   }
@@ -141,7 +141,7 @@ export class TableAdmission {
     const draws = this.#budgets.draws();
     if (draws.length === 0) return;
     this.#isDrawing = true;
-    const { controlClient, router } = this.#doors;
+    const { controlClient, router } = this.#deps;
     const options = { trace: "", deadlineMs: drawPeriodMs, repeatable: false };
     controlClient.send({ operation: "DrawCapacity", router, draws }, options, (result) => {
       this.#isDrawing = false;

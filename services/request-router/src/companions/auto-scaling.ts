@@ -8,7 +8,7 @@ import { DynamoDbException, validationException } from "@azimuth/model/exception
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { objectIn } from "@azimuth/operations/permissions/need.ts";
-import type { Companion } from "./companion.ts";
+import type { AwsService } from "./companion.ts";
 import { jsonCall } from "./json-call.ts";
 import { changeTags, readTagKeys, readTags, type TagChange, type TagError } from "./resource-tags.ts";
 import {
@@ -17,7 +17,7 @@ import {
 } from "./scaling-members.ts";
 import { ScalingStore, type Scaled, type ScalingStoreDeps } from "./scaling-store.ts";
 
-export interface AutoScalingDoors extends ScalingStoreDeps {
+export interface AutoScalingDeps extends ScalingStoreDeps {
   readonly region: string;
   readonly accountId: string;
 }
@@ -28,8 +28,8 @@ const policyNameMax = 256;
 const tagError: TagError = (message, isTooMany) =>
   new DynamoDbException(isTooMany === true ? "TooManyTagsException" : "ValidationException", message);
 
-export function createAutoScaling(doors: AutoScalingDoors): Companion {
-  const service = new AutoScaling(doors);
+export function createAutoScaling(deps: AutoScalingDeps): AwsService {
+  const service = new AutoScaling(deps);
   const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
     RegisterScalableTarget: (input) => service.register(input),
     DeregisterScalableTarget: (input) => service.deregister(input),
@@ -56,12 +56,12 @@ export function createAutoScaling(doors: AutoScalingDoors): Companion {
 }
 
 class AutoScaling {
-  readonly #doors: AutoScalingDoors;
+  readonly #deps: AutoScalingDeps;
   readonly #store: ScalingStore;
 
-  constructor(doors: AutoScalingDoors) {
-    this.#doors = doors;
-    this.#store = new ScalingStore(doors);
+  constructor(deps: AutoScalingDeps) {
+    this.#deps = deps;
+    this.#store = new ScalingStore(deps);
   }
 
   async register(input: Members): Promise<object> {
@@ -70,7 +70,7 @@ class AutoScaling {
     const suspended = objectIn(input["SuspendedState"]);
     const flag = (name: string, was: boolean | undefined): boolean =>
       typeof suspended[name] === "boolean" ? suspended[name] : was ?? false;
-    const { clock, accountId } = this.#doors;
+    const { clock, accountId } = this.#deps;
     const { arn } = await this.#store.change(whose, (before, table): ScalableTarget => {
       checkScalable(table, whose);
       if (before !== undefined && Object.keys(tags).length > 0) {
@@ -119,7 +119,7 @@ class AutoScaling {
       }
       const policy: ScalingPolicy = {
         name, ...configuration, arn: before?.arn ?? this.#policyArn(whose, name),
-        createdAt: before?.createdAt ?? this.#doors.clock.wallNow(),
+        createdAt: before?.createdAt ?? this.#deps.clock.wallNow(),
       };
       return { ...target, policies: [...target.policies.filter((each) => each !== before), policy] };
     });
@@ -189,18 +189,18 @@ class AutoScaling {
   }
 
   #arn(kind: string, rest: string): string {
-    const { region, accountId } = this.#doors;
+    const { region, accountId } = this.#deps;
     return `arn:aws:application-autoscaling:${region}:${accountId}:${kind}/${rest}`;
   }
 
   #policyArn({ resource }: Whose, name: string): string {
-    const { region, accountId } = this.#doors;
+    const { region, accountId } = this.#deps;
     return `arn:aws:autoscaling:${region}:${accountId}:scalingPolicy:${this.#id()}`
       + `:resource/dynamodb/${resource}:policyName/${name}`;
   }
 
   #id(): string {
-    return Buffer.from(this.#doors.random.bytes(16)).toString("hex");
+    return Buffer.from(this.#deps.random.bytes(16)).toString("hex");
   }
 }
 

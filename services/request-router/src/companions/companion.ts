@@ -10,10 +10,10 @@ import { clientErrorOf } from "../http/unexpected.ts";
 import type { RouterRequest } from "../router-request.ts";
 
 /** A request for one of them, before anybody knows who sent it. */
-export type CompanionRequest = Omit<RouterRequest, "target">;
+export type ServiceRequest = Omit<RouterRequest, "target">;
 
 /** A request as its protocol has it. */
-export interface CompanionCall {
+export interface ServiceCall {
   readonly operation: string;
   /** May be a promise. Undefined, or the DynamoDbException that says why: the document cannot be read. */
   readonly input: unknown;
@@ -22,13 +22,13 @@ export interface CompanionCall {
   refuse(error: DynamoDbException): HttpAnswer | Promise<HttpAnswer>;
 }
 
-export interface Companion {
+export interface AwsService {
   /** The service in the credential scope of a signature. */
   readonly signedFor: string;
   /** Its operations ask for their permissions themselves, as the `sender` of their call. */
   readonly authorizesItself?: true;
   /** Undefined: the request is for another service. */
-  read(request: CompanionRequest): CompanionCall | undefined;
+  read(request: ServiceRequest): ServiceCall | undefined;
   /** Throws the DynamoDbException that refuses the call. */
   answer(operation: string, input: unknown, sender?: Sender): Promise<object> | object;
 }
@@ -41,48 +41,48 @@ export interface NamedCall {
 }
 
 /** Access control and the trail (access/access.ts). */
-export interface CompanionGate {
-  senderOf(request: CompanionRequest, caller: Caller): Sender;
+export interface ServiceGate {
+  senderOf(request: ServiceRequest, caller: Caller): Sender;
   /** Throws the DynamoDbException that denies the call. */
   authorize(sender: Sender, call: NamedCall): void;
   /** `result`: the output, or the DynamoDbException that refused the call. */
   answered(sender: Sender, call: NamedCall, result: object): void;
 }
 
-export interface CompanionDoors {
+export interface AwsServiceDeps {
   readonly log: Logger;
   /** Absent: every caller may do everything. */
-  readonly gate?: CompanionGate;
-  readonly companions: readonly Companion[];
+  readonly gate?: ServiceGate;
+  readonly awsServices: readonly AwsService[];
   /** Throws the DynamoDbException that refuses the sender. */
-  authenticate(request: CompanionRequest, service: string): unknown;
+  authenticate(request: ServiceRequest, service: string): unknown;
 }
 
 /** Undefined: the request is for none of them. */
-export function answerCompanion(doors: CompanionDoors, request: CompanionRequest): Promise<HttpAnswer> | undefined {
-  for (const companion of doors.companions) {
-    const call = companion.read(request);
-    if (call !== undefined) return answerCall(doors, request, companion, call);
+export function answerService(deps: AwsServiceDeps, request: ServiceRequest): Promise<HttpAnswer> | undefined {
+  for (const awsService of deps.awsServices) {
+    const call = awsService.read(request);
+    if (call !== undefined) return answerCall(deps, request, awsService, call);
   }
   return undefined;
 }
 
 async function answerCall(
-  { authenticate, gate, log }: CompanionDoors, request: CompanionRequest, companion: Companion, call: CompanionCall,
+  { authenticate, gate, log }: AwsServiceDeps, request: ServiceRequest, awsService: AwsService, call: ServiceCall,
 ): Promise<HttpAnswer> {
   let note: ((result: object) => void) | undefined;
   try {
     const input = await call.input;
     if (input === undefined) throw new DynamoDbException("SerializationException", "");
     if (input instanceof DynamoDbException) throw input;
-    const caller = await authenticate(request, companion.signedFor) as Caller;
+    const caller = await authenticate(request, awsService.signedFor) as Caller;
     const sender = gate?.senderOf(request, caller);
     if (gate !== undefined && sender !== undefined) {
-      const named = { service: companion.signedFor, operation: call.operation, input };
+      const named = { service: awsService.signedFor, operation: call.operation, input };
       note = (result) => gate.answered(sender, named, result);
-      if (companion.authorizesItself !== true) gate.authorize(sender, named);
+      if (awsService.authorizesItself !== true) gate.authorize(sender, named);
     }
-    const output = await companion.answer(call.operation, input, sender);
+    const output = await awsService.answer(call.operation, input, sender);
     note?.(output);
     return await call.reply(output);
   } catch (thrown) {

@@ -12,9 +12,9 @@ import type { Outcome, ParseContext, RangeReadCommand, WriteCommand } from "@azi
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import { outcomeOf, promised, readAlong } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
-import { hiddenTable, type HiddenTableDoors } from "../table-requests.ts";
+import { hiddenTable, type HiddenTableDeps } from "../table-requests.ts";
 
-export interface HiddenItemsDoors extends HiddenTableDoors {
+export interface HiddenItemsDeps extends HiddenTableDeps {
   readonly random: Random;
   readonly dispatcher: Dispatcher;
   readonly parseContext: Omit<ParseContext, "findTable">;
@@ -38,11 +38,11 @@ const deadlineMs = 5000;
 const nameForOperations = "hidden";
 
 export class HiddenItems {
-  readonly #doors: HiddenItemsDoors;
+  readonly #deps: HiddenItemsDeps;
   readonly #definition: NewTable;
 
-  constructor(doors: HiddenItemsDoors, config: HiddenItemsConfig) {
-    this.#doors = doors;
+  constructor(deps: HiddenItemsDeps, config: HiddenItemsConfig) {
+    this.#deps = deps;
     this.#definition = {
       attributes: [key.partition, key.sort], key, billingMode: "PAY_PER_REQUEST",
       throughput: { readUnits: 0, writeUnits: 0 }, deletionProtection: true, tableClass: "STANDARD",
@@ -54,13 +54,13 @@ export class HiddenItems {
 
   /** Undefined: nothing has used it yet, or this router does not know. */
   get table(): TableDefinition | undefined {
-    return this.#doors.catalog.find(this.#definition.name);
+    return this.#deps.catalog.find(this.#definition.name);
   }
 
   async make(): Promise<void> {
-    const deadline = this.#doors.clock.now() + deadlineMs;
+    const deadline = this.#deps.clock.now() + deadlineMs;
     const wanted = { definition: this.#definition, partitions: 1 };
-    await hiddenTable(this.#doors, wanted, { trace: this.#definition.name, deadline });
+    await hiddenTable(this.#deps, wanted, { trace: this.#definition.name, deadline });
   }
 
   async put(of: string, at: string, attributes: Attributes, condition: object = {}): Promise<void> {
@@ -89,7 +89,7 @@ export class HiddenItems {
 
   async #run(operation: "PutItem" | "DeleteItem" | "Query", input: object): Promise<Page> {
     const plan = routerOperations.get(operation)!.parse(
-      { TableName: nameForOperations, ...input }, { ...this.#doors.parseContext, findTable: () => this.table });
+      { TableName: nameForOperations, ...input }, { ...this.#deps.parseContext, findTable: () => this.table });
     if (plan.kind === "write") return JSON.parse(plan.reply(await this.write(plan.command))) as Page;
     if (plan.kind !== "range-read") throw new Error(`${operation} is neither a write nor a query`);
     const outcomes = await readAlong(plan, (command, done) => this.#read(command, done));
@@ -99,7 +99,7 @@ export class HiddenItems {
   /** Throws what keeps the command from an answer; a refusal is an outcome. */
   protected async write(command: WriteCommand): Promise<Outcome> {
     return outcomeOf(await promised<DispatchResult>((done) =>
-      this.#doors.dispatcher.write(command, this.#context(), done)));
+      this.#deps.dispatcher.write(command, this.#context(), done)));
   }
 
   /** The same for a range within one partition. */
@@ -108,11 +108,11 @@ export class HiddenItems {
   }
 
   #read(command: RangeReadCommand, done: (result: DispatchResult) => void): void {
-    this.#doors.dispatcher.read(command, command.token, this.#context(), done);
+    this.#deps.dispatcher.read(command, command.token, this.#context(), done);
   }
 
   #context() {
-    const { clock, random } = this.#doors;
+    const { clock, random } = this.#deps;
     return {
       trace: this.#definition.name, deadline: clock.now() + deadlineMs, requestToken: newIdentity(random).token,
       firstAttempt: 0,

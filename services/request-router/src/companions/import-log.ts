@@ -4,7 +4,7 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { readRequest, type Members } from "@azimuth/operations/request/request-shape.ts";
 import { importLogGroup } from "@azimuth/operations/transfers/import-job.ts";
-import type { Companion } from "./companion.ts";
+import type { AwsService } from "./companion.ts";
 import { jsonCall } from "./json-call.ts";
 
 export interface ImportErrors {
@@ -14,7 +14,7 @@ export interface ImportErrors {
   errors(id: string): Promise<readonly { readonly at: number; readonly message: string }[]>;
 }
 
-export interface ImportLogDoors {
+export interface ImportLogDeps {
   readonly region: string;
   readonly accountId: string;
   readonly importErrors: ImportErrors;
@@ -43,12 +43,12 @@ const eventsMax = 10_000;
 const patternLengthMax = 1024;
 const streamEnd = "/error";
 
-export function createImportLog(doors: ImportLogDoors): Companion {
+export function createImportLog(deps: ImportLogDeps): AwsService {
   const operations: Readonly<Record<string, (input: Input) => Promise<object>>> = {
-    DescribeLogGroups: (input) => describeGroups(doors, input),
-    DescribeLogStreams: (input) => describeStreams(doors, input),
-    GetLogEvents: (input) => getEvents(doors, input),
-    FilterLogEvents: (input) => filterEvents(doors, input),
+    DescribeLogGroups: (input) => describeGroups(deps, input),
+    DescribeLogStreams: (input) => describeStreams(deps, input),
+    GetLogEvents: (input) => getEvents(deps, input),
+    FilterLogEvents: (input) => filterEvents(deps, input),
   };
   return {
     signedFor: "logs",
@@ -63,24 +63,24 @@ export function createImportLog(doors: ImportLogDoors): Companion {
 }
 
 async function describeGroups(
-  { region, accountId, importErrors }: ImportLogDoors, { logGroupNamePrefix = "" }: Input,
+  { region, accountId, importErrors }: ImportLogDeps, { logGroupNamePrefix = "" }: Input,
 ): Promise<object> {
   const isThere = importLogGroup.startsWith(logGroupNamePrefix) && (await importErrors.withErrors()).length > 0;
   const arn = `arn:aws:logs:${region}:${accountId}:log-group:${importLogGroup}:*`;
   return { logGroups: isThere ? [{ logGroupName: importLogGroup, arn }] : [] };
 }
 
-async function describeStreams(doors: ImportLogDoors, input: Input): Promise<object> {
-  const names = await streamsOf(doors, input);
-  const group = `arn:aws:logs:${doors.region}:${doors.accountId}:log-group:${importLogGroup}`;
+async function describeStreams(deps: ImportLogDeps, input: Input): Promise<object> {
+  const names = await streamsOf(deps, input);
+  const group = `arn:aws:logs:${deps.region}:${deps.accountId}:log-group:${importLogGroup}`;
   return { logStreams: names.map((name) => ({ logStreamName: name, arn: `${group}:log-stream:${name}` })) };
 }
 
 /** Pages go from the end to the beginning, unless startFromHead or a token says something else. */
-async function getEvents(doors: ImportLogDoors, input: Input): Promise<object> {
+async function getEvents(deps: ImportLogDeps, input: Input): Promise<object> {
   const { logStreamName = "", limit = eventsMax, startFromHead = false, nextToken } = input;
-  if (!(await streamsOf(doors, input)).includes(logStreamName)) throw notFound("stream");
-  const events = await eventsOf(doors, logStreamName);
+  if (!(await streamsOf(deps, input)).includes(logStreamName)) throw notFound("stream");
+  const events = await eventsOf(deps, logStreamName);
   const [, direction, place] = /^([fb])\/(\d+)$/.exec(nextToken ?? "") ?? [];
   if (nextToken !== undefined && place === undefined) {
     throw new DynamoDbException("InvalidParameterException", "The specified nextToken is invalid.");
@@ -93,7 +93,7 @@ async function getEvents(doors: ImportLogDoors, input: Input): Promise<object> {
 }
 
 /** `filterPattern` may be words, all of which an event has. */
-async function filterEvents(doors: ImportLogDoors, input: Input): Promise<object> {
+async function filterEvents(deps: ImportLogDeps, input: Input): Promise<object> {
   const { logStreamNames, filterPattern = "", limit = eventsMax, nextToken = "0" } = input;
   if (filterPattern.length > patternLengthMax) {
     throw new DynamoDbException("InvalidParameterException",
@@ -104,22 +104,22 @@ async function filterEvents(doors: ImportLogDoors, input: Input): Promise<object
       "Filter patterns other than words are not supported by this version of Azimuth");
   }
   const words = filterPattern.split(/[\s"]+/).filter((word) => word !== "");
-  const names = (await streamsOf(doors, input)).filter((name) => logStreamNames?.includes(name) ?? true);
-  const events = await Promise.all(names.map(async (name) => (await eventsOf(doors, name))
+  const names = (await streamsOf(deps, input)).filter((name) => logStreamNames?.includes(name) ?? true);
+  const events = await Promise.all(names.map(async (name) => (await eventsOf(deps, name))
     .map((event, at) => ({ logStreamName: name, ...event, eventId: `${name}/${at}` }))));
   const found = events.flat().filter(({ message }) => words.every((word) => message.includes(word)));
   const to = Number(nextToken) + limit;
   return { events: found.slice(Number(nextToken), to), ...(found.length > to ? { nextToken: String(to) } : {}) };
 }
 
-async function streamsOf({ importErrors }: ImportLogDoors, input: Input): Promise<readonly string[]> {
+async function streamsOf({ importErrors }: ImportLogDeps, input: Input): Promise<readonly string[]> {
   const group = input.logGroupName ?? input.logGroupIdentifier?.replace(/^.*:log-group:/, "").replace(/:\*$/, "");
   if (group !== importLogGroup) throw notFound("group");
   const names = (await importErrors.withErrors()).map((id) => `${id}${streamEnd}`);
   return names.filter((name) => name.startsWith(input.logStreamNamePrefix ?? ""));
 }
 
-async function eventsOf({ importErrors }: ImportLogDoors, stream: string) {
+async function eventsOf({ importErrors }: ImportLogDeps, stream: string) {
   const lines = await importErrors.errors(stream.slice(0, -streamEnd.length));
   return lines.map(({ at, message }) => ({ timestamp: at, message, ingestionTime: at }));
 }

@@ -1,12 +1,12 @@
 // The JSON protocol of AWS (awsJson1_1, awsJson1_0), for companions that speak it: the operation is in X-Amz-Target,
 // and errors name their type without a namespace.
-import type { CompanionCall, CompanionRequest } from "./companion.ts";
+import type { ServiceCall, ServiceRequest } from "./companion.ts";
 import { converted, decodeJson, jsonForm } from "./wire-values.ts";
 
 const usualType = "application/x-amz-json-1.1";
 
 /** `prefix`: what stands before the dot in the header; undefined when something else does. */
-export function jsonCall({ headers, body }: CompanionRequest, prefix: string): CompanionCall | undefined {
+export function jsonCall({ headers, body }: ServiceRequest, prefix: string): ServiceCall | undefined {
   const target = headers["x-amz-target"];
   if (target?.startsWith(`${prefix}.`) !== true) return undefined;
   const operation = target.slice(prefix.length + 1);

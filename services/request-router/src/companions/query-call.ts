@@ -2,7 +2,7 @@
 // XML. Every value of a request arrives as text. A form is read before its signature is checked, so a long
 // one is refused unread.
 import type { HttpAnswer } from "../http-answer.ts";
-import type { CompanionCall, CompanionRequest } from "./companion.ts";
+import type { ServiceCall, ServiceRequest } from "./companion.ts";
 import { strangersDocumentBytesMax } from "../http-limits.ts";
 import { limitExceeded } from "../http/document-limits.ts";
 
@@ -17,7 +17,7 @@ export interface QueryApi {
 }
 
 /** Undefined: the request is of another protocol or for another API. */
-export function queryCall({ id, headers, body }: CompanionRequest, api: QueryApi): CompanionCall | undefined {
+export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi): ServiceCall | undefined {
   if (headers["content-type"]?.startsWith(formType) !== true) return undefined;
   if (!body.includes(`Version=${api.version}`)) return undefined;
   const isRead = body.length <= strangersDocumentBytesMax;

@@ -1,12 +1,12 @@
 // Smithy's RPC v2 with CBOR, for companions that speak it: the service and the operation are in the path.
 import type { HttpAnswer } from "../http-answer.ts";
-import type { CompanionCall, CompanionRequest } from "./companion.ts";
+import type { ServiceCall, ServiceRequest } from "./companion.ts";
 import { decodeCbor, encodeCbor } from "./wire-values.ts";
 
 const pathForm = /^\/service\/([A-Za-z0-9_]+)\/operation\/([A-Za-z]+)$/;
 
 /** Undefined when the request is for another service, or in another protocol. */
-export function rpcCall({ path, body }: CompanionRequest, service: string): CompanionCall | undefined {
+export function rpcCall({ path, body }: ServiceRequest, service: string): ServiceCall | undefined {
   const [, named, operation] = pathForm.exec(path) ?? [];
   if (named !== service || operation === undefined) return undefined;
   const answer = async (status: number, output: object): Promise<HttpAnswer> => ({

@@ -5,7 +5,7 @@
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Consumer } from "@azimuth/consumers/consumer.ts";
 import { FunctionShard } from "@azimuth/consumers/functions/function-shard.ts";
-import { noFunctions, type FunctionDoor } from "@azimuth/consumers/functions/function-door.ts";
+import { noFunctions, type FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Mapping, Place } from "@azimuth/consumers/functions/mapping.ts";
 import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
 import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
@@ -18,7 +18,7 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { MinuteSeries } from "../metrics/minute-series.ts";
 import type { StreamReaders } from "./stream-readers.ts";
 
-export interface FunctionMappingsDoors extends Place {
+export interface FunctionMappingsDeps extends Place {
   /** Goes on while this process stands still. */
   readonly steadyClock: Clock;
   readonly follower: Pick<MapFollower, "onChange">;
@@ -28,7 +28,7 @@ export interface FunctionMappingsDoors extends Place {
   readonly series: MinuteSeries;
   readonly readers: StreamReaders;
   /** Undefined: there are none. */
-  readonly functions: FunctionDoor | undefined;
+  readonly functions: FunctionInvoker | undefined;
   readonly router: string;
 }
 
@@ -63,7 +63,7 @@ const progressKeptSeconds = 86_400;
 export const nothingYet: Progress = { result: "No records processed", at: 0, ageMs: 0 };
 
 export class FunctionMappings {
-  readonly #doors: FunctionMappingsDoors;
+  readonly #deps: FunctionMappingsDeps;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #served = new Map<string, Served>();
@@ -71,16 +71,16 @@ export class FunctionMappings {
   readonly #count: (metric: "Invocations" | "Errors", functionName: string) => BoundCounter;
   #timer: Timer | undefined;
   #isLooking = false;
-  readonly functions: FunctionDoor;
+  readonly functions: FunctionInvoker;
   readonly place: Place;
 
-  constructor(doors: FunctionMappingsDoors) {
-    this.#doors = doors;
-    this.#clock = doors.steadyClock;
-    this.#random = doors.random.split("functions");
-    this.functions = doors.functions ?? noFunctions;
-    this.place = { region: doors.region, accountId: doors.accountId };
-    const { metrics } = doors;
+  constructor(deps: FunctionMappingsDeps) {
+    this.#deps = deps;
+    this.#clock = deps.steadyClock;
+    this.#random = deps.random.split("functions");
+    this.functions = deps.functions ?? noFunctions;
+    this.place = { region: deps.region, accountId: deps.accountId };
+    const { metrics } = deps;
     const labels = ["FunctionName"];
     const age = metrics.gauge("IteratorAge", "Seconds since the oldest change that waits for a function", labels);
     const counters = {
@@ -92,12 +92,12 @@ export class FunctionMappings {
   }
 
   start(): void {
-    this.#doors.follower.onChange(() => this.#mayBegin());
+    this.#deps.follower.onChange(() => this.#mayBegin());
   }
 
   /** Nothing is done until there is a mapping somewhere. */
   #mayBegin(): void {
-    if (this.#timer !== undefined || !this.#doors.readers.table.isThere) return;
+    if (this.#timer !== undefined || !this.#deps.readers.table.isThere) return;
     this.#timer = this.#clock.every(lookMs, () => void this.look());
   }
 
@@ -106,7 +106,7 @@ export class FunctionMappings {
   }
 
   async all(): Promise<readonly Mapping[]> {
-    const { table } = this.#doors.readers;
+    const { table } = this.#deps.readers;
     if (!table.isThere) return [];
     return (await table.read(mappingsKey)).map((item) => JSON.parse(textOf(item, "mapping")) as Mapping);
   }
@@ -120,7 +120,7 @@ export class FunctionMappings {
         ExpressionAttributeValues: { ":before": { S: JSON.stringify(before) } },
       };
     const kept = { mapping: { S: JSON.stringify(mapping) } };
-    if (!await hasHeld(this.#doors.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
+    if (!await hasHeld(this.#deps.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
     this.#mayBegin();
     void this.look();
     return true;
@@ -128,12 +128,12 @@ export class FunctionMappings {
 
   /** Before a mapping is kept that wants only what comes from now on. */
   async beginNewest({ uuid, streamArn }: Mapping): Promise<void> {
-    const { readers } = this.#doors;
+    const { readers } = this.#deps;
     await new Leases(readers.table, consumerOf(uuid)).beginNewest(readers.streamOf(streamArn));
   }
 
   async delete({ uuid }: Mapping): Promise<void> {
-    const { readers: { table } } = this.#doors;
+    const { readers: { table } } = this.#deps;
     await table.delete(mappingsKey, uuid);
     void this.look();
     this.#clock.after(forgetLeasesAfterMs, () => void this.#tried(() => new Leases(table, consumerOf(uuid)).dropAll()));
@@ -141,7 +141,7 @@ export class FunctionMappings {
 
   /** As the routers have told it last. */
   async progressOf({ uuid }: Mapping): Promise<Progress> {
-    const items = await this.#doors.readers.table.read(progressKey(uuid));
+    const items = await this.#deps.readers.table.read(progressKey(uuid));
     const told = items.map((item) => JSON.parse(textOf(item, "progress")) as Progress);
     const latest = told.reduce((last, each) => (each.at > last.at ? each : last), nothingYet);
     const fresh = told.filter(({ agedAt = 0 }) => this.#clock.wallNow() - agedAt < ageKeptMs);
@@ -170,7 +170,7 @@ export class FunctionMappings {
     try {
       await work();
     } catch (error) {
-      logJobFailure(this.#doors.log, error, { source: "consumer", warning: "event source mappings are not looked at" });
+      logJobFailure(this.#deps.log, error, { source: "consumer", warning: "event source mappings are not looked at" });
     }
   }
 
@@ -184,26 +184,26 @@ export class FunctionMappings {
     }
     const served: Served = { mapping, oldest: new Map(), result: nothingYet.result, at: 0, told: "" };
     this.#served.set(mapping.uuid, served);
-    this.#doors.readers.worker.add(this.#consumer(served));
-    const { log } = this.#doors;
+    this.#deps.readers.worker.add(this.#consumer(served));
+    const { log } = this.#deps;
     log.info("a function gets the changes of a stream", { function: mapping.functionName, stream: mapping.streamArn });
   }
 
   #end({ uuid, functionName }: Mapping): void {
     this.#served.delete(uuid);
-    this.#doors.readers.worker.remove(consumerOf(uuid));
+    this.#deps.readers.worker.remove(consumerOf(uuid));
     this.#showAge(functionName);
   }
 
   #consumer(served: Served): Consumer {
-    const { log, readers, series } = this.#doors;
-    const [clock, random, door, { place }] = [this.#clock, this.#random, this.functions, this];
+    const { log, readers, series } = this.#deps;
+    const [clock, random, invoker, { place }] = [this.#clock, this.#random, this.functions, this];
     const { uuid, streamArn } = served.mapping;
     return {
       id: consumerOf(uuid),
       source: readers.streamOf(streamArn),
       open: (shard) => new FunctionShard({
-        clock, door, place, shard, mapping: () => served.mapping, newRequestId: () => newUuid(random),
+        clock, invoker, place, shard, mapping: () => served.mapping, newRequestId: () => newUuid(random),
         noted: (error) => {
           const { functionName } = served.mapping;
           this.#count("Invocations", functionName).increment();
@@ -226,7 +226,7 @@ export class FunctionMappings {
   }
 
   async #tell(served: Served): Promise<void> {
-    const { readers: { table }, router } = this.#doors;
+    const { readers: { table }, router } = this.#deps;
     this.#showAge(served.mapping.functionName);
     const [{ result, at }, ageMs] = [served, this.#ageOf(served)];
     const progress: Progress = { result, at, ageMs, ...(ageMs === 0 ? {} : { agedAt: this.#clock.wallNow() }) };

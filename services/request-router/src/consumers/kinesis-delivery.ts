@@ -25,7 +25,7 @@ import { promised } from "../outcomes.ts";
 import { changeRecord } from "./change-record.ts";
 import type { StreamReaders } from "./stream-readers.ts";
 
-export interface KinesisDeliveryDoors {
+export interface KinesisDeliveryDeps {
   /** Unlike the routers' other clock, it goes on while this process stands still. */
   readonly steadyClock: Clock;
   readonly log: Logger;
@@ -48,7 +48,7 @@ const forgottenAfterMs = 60_000;
 const complaintPauseMs = 60_000;
 
 export class KinesisDelivery {
-  readonly #doors: KinesisDeliveryDoors;
+  readonly #deps: KinesisDeliveryDeps;
   /** Consumers, by their ids. */
   readonly #served = new Set<string>();
   readonly #forgotten = new Set<string>();
@@ -56,9 +56,9 @@ export class KinesisDelivery {
   #isSettling = false;
   #complainedAt = -Infinity;
 
-  constructor(doors: KinesisDeliveryDoors) {
-    this.#doors = doors;
-    doors.follower.onChange(() => this.#look());
+  constructor(deps: KinesisDeliveryDeps) {
+    this.#deps = deps;
+    deps.follower.onChange(() => this.#look());
   }
 
   stop(): void {
@@ -67,7 +67,7 @@ export class KinesisDelivery {
 
   /** Follows the map; without destinations there is nothing to do. */
   #look(): void {
-    const { follower, readers: { worker } } = this.#doors;
+    const { follower, readers: { worker } } = this.#deps;
     const isWanted = new Set<string>();
     const unsettled: (readonly [TableDefinition, KinesisDestination])[] = [];
     for (const table of follower.tables()) {
@@ -91,13 +91,13 @@ export class KinesisDelivery {
   }
 
   #serve(table: TableDefinition, destination: KinesisDestination): void {
-    const { worker } = this.#doors.readers;
+    const { worker } = this.#deps.readers;
     const id = consumerId(table, destination);
     this.#served.add(id);
     const handler: ShardHandler = {
       wanted: recordsPerPut,
       take: async (entries) => {
-        const { follower, kinesis, series, steadyClock } = this.#doors;
+        const { follower, kinesis, series, steadyClock } = this.#deps;
         const dimensions = { TableName: table.formerName ?? table.name, DelegatedOperation: "PutRecords" };
         const ageMs = steadyClock.wallNow() - entries[0]!.record.dynamodb.ApproximateCreationDateTime * 1000;
         series.add(dimensions, { AgeOfOldestUnreplicatedRecord: Math.max(0, Math.round(ageMs)) });
@@ -121,12 +121,12 @@ export class KinesisDelivery {
         }
       },
     };
-    worker.add({ id, source: this.#doors.readers.changesOf(table.tableId), open: () => handler } satisfies Consumer);
+    worker.add({ id, source: this.#deps.readers.changesOf(table.tableId), open: () => handler } satisfies Consumer);
   }
 
   /** The stream may be deleted; the changes wait for another one of its name until they are a day old. */
   #complain({ name }: TableDefinition, { message: error }: Error): void {
-    const { steadyClock, log } = this.#doors;
+    const { steadyClock, log } = this.#deps;
     if (steadyClock.now() - this.#complainedAt < complaintPauseMs) return;
     this.#complainedAt = steadyClock.now();
     log.warn("changes are not delivered to Kinesis", { table: name, error });
@@ -140,17 +140,17 @@ export class KinesisDelivery {
         if (settled !== undefined) await this.#tell(table, destination, settled);
       } catch (error) {
         if (error instanceof DynamoDbException) this.#complain(table, error);
-        else this.#doors.log.unexpected("kinesis", error, { table: table.name });
+        else this.#deps.log.unexpected("kinesis", error, { table: table.name });
       }
     }
     this.#isSettling = false;
     this.#timer?.cancel();
-    this.#timer = this.#doors.steadyClock.after(lookAgainMs, () => this.#look());
+    this.#timer = this.#deps.steadyClock.after(lookAgainMs, () => this.#look());
   }
 
   /** Undefined: it takes longer. */
   async #settled(table: TableDefinition, destination: KinesisDestination): Promise<Settled | undefined> {
-    const { kinesis, readers, follower } = this.#doors;
+    const { kinesis, readers, follower } = this.#deps;
     const source = readers.changesOf(table.tableId);
     const name = nameInArn(destination.streamArn);
     const isThere = destination.streamArn === streamArn(kinesis, name)
@@ -188,20 +188,20 @@ export class KinesisDelivery {
     const change = { kind: "settle", number, changedAt, ...settled } as const;
     const options = { trace: name, deadlineMs: settleWithinMs, repeatable: true };
     await promised((done) =>
-      this.#doors.controlClient.send({ operation: "SetKinesisDestination", name, change }, options, done));
+      this.#deps.controlClient.send({ operation: "SetKinesisDestination", name, change }, options, done));
   }
 
   #leasesOf(table: TableDefinition, destination: KinesisDestination): Leases {
-    return new Leases(this.#doors.readers.table, consumerId(table, destination));
+    return new Leases(this.#deps.readers.table, consumerId(table, destination));
   }
 
   /** Drops what was noted for a consumer that is no more. */
   #forget(id: string): void {
     if (this.#forgotten.has(id)) return;
     this.#forgotten.add(id);
-    const { steadyClock, readers } = this.#doors;
+    const { steadyClock, readers } = this.#deps;
     steadyClock.after(forgottenAfterMs, () => void new Leases(readers.table, id).dropAll().catch((error: unknown) => {
-      if (!(error instanceof DynamoDbException)) this.#doors.log.unexpected("kinesis", error);
+      if (!(error instanceof DynamoDbException)) this.#deps.log.unexpected("kinesis", error);
       this.#forgotten.delete(id);
     }));
   }

@@ -11,11 +11,11 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Attributes, KeptItems } from "@azimuth/consumers/kept-items.ts";
 import type { StreamSource } from "@azimuth/consumers/stream-source.ts";
 import { Worker } from "@azimuth/consumers/worker.ts";
-import { HiddenItems, type HiddenItemsDoors } from "../companions/hidden-items.ts";
+import { HiddenItems, type HiddenItemsDeps } from "../companions/hidden-items.ts";
 import { TableChanges } from "./table-changes.ts";
 import { TableStream } from "./table-stream.ts";
 
-export interface StreamReadersDoors extends Omit<HiddenItemsDoors, "parseContext"> {
+export interface StreamReadersDeps extends Omit<HiddenItemsDeps, "parseContext"> {
   /** Unlike `clock`, it goes on while this process stands still. */
   readonly steadyClock: Clock;
   readonly log: Logger;
@@ -34,15 +34,15 @@ export interface StreamReaders {
   changesOf(tableId: number): StreamSource;
 }
 
-export function createStreamReaders(given: StreamReadersDoors): StreamReaders {
+export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
   const { steadyClock: clock, log, router, region, accountId, follower } = given;
   const parseContext = { region, accountId, tables: () => follower.map().tables };
-  const doors = { ...given, random: given.random.split("consumers"), parseContext };
-  const table = new ConsumersTable(new HiddenItems(doors, { name: "$consumers", timeToLive: "expires" }));
-  const name = `${router}/${toHex(doors.random.split("worker").bytes(8))}`;
+  const deps = { ...given, random: given.random.split("consumers"), parseContext };
+  const table = new ConsumersTable(new HiddenItems(deps, { name: "$consumers", timeToLive: "expires" }));
+  const name = `${router}/${toHex(deps.random.split("worker").bytes(8))}`;
   return {
     table, worker: new Worker({ clock, log, table, name }),
-    streamOf: (arn) => new TableStream(doors, arn), changesOf: (tableId) => new TableChanges(doors, tableId),
+    streamOf: (arn) => new TableStream(deps, arn), changesOf: (tableId) => new TableChanges(deps, tableId),
   };
 }
 

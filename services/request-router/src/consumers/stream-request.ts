@@ -8,7 +8,7 @@ import { streamOperations } from "@azimuth/operations/registry.ts";
 import { readAlong } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
 
-export interface StreamRequestDoors {
+export interface StreamRequestDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly dispatcher: Dispatcher;
@@ -26,7 +26,7 @@ export interface StreamRequest {
 
 /** The answer as a client would have it; throws the DynamoDbException that a client would be told. */
 export async function askStream<Answer>(
-  { random, dispatcher }: StreamRequestDoors, { operation, input, context, trace, deadline }: StreamRequest,
+  { random, dispatcher }: StreamRequestDeps, { operation, input, context, trace, deadline }: StreamRequest,
 ): Promise<Answer> {
   const sending = { trace, deadline, requestToken: newIdentity(random).token, firstAttempt: 0 };
   const plan = streamOperations.get(operation)!.parse(input, context);

@@ -10,35 +10,35 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { tableArn } from "@azimuth/operations/request/table-name.ts";
 import { isStreamKept } from "@azimuth/streams/limits.ts";
 import { tokenOfShard } from "@azimuth/streams/shard-id.ts";
-import { TableStream, type TableStreamDoors } from "./table-stream.ts";
+import { TableStream, type TableStreamDeps } from "./table-stream.ts";
 
-export interface TableChangesDoors extends TableStreamDoors {
+export interface TableChangesDeps extends TableStreamDeps {
   readonly follower: Pick<MapFollower, "table" | "map">;
 }
 
 export class TableChanges implements StreamSource {
-  readonly #doors: TableChangesDoors;
+  readonly #deps: TableChangesDeps;
   readonly #tableId: number;
   /** By the ids of their shards. */
   #streams = new Map<string, TableStream>();
 
-  constructor(doors: TableChangesDoors, tableId: number) {
-    const tables = (): readonly TableDefinition[] => doors.follower.map().tables.map(asKept);
-    const parseContext = { ...doors.parseContext, isInternal: true, tables };
-    this.#doors = { ...doors, parseContext };
+  constructor(deps: TableChangesDeps, tableId: number) {
+    const tables = (): readonly TableDefinition[] => deps.follower.map().tables.map(asKept);
+    const parseContext = { ...deps.parseContext, isInternal: true, tables };
+    this.#deps = { ...deps, parseContext };
     this.#tableId = tableId;
   }
 
   async shards(): Promise<readonly SourceShard[] | undefined> {
-    const table = this.#doors.follower.table(this.#tableId);
+    const table = this.#deps.follower.table(this.#tableId);
     if (table === undefined) return undefined;
-    const { region, accountId } = this.#doors.parseContext;
+    const { region, accountId } = this.#deps.parseContext;
     const owner = tableArn(table.formerName ?? table.name, region, accountId);
-    const now = this.#doors.clock.wallNow();
+    const now = this.#deps.clock.wallNow();
     const found: SourceShard[] = [];
     const streams = new Map<string, TableStream>();
     for (const { label } of (table.streams ?? []).filter((stream) => isStreamKept(stream, now))) {
-      const stream = new TableStream(this.#doors, `${owner}/stream/${label}`);
+      const stream = new TableStream(this.#deps, `${owner}/stream/${label}`);
       const shards = await stream.shards() ?? [];
       for (const shard of shards) {
         streams.set(shard.id, stream);

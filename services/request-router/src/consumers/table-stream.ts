@@ -7,9 +7,9 @@ import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { readSequenceNumber } from "@azimuth/streams/sequence-number.ts";
 import { readIterator, writeIterator, type ShardPosition } from "@azimuth/streams/shard-iterator.ts";
 import type { TableCatalog } from "../table-catalog.ts";
-import { askStream, type StreamRequest, type StreamRequestDoors } from "./stream-request.ts";
+import { askStream, type StreamRequest, type StreamRequestDeps } from "./stream-request.ts";
 
-export interface TableStreamDoors extends StreamRequestDoors {
+export interface TableStreamDeps extends StreamRequestDeps {
   readonly catalog: Pick<TableCatalog, "prepare" | "find">;
   /** With all tables. */
   readonly parseContext: Omit<ParseContext, "findTable">;
@@ -35,11 +35,11 @@ interface Records {
 }
 
 export class TableStream implements StreamSource {
-  readonly #doors: TableStreamDoors;
+  readonly #deps: TableStreamDeps;
   readonly #arn: string;
 
-  constructor(doors: TableStreamDoors, arn: string) {
-    this.#doors = doors;
+  constructor(deps: TableStreamDeps, arn: string) {
+    this.#deps = deps;
     this.#arn = arn;
   }
 
@@ -66,7 +66,7 @@ export class TableStream implements StreamSource {
 
   async read(shard: string, position: string, limit: number): Promise<Page> {
     const ShardIterator = writeIterator({
-      streamArn: this.#arn, shardId: shard, madeAt: this.#doors.clock.wallNow(),
+      streamArn: this.#arn, shardId: shard, madeAt: this.#deps.clock.wallNow(),
       position: position === oldest ? "oldest" : Number(position),
     });
     try {
@@ -85,12 +85,12 @@ export class TableStream implements StreamSource {
   }
 
   async #run<Answer>(operation: StreamRequest["operation"], input: object): Promise<Answer> {
-    const { clock, catalog, parseContext } = this.#doors;
+    const { clock, catalog, parseContext } = this.#deps;
     const asked = { trace: this.#arn, deadline: clock.now() + deadlineMs };
     // Without it, a router that has just started would take the stream for gone.
     await catalog.prepare([this.#arn], asked);
     const context = { ...parseContext, now: clock.wallNow(), findTable: (name: string) => catalog.find(name) };
-    return askStream(this.#doors, { operation, input, context, ...asked });
+    return askStream(this.#deps, { operation, input, context, ...asked });
   }
 }
 

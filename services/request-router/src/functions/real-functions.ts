@@ -1,7 +1,7 @@
 // The door through which this process calls functions: by HTTP, or as modules in threads of their own
 // (real-module-function.ts). Messages of what was given up are added to a file, one a line, or posted.
 import { appendFile } from "node:fs/promises";
-import type { Answer, FunctionDoor, Invocation } from "@azimuth/consumers/functions/function-door.ts";
+import type { Answer, FunctionInvoker, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import { isAddress, type FunctionSettings } from "@azimuth/consumers/functions/function-flags.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { ModuleFunction } from "./real-module-function.ts";
@@ -22,7 +22,7 @@ export function createRealFunctions(
   { functions, destinations, timeoutMs }: FunctionSettings,
   /** `environment`: variables for the modules, besides those of this process. */
   { log, environment }: { readonly log: Logger; environment(): Readonly<Record<string, string>> },
-): FunctionDoor {
+): FunctionInvoker {
   const modules = new Map<string, ModuleFunction>();
   for (const [name, target] of functions) {
     if (!isAddress(target)) modules.set(name, new ModuleFunction({ name, file: target, timeoutMs, log, environment }));

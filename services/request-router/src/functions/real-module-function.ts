@@ -4,7 +4,7 @@
 import { statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { Answer, Invocation } from "@azimuth/consumers/functions/function-door.ts";
+import type { Answer, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 
 export interface ModuleFunctionOptions {

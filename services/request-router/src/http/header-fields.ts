@@ -16,7 +16,7 @@ const onlyFirst: ReadonlySet<string> = new Set([
 ]);
 
 /** `fields`: names and values in turn. */
-export function gatherFields(fields: readonly string[]): {
+export function collectFields(fields: readonly string[]): {
   readonly headers: Fields;
   /** Undefined when each has come once. */
   readonly repeated: RepeatedFields | undefined;

@@ -7,7 +7,7 @@
 // network has cut it. The places of what was found are in one list for all heads, which is safe because nothing here is
 // re-entered.
 import { hasBytesAt } from "@azimuth/foundation/bytes.ts";
-import { gatherFields, type Fields, type RepeatedFields } from "./header-fields.ts";
+import { collectFields, type Fields, type RepeatedFields } from "./header-fields.ts";
 
 export interface RequestHead {
   readonly method: string;
@@ -74,7 +74,7 @@ export function readHead(bytes: Buffer, start: number): RequestHead | Malformed 
   const fieldsStart = start + line.length;
   const found = findFields(bytes, fieldsStart);
   if (found === undefined || found instanceof Malformed) return found;
-  return judgeHead(line, gatherFields(textsOf(bytes, fieldsStart, found)), found.end);
+  return judgeHead(line, collectFields(textsOf(bytes, fieldsStart, found)), found.end);
 }
 
 interface RequestLine extends Pick<RequestHead, "method" | "url" | "isCurrent"> {

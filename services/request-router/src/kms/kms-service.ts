@@ -1,20 +1,20 @@
 // KMS on the cluster's endpoint. Its keys are records of the account, and its operations are in packages/iam.
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import { kmsOperations } from "@azimuth/iam/kms/kms.ts";
-import { accountService, type AccountServiceDoors } from "../access/account-services.ts";
-import type { Companion } from "../companions/companion.ts";
+import { accountService, type AccountServiceDeps } from "../access/account-services.ts";
+import type { AwsService } from "../companions/companion.ts";
 import { jsonCall } from "../companions/json-call.ts";
 
-export interface KmsDoors extends AccountServiceDoors {
+export interface KmsDeps extends AccountServiceDeps {
   readonly region: string;
   readonly isEnforced: boolean;
   readonly envelopes?: Envelopes;
 }
 
-export function createKms(doors: KmsDoors): Companion {
-  const authorizer = doors.isEnforced ? doors.authorizer : { require() {} };
+export function createKms(deps: KmsDeps): AwsService {
+  const authorizer = deps.isEnforced ? deps.authorizer : { require() {} };
   return {
-    ...accountService({ ...doors, authorizer }, "kms", kmsOperations(doors.region, doors.envelopes)),
+    ...accountService({ ...deps, authorizer }, "kms", kmsOperations(deps.region, deps.envelopes)),
     read: (request) => jsonCall(request, "TrentService"),
   };
 }

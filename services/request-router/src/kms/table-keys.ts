@@ -12,20 +12,20 @@ import { nameIn, objectIn, tableTarget, type Need } from "@azimuth/operations/pe
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { Gate } from "../access/gate.ts";
 import type { Sender } from "../access/sender.ts";
-import type { TableGateDoors } from "../access/table-gate.ts";
+import type { TableGateDeps } from "../access/table-gate.ts";
 import type { AdmittedRequest } from "../admission.ts";
 import { categoryOf } from "../trail/answered-calls.ts";
 
 /** Beside the calls on items. The service lets every other change of a table through. */
 const needingKey = /^(UpdateTimeToLive|UpdateContributorInsights|CreateBackup|(Export|Restore)TableToPointInTime)$/;
 
-export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner, doors: TableGateDoors): Inner {
+export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner, deps: TableGateDeps): Inner {
   const authorize: Gate["authorize"] = (request, admitted, given) => {
     const context = gate.authorize(request, admitted, given);
-    if (!doors.keeper.copy.hasKmsKeys && !isForeign(chosenKeyIn(admitted.input), doors.tables)) return context;
-    const sender = doors.senderOf(request, admitted.caller, context.now);
-    const keys = keysOfRequest(doors, sender, admitted, (need, guard) => {
-      if (doors.isEnforced) doors.authorizer.require(sender, need, guard);
+    if (!deps.accountStore.copy.hasKmsKeys && !isForeign(chosenKeyIn(admitted.input), deps.tables)) return context;
+    const sender = deps.senderOf(request, admitted.caller, context.now);
+    const keys = keysOfRequest(deps, sender, admitted, (need, guard) => {
+      if (deps.isEnforced) deps.authorizer.require(sender, need, guard);
     });
     return { ...context, keys };
   };
@@ -33,7 +33,7 @@ export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner
 }
 
 /** Whether it is the ARN of a key or an alias in another account. */
-function isForeign(named: unknown, { accountId }: TableGateDoors["tables"]): boolean {
+function isForeign(named: unknown, { accountId }: TableGateDeps["tables"]): boolean {
   return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;
 }
 
@@ -42,8 +42,8 @@ type Ask = (need: Need, guard: Guard) => void;
 type Call = Pick<AdmittedRequest, "operation" | "input">;
 
 /** Asks for the keys of the request's tables at once, and for one that it chooses when it is parsed with the result. */
-export function keysOfRequest(doors: TableGateDoors, sender: Sender, call: Call, ask: Ask): TableKeys {
-  const keys = new RequestKeys(doors, sender, ask);
+export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, ask: Ask): TableKeys {
+  const keys = new RequestKeys(deps, sender, ask);
   for (const name of tablesToDecrypt(call)) keys.requireOf(name);
   return keys;
 }
@@ -59,20 +59,20 @@ function tablesToDecrypt({ operation, input }: Call): readonly unknown[] {
 }
 
 class RequestKeys implements TableKeys {
-  readonly #doors: TableGateDoors;
+  readonly #deps: TableGateDeps;
   readonly #sender: Sender;
   readonly #scope: KeyScope;
   readonly #ask: Ask;
 
-  constructor(doors: TableGateDoors, sender: Sender, ask: Ask) {
+  constructor(deps: TableGateDeps, sender: Sender, ask: Ask) {
     this.#ask = ask;
-    this.#doors = doors;
+    this.#deps = deps;
     this.#sender = sender;
-    this.#scope = { account: doors.keeper.copy.account, region: doors.tables.region, now: sender.now };
+    this.#scope = { account: deps.accountStore.copy.account, region: deps.tables.region, now: sender.now };
   }
 
   requireOf(nameOrArn: unknown): void {
-    const { tables } = this.#doors;
+    const { tables } = this.#deps;
     // A stream outlives its table, whose name another may have by now.
     const [, name, label] = /:table\/([^/]+)\/stream\/(.+)$/.exec(nameIn(nameOrArn)) ?? [];
     const table = label === undefined ? tableTarget(nameOrArn, tables).table : tables.tables?.().find((each) =>
@@ -82,7 +82,7 @@ class RequestKeys implements TableKeys {
   }
 
   choose(named: string): string {
-    if (isForeign(named, this.#doors.tables)) {
+    if (isForeign(named, this.#deps.tables)) {
       throw asOfDynamoDb(new DynamoDbException("AccessDeniedException", `User: ${this.#sender.identity.arn} is not `
         + "authorized to perform: kms:DescribeKey on this resource because the resource does not exist in this Region, "
         + "no resource-based policies allow access, or a resource-based policy explicitly denies access"));
@@ -98,7 +98,7 @@ class RequestKeys implements TableKeys {
   }
 
   refusalByKey(): ReturnType<TableKeys["refusalByKey"]> {
-    const { authorizer, isEnforced } = this.#doors;
+    const { authorizer, isEnforced } = this.#deps;
     return Object.fromEntries(this.#scope.account.all("key").flatMap((key) => {
       const problem = problemOf(this.#scope, key)
         ?? (isEnforced ? authorizer.denialOf(this.#sender, this.#need(key, "kms:Decrypt"), guardOf(key)) : undefined);

@@ -11,7 +11,7 @@ import { minuteMs, type Minute, type MinuteSeries } from "./minute-series.ts";
 import { addSamples, type Sample } from "./samples.ts";
 import { isState, seriesNamed } from "./series.ts";
 
-export interface KeptSeriesDoors {
+export interface KeptSeriesDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly series: MinuteSeries;
@@ -28,21 +28,21 @@ const hoursAtOnce = 8;
 type Packed = readonly [sum: number, count: number, minimum: number, maximum: number, spread?: readonly number[]];
 
 export class KeptSeries {
-  readonly #doors: KeptSeriesDoors;
+  readonly #deps: KeptSeriesDeps;
   /** Tells this process' minutes from those of earlier ones of the same name. */
   readonly #process: string;
   #keptUntil = 0;
   #isKeeping = false;
 
-  constructor(doors: KeptSeriesDoors) {
-    this.#doors = doors;
-    this.#process = `${doors.router}/${doors.clock.wallNow().toString(36)}`;
-    doors.series.onClose(() => void this.keep());
+  constructor(deps: KeptSeriesDeps) {
+    this.#deps = deps;
+    this.#process = `${deps.router}/${deps.clock.wallNow().toString(36)}`;
+    deps.series.onClose(() => void this.keep());
   }
 
   /** Writes what is over and not written yet, if there is the table. What fails is tried again a minute later. */
   async keep(): Promise<void> {
-    const { series, table, log } = this.#doors;
+    const { series, table, log } = this.#deps;
     if (this.#isKeeping || table.table === undefined) return;
     this.#isKeeping = true;
     try {
@@ -59,7 +59,7 @@ export class KeptSeries {
   }
 
   async #write(minute: number, samples: Minute): Promise<void> {
-    const { table } = this.#doors;
+    const { table } = this.#deps;
     const expires = { N: String(Math.floor((minute * minuteMs) / 1000) + keptForSeconds) };
     for (const [part, text] of partsOf(samples).entries()) {
       await table.put(hourOf(minute), `${minute}/${this.#process}/${part}`, { samples: { S: text }, expires });
@@ -68,7 +68,7 @@ export class KeptSeries {
 
   /** Of all routers. The first call makes the table. */
   async minutes(first: number, last: number): Promise<ReadonlyMap<number, Minute>> {
-    const { series, table } = this.#doors;
+    const { series, table } = this.#deps;
     if (table.table === undefined) {
       await table.make();
       void this.keep();

@@ -8,7 +8,7 @@ import type { HttpAnswer } from "../http-answer.ts";
 import { invocationOf } from "../request-token.ts";
 import type { RouterRequest } from "../router-request.ts";
 import { keysOf, keyText, type KeptKey } from "./item-keys.ts";
-import { tablesOf, type Passage } from "./passage.ts";
+import { tablesOf, type RequestState } from "./request-state.ts";
 
 /** What an SDK, or a client without one, says of itself; undefined where it says nothing. */
 type Said = string | undefined;
@@ -54,10 +54,10 @@ const documentBytesMax = 400 * 1024;
 const outlineBytes = 700;
 
 export function keepRequest(
-  { id, target, headers, remote, body }: RouterRequest, passage: Passage, answer: HttpAnswer, ended: number,
+  { id, target, headers, remote, body }: RouterRequest, requestState: RequestState, answer: HttpAnswer, ended: number,
   isFull: boolean,
 ): KeptRequest {
-  const keys = keysOf(passage.plan);
+  const keys = keysOf(requestState.plan);
   const documents = isFull ? documentsOf(body, headers["content-encoding"], answer.body) : undefined;
   let bytes = outlineBytes + (documents?.input?.length ?? 0) + (documents?.output?.length ?? 0);
   for (const key of keys) bytes += key.bytes.length;
@@ -66,20 +66,20 @@ export function keepRequest(
     operation: target.operation,
     invocation: invocationOf(headers),
     attempts: headers["amz-sdk-request"] ?? headers["amz-sdk-retry"] ?? headers["aws-sdk-retry"],
-    accessKeyId: passage.accessKeyId,
+    accessKeyId: requestState.accessKeyId,
     remote,
     userAgent: headers["user-agent"],
-    mentioned: passage.mentioned,
-    planned: passage.planned,
+    mentioned: requestState.mentioned,
+    planned: requestState.planned,
     keys,
-    began: passage.began,
+    began: requestState.began,
     ended,
     status: answer.status,
-    error: passage.error,
+    error: requestState.error,
     replicas: answer.replicas,
-    hindrances: passage.hindrances,
-    isRecognised: passage.isRecognised,
-    disturbance: passage.disturbance,
+    hindrances: requestState.hindrances,
+    isRecognised: requestState.isRecognised,
+    disturbance: requestState.disturbance,
     documents,
     bytes,
   };

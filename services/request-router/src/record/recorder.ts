@@ -13,7 +13,7 @@ import type { RouterRequest } from "../router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
 import { keyText } from "./item-keys.ts";
 import { describeRequest, keepRequest, type KeptRequest } from "./kept-request.ts";
-import type { Passage } from "./passage.ts";
+import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
 
 export interface RecorderOptions {
@@ -74,10 +74,10 @@ export class Recorder {
   }
 
   /** `ended`: by the stopwatch. */
-  keep(request: RouterRequest, passage: Passage, answer: HttpAnswer, ended: number): void {
+  keep(request: RouterRequest, requestState: RequestState, answer: HttpAnswer, ended: number): void {
     const { detail } = this;
     if (detail === "off") return;
-    const kept = keepRequest(request, passage, answer, ended, detail === "full");
+    const kept = keepRequest(request, requestState, answer, ended, detail === "full");
     const number = this.#newest + 1;
     if (number - this.#oldest >= this.#limits.requestsMax) this.#forgetOldest();
     this.#ring.set(number, kept);

@@ -7,7 +7,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { nameIn, objectIn, type Need } from "@azimuth/operations/permissions/need.ts";
 import { needsOf } from "@azimuth/operations/permissions/needs.ts";
-import { companionNeeds } from "../access/companion-needs.ts";
+import { servicePermissions } from "../access/companion-needs.ts";
 import type { NamedCall } from "../companions/companion.ts";
 import type { HttpAnswer } from "../http-answer.ts";
 import { parseBounded } from "../outcomes.ts";
@@ -44,7 +44,7 @@ export function tableCall(call: NamedCall, { status, body }: HttpAnswer, tables:
 }
 
 /** `result`: the output, or the DynamoDbException that refused the call. */
-export function companionCall(call: NamedCall, result: object, tables: ParseContext, account: Account): AnsweredCall {
+export function serviceCall(call: NamedCall, result: object, tables: ParseContext, account: Account): AnsweredCall {
   const input = objectIn(call.input);
   const holders = (["user", "group", "role"] as const).flatMap((kind) => {
     const name = nameIn(input[`${titles[kind]}Name`]);
@@ -54,7 +54,7 @@ export function companionCall(call: NamedCall, result: object, tables: ParseCont
   if (call.service === "kms") named.push(keyOf({ ...input, ...result }, tables, account));
   return {
     ...call, category: categoryOf(call.operation), readOnly: reading.test(call.operation),
-    resources: resourcesOf([...named, ...companionNeeds(call, tables).map(({ resource }) => resource)]),
+    resources: resourcesOf([...named, ...servicePermissions(call, tables).map(({ resource }) => resource)]),
     ...(result instanceof DynamoDbException ? { error: result } : { output: result }),
   };
 }

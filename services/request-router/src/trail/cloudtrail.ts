@@ -6,14 +6,14 @@ import { refusal, type Call, type Operations } from "@azimuth/iam/api/call.ts";
 import { tagList } from "@azimuth/iam/api/entities.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import { tagKey } from "@azimuth/iam/policy/question.ts";
-import { accountService, type AccountServiceDoors } from "../access/account-services.ts";
-import type { Companion } from "../companions/companion.ts";
+import { accountService, type AccountServiceDeps } from "../access/account-services.ts";
+import type { AwsService } from "../companions/companion.ts";
 import { jsonCall } from "../companions/json-call.ts";
 import { lookupEvents } from "./lookup-events.ts";
 import { readBasicSelector, readSelectors } from "./selectors.ts";
 import type { TrailWriter } from "./trail-writer.ts";
 
-export interface CloudTrailDoors extends AccountServiceDoors {
+export interface CloudTrailDeps extends AccountServiceDeps {
   readonly log: Logger;
   readonly trail: TrailWriter;
   readonly buckets: Buckets | undefined;
@@ -28,20 +28,20 @@ const trailsMax = 5;
 const tagsMax = 50;
 const managementOnly: Trail["selectors"] = { EventSelectors: [readBasicSelector(new Input({}))] };
 
-export function createCloudTrail(doors: CloudTrailDoors): Companion {
-  const trails = accountService(doors, "cloudtrail", trailOperations(doors));
+export function createCloudTrail(deps: CloudTrailDeps): AwsService {
+  const trails = accountService(deps, "cloudtrail", trailOperations(deps));
   return {
     ...trails,
     read: (request) => jsonCall(request, target) ?? jsonCall(request, `com.amazonaws.cloudtrail.v20131101.${target}`),
     answer(operation, input, sender) {
       if (operation !== "LookupEvents") return trails.answer(operation, input, sender);
-      doors.authorizer.require(sender!, { action: "cloudtrail:LookupEvents", resource: "*" });
-      return lookupEvents(doors.trail, new Input(input), doors.log);
+      deps.authorizer.require(sender!, { action: "cloudtrail:LookupEvents", resource: "*" });
+      return lookupEvents(deps.trail, new Input(input), deps.log);
     },
   };
 }
 
-function trailOperations({ region, accountId, buckets, trail: writer }: CloudTrailDoors): Operations {
+function trailOperations({ region, accountId, buckets, trail: writer }: CloudTrailDeps): Operations {
   const arnStart = `arn:aws:cloudtrail:${region}:${accountId}:trail/`;
   const named = (call: Call, member = "Name"): Trail => trailAt(call, call.input.text(member));
   const trailAt = (call: Call, nameOrArn: string): Trail => {

@@ -11,20 +11,20 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { Trail } from "@azimuth/iam/account/records.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
-import type { AccountKeeper } from "../access/account-keeper.ts";
+import type { AccountStore } from "../access/account-store.ts";
 import type { Sender } from "../access/sender.ts";
 import type { NamedCall } from "../companions/companion.ts";
 import type { HttpAnswer } from "../http-answer.ts";
-import { categoryOf, companionCall, tableCall } from "./answered-calls.ts";
+import { categoryOf, serviceCall, tableCall } from "./answered-calls.ts";
 import { LogFiles, logLimits } from "./log-files.ts";
 import { maySelectData, selects } from "./selectors.ts";
 import { trailRecord, type AnsweredCall, type Category } from "./trail-record.ts";
 
-export interface TrailDoors {
+export interface TrailDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly keeper: AccountKeeper;
+  readonly accountStore: AccountStore;
   readonly tables: ParseContext;
   readonly buckets: Buckets | undefined;
   readonly history?: ObjectStore | undefined;
@@ -39,7 +39,7 @@ const memoryBytesMax = 4 << 20;
 export class TrailWriter {
   /** Apart, so that many calls on items do not push management calls out. */
   readonly history: Readonly<Record<Category, LogFiles>>;
-  readonly #doors: TrailDoors;
+  readonly #deps: TrailDeps;
   readonly #filesByPlace = new Map<string, LogFiles>();
   readonly #problemByFiles = new WeakMap<LogFiles, string>();
   readonly #backoff = new Backoff();
@@ -49,10 +49,10 @@ export class TrailWriter {
   #flushed: Promise<void> = Promise.resolve();
   #isStopped = false;
 
-  constructor(doors: TrailDoors) {
-    this.#doors = doors;
-    const store = doors.history ?? createMemoryObjectStore();
-    const limits = doors.history === undefined ? { ...logLimits, bytes: memoryBytesMax } : logLimits;
+  constructor(deps: TrailDeps) {
+    this.#deps = deps;
+    const store = deps.history ?? createMemoryObjectStore();
+    const limits = deps.history === undefined ? { ...logLimits, bytes: memoryBytesMax } : logLimits;
     this.history = {
       Management: new LogFiles(store, "trail/management/", limits), Data: new LogFiles(store, "trail/data/", limits),
     };
@@ -60,19 +60,19 @@ export class TrailWriter {
 
   /** Whether a call may leave a record. */
   takes(operation: string): boolean {
-    return categoryOf(operation) === "Management" || this.#doors.keeper.copy.trails.some(maySelectData);
+    return categoryOf(operation) === "Management" || this.#deps.accountStore.copy.trails.some(maySelectData);
   }
 
   noteOfTables(sender: Sender, call: NamedCall, answer: HttpAnswer): void {
-    this.#note(sender, tableCall(call, answer, this.#doors.tables));
+    this.#note(sender, tableCall(call, answer, this.#deps.tables));
   }
 
   /** The console asks for explanations again and again, so of those only denials are noted. */
-  noteOfCompanion(sender: Sender, call: NamedCall, result: object): void {
+  noteOfService(sender: Sender, call: NamedCall, result: object): void {
     const isQuestion = call.operation === "ExplainAccess" || call.operation === "DescribeAccess";
     const isDenied = result instanceof DynamoDbException && result.type === "AccessDeniedException";
     if (!this.takes(call.operation) || (isQuestion && !isDenied)) return;
-    this.#note(sender, companionCall(call, result, this.#doors.tables, this.#doors.keeper.copy.account));
+    this.#note(sender, serviceCall(call, result, this.#deps.tables, this.#deps.accountStore.copy.account));
   }
 
   /** Why this router's last delivery to the trail's bucket failed. */
@@ -85,7 +85,7 @@ export class TrailWriter {
     return (this.#flushed = this.#flushed.then(async () => {
       this.#timer?.cancel();
       this.#timer = undefined;
-      const wanted = new Set(this.#doors.keeper.copy.trails.map((trail) => this.#filesOf(trail)));
+      const wanted = new Set(this.#deps.accountStore.copy.trails.map((trail) => this.#filesOf(trail)));
       const all = [...Object.values(this.history), ...this.#filesByPlace.values()];
       for (const [place, files] of this.#filesByPlace) if (!wanted.has(files)) this.#filesByPlace.delete(place);
       await Promise.all(all.map((files) => this.#flushOne(files)));
@@ -95,17 +95,17 @@ export class TrailWriter {
   stop(done: () => void): void {
     this.#isStopped = true;
     this.#timer?.cancel();
-    if (this.#doors.history === undefined && this.#filesByPlace.size === 0) return done();
+    if (this.#deps.history === undefined && this.#filesByPlace.size === 0) return done();
     void new Promise<void>((resolve) => {
-      const limit = this.#doors.clock.after(lastFlushMs, () => resolve());
+      const limit = this.#deps.clock.after(lastFlushMs, () => resolve());
       void this.flush().then(() => resolve(limit.cancel()));
     }).then(done);
   }
 
   #note(sender: Sender, call: AnsweredCall): void {
-    const { clock, keeper, random, tables: { region } } = this.#doors;
+    const { clock, accountStore, random, tables: { region } } = this.#deps;
     const record = trailRecord({ ...sender, now: clock.wallNow() }, call, { region, eventID: newUuid(random) });
-    const trails = keeper.copy.trails.filter((trail) => selects(trail, record));
+    const trails = accountStore.copy.trails.filter((trail) => selects(trail, record));
     if (trails.length === 0 && call.category === "Data") return;
     const text = JSON.stringify(record);
     for (const files of new Set([this.history[call.category], ...trails.map((trail) => this.#filesOf(trail))])) {
@@ -115,11 +115,11 @@ export class TrailWriter {
   }
 
   #flushSoon(afterMs = flushAfterMs): void {
-    if (!this.#isStopped) this.#timer ??= this.#doors.clock.after(afterMs, () => void this.flush());
+    if (!this.#isStopped) this.#timer ??= this.#deps.clock.after(afterMs, () => void this.flush());
   }
 
   async #flushOne(files: LogFiles): Promise<void> {
-    const { clock, log } = this.#doors;
+    const { clock, log } = this.#deps;
     if (files.lost > 0) log.warn("records of the trail were given up", { records: files.lost });
     files.lost = 0;
     try {
@@ -140,7 +140,7 @@ export class TrailWriter {
   }
 
   #filesOf({ bucket, prefix }: Trail): LogFiles | undefined {
-    const { buckets, tables: { region, accountId } } = this.#doors;
+    const { buckets, tables: { region, accountId } } = this.#deps;
     const folder = `${prefix === undefined ? "" : `${prefix}/`}AWSLogs/${accountId}/CloudTrail/${region}/`;
     const place = `${bucket}/${folder}`;
     const store = this.#filesByPlace.has(place) ? undefined : buckets?.open(bucket);

@@ -14,7 +14,7 @@ import type { RangeReadPlan } from "@azimuth/operations/plan.ts";
 import { queryOnRouter } from "@azimuth/operations/queries/query.ts";
 import { rangeReadOnNode, type PageCommand, type PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { scanOnRouter } from "@azimuth/operations/queries/scan.ts";
-import type { ExportWish } from "@azimuth/operations/transfers/export-job.ts";
+import type { ExportSpec } from "@azimuth/operations/transfers/export-job.ts";
 import { ionMarker, ionStruct } from "@azimuth/transfer/ion/write-ion.ts";
 import type { ExportedLine } from "./data-file.ts";
 
@@ -26,7 +26,7 @@ const anyName = "table";
 
 /** Throws the DynamoDbException for a filter that is none. */
 export function selectorOf(
-  { filter }: ExportWish, table: TableDefinition, parseContext: Omit<ParseContext, "findTable">,
+  { filter }: ExportSpec, table: TableDefinition, parseContext: Omit<ParseContext, "findTable">,
 ): Select {
   if (filter === undefined) return (items) => items.map(({ value }) => value);
   const operation = filter.KeyConditionExpression === undefined ? scanOnRouter : queryOnRouter;
@@ -43,7 +43,7 @@ export function selectorOf(
   };
 }
 
-export function lineOf(item: Uint8Array, format: ExportWish["format"]): ExportedLine {
+export function lineOf(item: Uint8Array, format: ExportSpec["format"]): ExportedLine {
   const text = format === "ION" ? `${ionMarker}{Item:${ionStruct(decodeItem(item))}}`
     : `{"Item":${encodedItemToJson(item)}}`;
   return { text, bytes: encodedItemSize(item) };
@@ -52,7 +52,7 @@ export function lineOf(item: Uint8Array, format: ExportWish["format"]): Exported
 /** Of an item that changed between two moments. Undefined: the filter wants neither what it was nor what it became. */
 export function changeLine(
   change: ItemChange, { wish, table, select }: {
-    readonly wish: ExportWish; readonly table: TableDefinition; readonly select: Select;
+    readonly wish: ExportSpec; readonly table: TableDefinition; readonly select: Select;
   },
 ): ExportedLine | undefined {
   const { key, before, after, time } = change;

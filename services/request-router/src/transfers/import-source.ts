@@ -3,7 +3,7 @@
 // leaves no half-filled table.
 import { readWhole, StoreProblem, type ObjectStore, type StoredObject } from "@azimuth/archive/object-store.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { ImportWish } from "@azimuth/operations/transfers/import-job.ts";
+import type { ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
 import { csvItems, surveyCsv, type CsvPlan } from "@azimuth/transfer/csv/read-csv.ts";
 import { decodeText } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
@@ -13,7 +13,7 @@ import { exportedJsonItems } from "@azimuth/transfer/json/read-json.ts";
 import { dataFileKeysIn, isExportBookkeeping } from "@azimuth/transfer/service-export.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 
-interface Reading extends Pick<ImportWish, "format" | "compression" | "delimiter" | "headers"> {
+interface Reading extends Pick<ImportSpec, "format" | "compression" | "delimiter" | "headers"> {
   readonly table: TableDefinition;
   /** Resolves when the router has served what has arrived meanwhile. */
   yieldTurn(): Promise<void>;

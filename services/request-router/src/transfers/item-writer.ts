@@ -12,7 +12,7 @@ import type { WritePlan } from "@azimuth/operations/plan.ts";
 import { failureOf, pause, promised } from "../outcomes.ts";
 import { newIdentity } from "../request-token.ts";
 
-export interface ItemWriterDoors {
+export interface ItemWriterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly dispatcher: Dispatcher;
@@ -30,15 +30,15 @@ const patienceMs = 600_000;
 const anyName = "table";
 
 export class ItemWriter {
-  readonly #doors: ItemWriterDoors;
+  readonly #deps: ItemWriterDeps;
   readonly #context: ParseContext;
   readonly #underWay = new Map<string, Promise<void>>();
   #failure: unknown;
 
-  constructor(doors: ItemWriterDoors, table: TableDefinition) {
-    this.#doors = doors;
+  constructor(deps: ItemWriterDeps, table: TableDefinition) {
+    this.#deps = deps;
     // To clients it is not there yet.
-    this.#context = { ...doors.parseContext, findTable: () => ({ ...table, status: "ACTIVE" }) };
+    this.#context = { ...deps.parseContext, findTable: () => ({ ...table, status: "ACTIVE" }) };
   }
 
   /** Resolves when there is room for the next. Throws the DynamoDbException for what is no item of this table. */
@@ -70,16 +70,16 @@ export class ItemWriter {
   }
 
   async #write(command: WriteCommand): Promise<void> {
-    const { clock, random, dispatcher } = this.#doors;
-    const patientUntil = clock.now() + patienceMs;
+    const { clock, random, dispatcher } = this.#deps;
+    const waitUntil = clock.now() + patienceMs;
     for (;;) {
-      this.#doors.check();
+      this.#deps.check();
       const result = await promised<DispatchResult>((done) => dispatcher.write(command, {
         trace: "import", deadline: clock.now() + deadlineMs, requestToken: newIdentity(random).token, firstAttempt: 0,
       }, done));
       // A put without a condition is refused only where there is too much to do.
       if (result.kind === "ok" && result.outcome.refused === undefined) return;
-      if (result.kind === "gone" || clock.now() > patientUntil) {
+      if (result.kind === "gone" || clock.now() > waitUntil) {
         throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "the table is throttled" } : result);
       }
       await pause(clock, pauseMs);

@@ -6,7 +6,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { abandonedMs, HeldJob, JobLost } from "./held-job.ts";
 import type { JobStore, StoredJob } from "./job-store.ts";
 
-export interface JobRunnerDoors {
+export interface JobRunnerDeps {
   /** Goes on while the process stands still. */
   readonly clock: Clock;
   readonly log: Logger;
@@ -21,23 +21,23 @@ export interface JobRunnerDoors {
 const lookMs = 4000;
 
 export class JobRunner {
-  readonly #doors: JobRunnerDoors;
+  readonly #deps: JobRunnerDeps;
   readonly #running = new Map<string, HeldJob>();
   /** When each job of others was first seen with its present beat. */
   readonly #seen = new Map<string, { readonly beat: number; readonly at: number }>();
   #looks: Timer | undefined;
   #isLooking = false;
 
-  constructor(doors: JobRunnerDoors) {
-    this.#doors = doors;
+  constructor(deps: JobRunnerDeps) {
+    this.#deps = deps;
   }
 
   get holder(): string {
-    return `${this.#doors.router}/${this.#doors.process}`;
+    return `${this.#deps.router}/${this.#deps.process}`;
   }
 
   start(): void {
-    this.#looks = this.#doors.clock.every(lookMs, () => void this.#look());
+    this.#looks = this.#deps.clock.every(lookMs, () => void this.#look());
   }
 
   /** Its jobs stay open, and others take them. */
@@ -48,11 +48,11 @@ export class JobRunner {
 
   /** The job was saved just now, held by this router. */
   carryOut(stored: StoredJob): void {
-    const { clock, log, store } = this.#doors;
+    const { clock, log, store } = this.#deps;
     const { id } = stored.job;
     const held = new HeldJob(clock, store, stored);
     this.#running.set(id, held);
-    void this.#doors.run(held, stored.kind).then(() => store.close(id)).catch((error: unknown) => {
+    void this.#deps.run(held, stored.kind).then(() => store.close(id)).catch((error: unknown) => {
       if (error instanceof JobLost) log.info(`another router goes on with an ${stored.kind}`, { id });
       // In both other cases the job stays open, and a router takes it again when its beat has stood still.
       else if (error instanceof DynamoDbException) {
@@ -68,18 +68,18 @@ export class JobRunner {
     if (this.#isLooking) return;
     this.#isLooking = true;
     try {
-      const open = await this.#doors.store.open();
+      const open = await this.#deps.store.open();
       for (const id of this.#seen.keys()) if (!open.includes(id)) this.#seen.delete(id);
       for (const id of open) if (!this.#running.has(id)) await this.#maybeTake(id);
     } catch (error) {
-      if (!(error instanceof DynamoDbException)) this.#doors.log.unexpected("transfer", error);
+      if (!(error instanceof DynamoDbException)) this.#deps.log.unexpected("transfer", error);
     } finally {
       this.#isLooking = false;
     }
   }
 
   async #maybeTake(id: string): Promise<void> {
-    const { clock, store, router, log } = this.#doors;
+    const { clock, store, router, log } = this.#deps;
     const stored = await store.find(id);
     if (stored === undefined) {
       // It is being begun, or was forgotten half-way: a job without a state has done nothing.
@@ -95,7 +95,7 @@ export class JobRunner {
   }
 
   #stoodStill(id: string, beat: number): boolean {
-    const now = this.#doors.clock.now();
+    const now = this.#deps.clock.now();
     const seen = this.#seen.get(id);
     if (seen?.beat !== beat) this.#seen.set(id, { beat, at: now });
     return seen?.beat === beat && now - seen.at >= abandonedMs;

@@ -9,7 +9,7 @@ import type { NewTable } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { failureOf, promised } from "../outcomes.ts";
 
-export interface NewTablesDoors {
+export interface NewTablesDeps {
   readonly clock: Clock;
   readonly controlClient: ControlClient;
   readonly follower: MapFollower;
@@ -24,10 +24,10 @@ const deadlineMs = 5000;
 const lookAgainMs = 50;
 
 export class NewTables {
-  readonly #doors: NewTablesDoors;
+  readonly #deps: NewTablesDeps;
 
-  constructor(doors: NewTablesDoors) {
-    this.#doors = doors;
+  constructor(deps: NewTablesDeps) {
+    this.#deps = deps;
   }
 
   /** The table, as soon as this router can write to it. Throws the refusal if there is another one of its name. */
@@ -38,7 +38,7 @@ export class NewTables {
       throw refused === undefined ? new DynamoDbException("ResourceNotFoundException", `${definition.name} was deleted`)
         : new DynamoDbException(refused.type, refused.message);
     }
-    const { clock, follower, refreshMap } = this.#doors;
+    const { clock, follower, refreshMap } = this.#deps;
     const deadline = clock.now() + deadlineMs;
     while (follower.table(table.tableId) === undefined) {
       if (clock.now() > deadline) throw failureOf({ kind: "unavailable", reason: "the map did not come in time" });
@@ -60,7 +60,7 @@ export class NewTables {
 
   async #ask(command: ControlCommand): Promise<Extract<ControlResult, { status: "ok" }>["outcome"]> {
     const options = { trace: "new-table", deadlineMs, repeatable: true };
-    const result = await promised<ControlResult>((done) => this.#doors.controlClient.send(command, options, done));
+    const result = await promised<ControlResult>((done) => this.#deps.controlClient.send(command, options, done));
     if (result.status === "ok") return result.outcome;
     throw failureOf({ kind: "unavailable", reason: result.reason });
   }

@@ -26,7 +26,7 @@ import { changeLine, lineOf, selectorOf, type Select } from "./export-lines.ts";
 import type { HeldJob } from "./held-job.ts";
 import { openBucket, transferFailure } from "./transfer-failure.ts";
 
-export interface ExportDoors {
+export interface ExportDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly controlClient: ControlClient;
@@ -39,11 +39,11 @@ export interface ExportDoors {
 const askMs = 5000;
 const lookAgainMs = 200;
 /** How long an archive may take to have the moment. */
-const archivePatienceMs = 600_000;
+const archiveWaitMs = 600_000;
 
 /** Has the table archived up to the moment of an export. Sent again until the outcome says that it is. */
 export async function archiveMoment(
-  { controlClient }: Pick<ExportDoors, "controlClient">, name: string, time: number | undefined,
+  { controlClient }: Pick<ExportDeps, "controlClient">, name: string, time: number | undefined,
 ): Promise<TableCommandOutcome> {
   const command = { operation: "ArchiveMoment", name, time, patienceMs: 1000 } as const;
   const result = await promised<ControlResult>((done) =>
@@ -52,28 +52,28 @@ export async function archiveMoment(
   throw failureOf({ kind: "unavailable", reason: result.reason });
 }
 
-export async function runExport(doors: ExportDoors, held: HeldJob<ExportJob>): Promise<void> {
+export async function runExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<void> {
   let ending: Partial<ExportState>;
   try {
-    ending = { status: "COMPLETED", manifest: await writeExport(doors, held) };
+    ending = { status: "COMPLETED", manifest: await writeExport(deps, held) };
   } catch (error) {
-    ending = { status: "FAILED", failure: transferFailure(error, doors.log, held.job.id) };
+    ending = { status: "FAILED", failure: transferFailure(error, deps.log, held.job.id) };
   }
   const { state, id } = held.job;
-  await held.save({ ...held.job, state: { ...state, ...ending, endedAt: doors.clock.wallNow() } });
-  doors.log.info("an export is over", { id, status: ending.status, items: sum(state.files, "items") });
+  await held.save({ ...held.job, state: { ...state, ...ending, endedAt: deps.clock.wallNow() } });
+  deps.log.info("an export is over", { id, status: ending.status, items: sum(state.files, "items") });
 }
 
 /** Returns the key of the summary. */
-async function writeExport(doors: ExportDoors, held: HeldJob<ExportJob>): Promise<string> {
+async function writeExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<string> {
   const { id, wish } = held.job;
-  const bucket = encrypting(openBucket(doors.buckets, wish.bucket), wish);
+  const bucket = encrypting(openBucket(deps.buckets, wish.bucket), wish);
   const folder: ExportFolder = { id, prefix: wish.prefix, isIncremental: wish.changes !== undefined };
   await bucket.put(exportKey(folder, "_started"), new Uint8Array(0));
-  const table = await untilArchived(doors, held);
-  if (doors.archive === undefined) throw new StoreProblem("Unavailable", "this router was started without --archive");
-  const select = selectorOf(wish, table, doors.parseContext);
-  const { ranges, lines } = await openLines(doors.archive, held.job, table, select);
+  const table = await untilArchived(deps, held);
+  if (deps.archive === undefined) throw new StoreProblem("Unavailable", "this router was started without --archive");
+  const select = selectorOf(wish, table, deps.parseContext);
+  const { ranges, lines } = await openLines(deps.archive, held.job, table, select);
   for (let number = held.job.state.files.length; number < ranges; number++) {
     const pages = checked(held, lines(number));
     const key = dataFileKey(folder, number, wish.format === "ION" ? "ion" : "json");
@@ -81,7 +81,7 @@ async function writeExport(doors: ExportDoors, held: HeldJob<ExportJob>): Promis
     const { state } = held.job;
     await held.save({ ...held.job, state: { ...state, files: [...state.files, file] } });
   }
-  return writeManifests(doors, held.job, bucket, folder);
+  return writeManifests(deps, held.job, bucket, folder);
 }
 
 /** Many S3 servers refuse encryption that they are not set up for, so it is asked for only if the client did. */
@@ -92,11 +92,11 @@ function encrypting(bucket: ObjectStore, wish: ExportJob["wish"]): ObjectStore {
 }
 
 async function untilArchived(
-  { clock, controlClient }: ExportDoors, held: HeldJob<ExportJob>,
+  { clock, controlClient }: ExportDeps, held: HeldJob<ExportJob>,
 ): Promise<TableDefinition> {
   const { wish, tableId, time } = held.job;
   const until = wish.changes === undefined ? time : time - 1;
-  for (const limit = clock.now() + archivePatienceMs; clock.now() < limit;) {
+  for (const limit = clock.now() + archiveWaitMs; clock.now() < limit;) {
     held.check();
     const { table, moment, refused } = await archiveMoment({ controlClient }, wish.table, until);
     if (refused !== undefined) throw new DynamoDbException(refused.type, refused.message);
@@ -141,7 +141,7 @@ async function* checked<Page>(held: HeldJob<ExportJob>, pages: AsyncIterable<Pag
 }
 
 async function writeManifests(
-  { clock, parseContext }: ExportDoors, job: ExportJob, bucket: ObjectStore, folder: ExportFolder,
+  { clock, parseContext }: ExportDeps, job: ExportJob, bucket: ObjectStore, folder: ExportFolder,
 ): Promise<string> {
   const { wish, state: { files } } = job;
   const put = async (name: string, text: string): Promise<void> => {

@@ -18,12 +18,12 @@ import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 import { isPassing, type HeldJob } from "./held-job.ts";
 import { ImportSource } from "./import-source.ts";
-import { ItemWriter, type ItemWriterDoors } from "./item-writer.ts";
+import { ItemWriter, type ItemWriterDeps } from "./item-writer.ts";
 import type { JobStore } from "./job-store.ts";
 import type { NewTables } from "./new-tables.ts";
 import { openBucket, TransferEnd, transferFailure } from "./transfer-failure.ts";
 
-export interface ImportDoors extends Omit<ItemWriterDoors, "check"> {
+export interface ImportDeps extends Omit<ItemWriterDeps, "check"> {
   readonly log: Logger;
   readonly buckets: Buckets;
   readonly store: JobStore;
@@ -41,22 +41,22 @@ const someFailed = {
     "Please check CloudWatch error logs for more details.",
 };
 
-export async function runImport(doors: ImportDoors, held: HeldJob<ImportJob>): Promise<void> {
+export async function runImport(deps: ImportDeps, held: HeldJob<ImportJob>): Promise<void> {
   if (held.job.state.ending === undefined) {
-    const run = new ImportRun(doors, held);
+    const run = new ImportRun(deps, held);
     let failure: TransferFailure | undefined;
     try {
       await run.run();
       if (run.state.errors > 0) failure = someFailed;
     } catch (error) {
-      failure = transferFailure(error, doors.log, held.job.id);
+      failure = transferFailure(error, deps.log, held.job.id);
     }
     await change(held, { ...run.state, ending: failure === undefined ? {} : { failure } });
   }
-  await end(doors, held);
+  await end(deps, held);
 }
 
-async function end({ tables, clock, log }: ImportDoors, held: HeldJob<ImportJob>): Promise<void> {
+async function end({ tables, clock, log }: ImportDeps, held: HeldJob<ImportJob>): Promise<void> {
   const { wish, state } = held.job;
   const { ending: { failure } = {}, ending: _ending, at: _at, ...rest } = state;
   const isUntouched = state.processedItems === 0 && failure !== undefined;
@@ -74,20 +74,20 @@ async function change(held: HeldJob<ImportJob>, state: Partial<ImportState>): Pr
 }
 
 class ImportRun {
-  readonly #doors: ImportDoors;
+  readonly #deps: ImportDeps;
   readonly #held: HeldJob<ImportJob>;
   /** With what is written, but not noted yet. */
   state: ImportState;
   #logging: Promise<void>[] = [];
 
-  constructor(doors: ImportDoors, held: HeldJob<ImportJob>) {
-    this.#doors = doors;
+  constructor(deps: ImportDeps, held: HeldJob<ImportJob>) {
+    this.#deps = deps;
     this.#held = held;
     this.state = held.job.state;
   }
 
   async run(): Promise<void> {
-    const { buckets, tables } = this.#doors;
+    const { buckets, tables } = this.#deps;
     const { wish } = this.#held.job;
     const bucket = openBucket(buckets, wish.bucket);
     const table = await tables.make(wish.definition, this.#held.job);
@@ -104,7 +104,7 @@ class ImportRun {
   }
 
   #yieldTurn(): Promise<void> {
-    return new Promise((resolve) => this.#doors.clock.defer(resolve));
+    return new Promise((resolve) => this.#deps.clock.defer(resolve));
   }
 
   async #survey(source: ImportSource, key: string): Promise<CsvPlan | undefined> {
@@ -115,7 +115,7 @@ class ImportRun {
   async #importObject(
     source: ImportSource, table: TableDefinition, key: string, plan: CsvPlan | undefined,
   ): Promise<void> {
-    const writer = new ItemWriter({ ...this.#doors, check: () => this.#held.check() }, table);
+    const writer = new ItemWriter({ ...this.#deps, check: () => this.#held.check() }, table);
     const resumed = this.state.at?.key === key ? this.state.at : undefined;
     const bytesBefore = resumed?.bytesBefore ?? this.state.processedBytes;
     const note = async (items: number): Promise<void> => {
@@ -169,7 +169,7 @@ class ImportRun {
   #logError({ key, ...where }: Place, problem: string): void {
     this.#count({ errors: 1 });
     const { job } = this.#held;
-    const { clock, store, parseContext } = this.#doors;
+    const { clock, store, parseContext } = this.#deps;
     if (this.state.errors > loggedErrorsMax) return;
     const message = JSON.stringify({
       itemS3Pointer: { bucket: job.wish.bucket, key, ...where }, importArn: importArn(job, parseContext),

@@ -8,19 +8,19 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
-import type { ExportJob, ExportWish } from "@azimuth/operations/transfers/export-job.ts";
-import type { ImportJob, ImportWish } from "@azimuth/operations/transfers/import-job.ts";
+import type { ExportJob, ExportSpec } from "@azimuth/operations/transfers/export-job.ts";
+import type { ImportJob, ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
 import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
-import { HiddenItems, type HiddenItemsDoors } from "../companions/hidden-items.ts";
+import { HiddenItems, type HiddenItemsDeps } from "../companions/hidden-items.ts";
 import type { HeldJob } from "./held-job.ts";
 import { JobRunner } from "./job-runner.ts";
 import { JobStore, type Job, type JobKind, type LogLine, type StoredJob } from "./job-store.ts";
-import { NewTables, type NewTablesDoors } from "./new-tables.ts";
+import { NewTables, type NewTablesDeps } from "./new-tables.ts";
 import { selectorOf } from "./export-lines.ts";
 import { archiveMoment, runExport } from "./run-export.ts";
 import { runImport } from "./run-import.ts";
 
-export interface TransfersDoors extends Omit<HiddenItemsDoors, "parseContext">, NewTablesDoors {
+export interface TransfersDeps extends Omit<HiddenItemsDeps, "parseContext">, NewTablesDeps {
   readonly region: string;
   readonly accountId: string;
   /** Unlike `clock`, it goes on while this process stands still. */
@@ -44,29 +44,29 @@ const tokenMs = 8 * 3_600_000;
 const idDigits = 14;
 
 export class Transfers {
-  readonly #doors: TransfersDoors & Pick<HiddenItemsDoors, "parseContext">;
+  readonly #deps: TransfersDeps & Pick<HiddenItemsDeps, "parseContext">;
   readonly #store: JobStore;
   readonly #tables: NewTables;
   readonly #runner: JobRunner;
 
-  constructor(given: TransfersDoors) {
+  constructor(given: TransfersDeps) {
     const { region, accountId } = given;
-    const doors = { ...given, random: given.random.split("transfers"), parseContext: { region, accountId } };
-    const table = new HiddenItems(doors, { name: "$transfers", timeToLive: "expires" });
+    const deps = { ...given, random: given.random.split("transfers"), parseContext: { region, accountId } };
+    const table = new HiddenItems(deps, { name: "$transfers", timeToLive: "expires" });
     const store = new JobStore(new ConsumersTable(table));
-    const tables = new NewTables(doors);
-    this.#doors = doors;
+    const tables = new NewTables(deps);
+    this.#deps = deps;
     this.#store = store;
     this.#tables = tables;
-    const ended = doors.metrics.counter("azimuth_transfers_total", "Ended exports and imports", ["kind", "status"]);
+    const ended = deps.metrics.counter("azimuth_transfers_total", "Ended exports and imports", ["kind", "status"]);
     this.#runner = new JobRunner({
-      clock: doors.steadyClock, log: doors.log, store, router: doors.router, process: toHex(doors.random.bytes(4)),
+      clock: deps.steadyClock, log: deps.log, store, router: deps.router, process: toHex(deps.random.bytes(4)),
       async run(held, kind) {
         const status = (): string => (held.job as ImportJob | ExportJob).state.status;
         // Its router died after it had saved the end, and before it took the job off the open ones.
         if (status() !== "IN_PROGRESS") return;
-        if (kind === "import") await runImport({ ...doors, store, tables }, held as HeldJob<ImportJob>);
-        else await runExport(doors, held as HeldJob<ExportJob>);
+        if (kind === "import") await runImport({ ...deps, store, tables }, held as HeldJob<ImportJob>);
+        else await runExport(deps, held as HeldJob<ExportJob>);
         ended.labels({ kind, status: status() }).increment();
       },
     });
@@ -109,7 +109,7 @@ export class Transfers {
     }
   }
 
-  async #beginImport(wish: ImportWish, digest: string): Promise<ImportJob> {
+  async #beginImport(wish: ImportSpec, digest: string): Promise<ImportJob> {
     const job = this.#newImport(wish);
     const begun = await this.#begin("import", job, { token: wish.clientToken, digest });
     if (begun.isOld) return begun.job as ImportJob;
@@ -126,13 +126,13 @@ export class Transfers {
     }
   }
 
-  async #beginExport(wish: ExportWish, digest: string): Promise<TransferOutcome> {
-    const { parseContext } = this.#doors;
+  async #beginExport(wish: ExportSpec, digest: string): Promise<TransferOutcome> {
+    const { parseContext } = this.#deps;
     const moment = wish.changes?.to ?? wish.time;
     const { table, moment: found, refused } = await this.#exportMoment(wish.table, moment);
     if (refused !== undefined) return { imports: [], exports: [], refused };
     if (wish.changes !== undefined) {
-      const { refused: tooEarly } = await archiveMoment(this.#doors, wish.table, wish.changes.from);
+      const { refused: tooEarly } = await archiveMoment(this.#deps, wish.table, wish.changes.from);
       if (tooEarly !== undefined) return { imports: [], exports: [], refused: tooEarly };
     }
     selectorOf(wish, table!, parseContext);
@@ -146,9 +146,9 @@ export class Transfers {
 
   /** A table whose recovery was enabled just now is archived for the first time: that takes a moment. */
   async #exportMoment(table: string, time: number | undefined): Promise<TableCommandOutcome> {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     for (const limit = clock.now() + firstArchiveMs; ;) {
-      const outcome = await archiveMoment(this.#doors, table, time);
+      const outcome = await archiveMoment(this.#deps, table, time);
       const mayComeUp = time === undefined && outcome.refused?.type === "InvalidExportTimeException";
       if (!mayComeUp || clock.now() > limit) return outcome;
     }
@@ -181,12 +181,12 @@ export class Transfers {
   }
 
   #newJob(): Job {
-    const { clock, random } = this.#doors;
+    const { clock, random } = this.#deps;
     const startedAt = clock.wallNow();
     return { id: `${String(startedAt).padStart(idDigits, "0")}-${toHex(random.bytes(4))}`, startedAt };
   }
 
-  #newImport(wish: ImportWish): ImportJob {
+  #newImport(wish: ImportSpec): ImportJob {
     return {
       ...this.#newJob(), wish,
       state: { status: "IN_PROGRESS", processedBytes: 0, processedItems: 0, importedItems: 0, errors: 0 },
@@ -194,6 +194,6 @@ export class Transfers {
   }
 
   #isForgotten({ state }: ImportJob | ExportJob): boolean {
-    return state.endedAt !== undefined && this.#doors.clock.wallNow() - state.endedAt > tokenMs;
+    return state.endedAt !== undefined && this.#deps.clock.wallNow() - state.endedAt > tokenMs;
   }
 }

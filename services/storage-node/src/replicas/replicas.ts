@@ -1,14 +1,14 @@
 // Manages the replicas of partitions on this node. The cluster map decides which exist (reconciler.ts), splits create
-// new ones before the map knows them (births.ts), and their group's log decides what is in them. This file opens them
-// after a restart, by the node's own list (replica-list.ts), and connects the parts.
+// new ones before the map knows them (pending-children.ts), and their group's log decides what is in them. This file
+// opens them after a restart, by the node's own list (replica-list.ts), and connects the parts.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { GroupLookup } from "@azimuth/cluster/map/replica-fate.ts";
 import type { PartitionDescriptor, RangeVersion } from "@azimuth/partition/descriptor.ts";
-import type { PartitionDoors } from "@azimuth/partition/doors.ts";
+import type { PartitionDeps } from "@azimuth/partition/deps.ts";
 import { Partition } from "@azimuth/partition/partition.ts";
 import type { Files } from "@azimuth/storage/files.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
-import { Births } from "./births.ts";
+import { PendingChildren } from "./pending-children.ts";
 import { HeldReplicas } from "./held-replicas.ts";
 import { LostReplicas } from "./lost-replicas.ts";
 import { Reconciler } from "./reconciler.ts";
@@ -27,49 +27,49 @@ export interface Replicas {
   checkInvariants(): void;
 }
 
-export interface ReplicasDoors extends Omit<PartitionDoors, "born" | "rangeReplaced"> {
+export interface ReplicasDeps extends Omit<PartitionDeps, "childCreated" | "rangeReplaced"> {
   readonly log: Logger;
   readonly files: Files;
   readonly logStore: LogStore;
   readonly node: () => number;
 }
 
-export function createReplicas(doors: ReplicasDoors): Replicas {
-  return new NodeReplicas(doors);
+export function createReplicas(deps: ReplicasDeps): Replicas {
+  return new NodeReplicas(deps);
 }
 
 class NodeReplicas implements Replicas {
-  readonly #doors: ReplicasDoors;
-  readonly #partitionDoors: PartitionDoors;
+  readonly #deps: ReplicasDeps;
+  readonly #partitionDeps: PartitionDeps;
   readonly #held = new HeldReplicas();
   readonly #list: ReplicaList;
   readonly #lost: LostReplicas;
   readonly #reconciler: Reconciler;
-  readonly #births: Births;
+  readonly #pendingChildren: PendingChildren;
 
-  constructor(doors: ReplicasDoors) {
+  constructor(deps: ReplicasDeps) {
     const held = this.#held;
-    const list = new ReplicaList(doors.files, doors.clock, held);
-    const shared = { ...doors, held, list };
+    const list = new ReplicaList(deps.files, deps.clock, held);
+    const shared = { ...deps, held, list };
     const open = (descriptor: PartitionDescriptor, range?: RangeVersion): Partition =>
-      new Partition(this.#partitionDoors, descriptor, range);
+      new Partition(this.#partitionDeps, descriptor, range);
     const lost = new LostReplicas({ ...shared, open, settled: (group) => this.#reconciler.settled(group) });
-    this.#doors = doors;
-    this.#partitionDoors = {
-      ...doors,
-      born: (birth, leads) => this.#births.begin(birth, leads),
+    this.#deps = deps;
+    this.#partitionDeps = {
+      ...deps,
+      childCreated: (pendingChild, leads) => this.#pendingChildren.begin(pendingChild, leads),
       rangeReplaced: () => this.#reconciler.again(),
     };
     this.#list = list;
     this.#lost = lost;
     this.#reconciler = new Reconciler({
-      ...shared, lost, open, abandonChildren: (parent, done) => this.#births.abandon(parent, done),
+      ...shared, lost, open, abandonChildren: (parent, done) => this.#pendingChildren.abandon(parent, done),
     });
-    this.#births = new Births({ ...shared, lost, start: this.#reconciler.start });
+    this.#pendingChildren = new PendingChildren({ ...shared, lost, start: this.#reconciler.start });
   }
 
   openRecovered(): void {
-    const { host, logStore } = this.#doors;
+    const { host, logStore } = this.#deps;
     for (const { replica, range, ...descriptor } of this.#list.readFile()) {
       const { partition } = descriptor;
       const recovered = logStore.group(partition);
@@ -81,11 +81,11 @@ class NodeReplicas implements Replicas {
       this.#list.put({ ...descriptor, replica: recovered.replica, range });
       // The process ended before it noted that the replica was there: should the log lose it now, it is missed.
       if (replica === undefined) this.#list.saveSoon();
-      const machine = new Partition(this.#partitionDoors, descriptor, range);
+      const machine = new Partition(this.#partitionDeps, descriptor, range);
       this.#held.partitions.set(partition, machine);
       host.openGroup({ group: partition, machine });
     }
-    this.#births.resume(() => this.#reconciler.ready());
+    this.#pendingChildren.resume(() => this.#reconciler.ready());
   }
 
   get(partition: number): Partition | undefined {
@@ -93,7 +93,7 @@ class NodeReplicas implements Replicas {
   }
 
   replicaOf(partition: number): number {
-    return this.#doors.logStore.group(partition)?.replica ?? 0;
+    return this.#deps.logStore.group(partition)?.replica ?? 0;
   }
 
   all(): Iterable<Partition> {

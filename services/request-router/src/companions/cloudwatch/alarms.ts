@@ -15,7 +15,7 @@ import { pageOf } from "./metric-data.ts";
 import type { MetricsSource } from "./points.ts";
 import { refusal } from "./refusals.ts";
 
-export interface AlarmDoors {
+export interface AlarmDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: MetricsSource;
@@ -52,36 +52,36 @@ const changeMsMax = 5000;
 const judgedAfterMs = 5000;
 
 export class Alarms {
-  readonly #doors: AlarmDoors;
+  readonly #deps: AlarmDeps;
 
-  constructor(doors: AlarmDoors) {
-    this.#doors = doors;
+  constructor(deps: AlarmDeps) {
+    this.#deps = deps;
   }
 
   /** To be called when a minute is over. */
   minuteClosed(): void {
-    if (this.#doors.table.table === undefined) return;
-    this.#doors.clock.after(judgedAfterMs, () => void this.judge().catch((error: unknown) => {
-      logJobFailure(this.#doors.log, error, { source: "alarms", warning: "alarms are not judged" });
+    if (this.#deps.table.table === undefined) return;
+    this.#deps.clock.after(judgedAfterMs, () => void this.judge().catch((error: unknown) => {
+      logJobFailure(this.#deps.log, error, { source: "alarms", warning: "alarms are not judged" });
     }));
   }
 
   /** Does nothing if another router has begun to judge them in this minute. */
   async judge(): Promise<void> {
-    const { clock, table } = this.#doors;
+    const { clock, table } = this.#deps;
     const now = clock.wallNow();
     const alarms = await this.#all();
     if (alarms.length === 0 || !await isFirst(table, judgingKey, minuteAt(now))) return;
     const spans = alarms.map(({ settings }) => spanOf(settings, now));
     const [first, last] = [Math.min(...spans.map(({ start }) => start)), Math.max(...spans.map(({ end }) => end))];
-    const minutes = await this.#doors.metrics.minutes(minuteAt(first), minuteAt(last - 1));
+    const minutes = await this.#deps.metrics.minutes(minuteAt(first), minuteAt(last - 1));
     const read: MetricsSource = {
       minutes: async (from, to) => new Map([...minutes].filter(([minute]) => minute >= from && minute <= to)),
     };
     for (const alarm of alarms) {
       const fields = { alarm: alarm.settings.name };
       const judgement = await judgeAlarm(read, alarm.settings, now).catch((error: unknown) =>
-        logJobFailure(this.#doors.log, error, { source: "alarms", warning: "an alarm is not evaluated", fields }));
+        logJobFailure(this.#deps.log, error, { source: "alarms", warning: "an alarm is not evaluated", fields }));
       if (judgement === undefined || judgement.value === alarm.state) continue;
       // It may have been set anew or deleted since it was read.
       await this.#replace(alarm, inState(alarm, judgement, now));
@@ -90,7 +90,7 @@ export class Alarms {
 
   async put(input: Members): Promise<object> {
     const settings = parseAlarm(input);
-    const now = this.#doors.clock.wallNow();
+    const now = this.#deps.clock.wallNow();
     // Expressions are checked as they will be used.
     await judgeAlarm({ minutes: async () => new Map() }, settings, now);
     await this.#change(settings.name, (before, count) => {
@@ -114,7 +114,7 @@ export class Alarms {
     const known = new Set((await this.#all()).map(({ settings }) => settings.name));
     const unknown = names.find((name) => !known.has(name));
     if (unknown !== undefined) throw refusal("ResourceNotFound", `Unknown alarm ${unknown}`, 404);
-    for (const name of names) await this.#doors.table.delete(alarmsKey, name);
+    for (const name of names) await this.#deps.table.delete(alarmsKey, name);
     return {};
   }
 
@@ -123,7 +123,7 @@ export class Alarms {
     const value = alarmStates.find((state) => state === textIn(input, "StateValue"));
     const reason = needed(textIn(input, "StateReason"), "StateReason");
     await this.#change(name, (alarm) =>
-      inState(existing(alarm, name), { value: needed(value, "StateValue"), reason }, this.#doors.clock.wallNow()));
+      inState(existing(alarm, name), { value: needed(value, "StateValue"), reason }, this.#deps.clock.wallNow()));
     return {};
   }
 
@@ -195,14 +195,14 @@ export class Alarms {
 
   /** In the order of their names. The first call makes the table. */
   async #all(): Promise<readonly Alarm[]> {
-    const { table } = this.#doors;
+    const { table } = this.#deps;
     if (table.table === undefined) await table.make();
     return (await table.read(alarmsKey)).map((item) => JSON.parse(textOf(item, "alarm")) as Alarm);
   }
 
   /** Runs `change` again if another request changed the alarm meanwhile. `count` is the number of all alarms. */
   async #change(name: string, change: (before: Alarm | undefined, count: number) => Alarm): Promise<void> {
-    const { clock } = this.#doors;
+    const { clock } = this.#deps;
     for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {
       const alarms = await this.#all();
       const before = alarms.find(({ settings }) => settings.name === name);
@@ -215,11 +215,11 @@ export class Alarms {
   #replace(before: Alarm | undefined, after: Alarm): Promise<boolean> {
     const condition = before === undefined ? { ConditionExpression: "attribute_not_exists(alarm)" }
       : { ConditionExpression: "alarm = :before", ExpressionAttributeValues: { ":before": written(before).alarm } };
-    return hasHeld(this.#doors.table.put(alarmsKey, after.settings.name, written(after), condition));
+    return hasHeld(this.#deps.table.put(alarmsKey, after.settings.name, written(after), condition));
   }
 
   #arnOf(name: string): string {
-    const { region, accountId } = this.#doors;
+    const { region, accountId } = this.#deps;
     return `arn:aws:cloudwatch:${region}:${accountId}:alarm:${name}`;
   }
 

@@ -2,26 +2,26 @@
 // they have on the service. Other services' metrics have no data, and a program's own cannot be put here.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import type { Companion } from "../companion.ts";
+import type { AwsService } from "../companion.ts";
 import type { Alarms } from "./alarms.ts";
 import { queryCall } from "../query-call.ts";
 import { tagsIn } from "./alarm-settings.ts";
 import { textsIn, type Members } from "./input.ts";
-import { describeInsightRules, getInsightRuleReport, type InsightDoors } from "./insight-rules.ts";
+import { describeInsightRules, getInsightRuleReport, type InsightDeps } from "./insight-rules.ts";
 import { getMetricData, getMetricStatistics, listMetrics } from "./metric-data.ts";
 import { cborCall, graniteJsonCall } from "./newer-calls.ts";
 import type { MetricsSource } from "./points.ts";
 
-export interface CloudWatchDoors {
+export interface CloudWatchDeps {
   readonly clock: Clock;
   readonly metrics: MetricsSource;
   readonly alarms: Alarms;
-  readonly insights: InsightDoors;
+  readonly insights: InsightDeps;
 }
 
 const api = { version: "2010-08-01", namespace: "http://monitoring.amazonaws.com/doc/2010-08-01/" };
 
-export function createCloudWatch({ clock, metrics, alarms, insights }: CloudWatchDoors): Companion {
+export function createCloudWatch({ clock, metrics, alarms, insights }: CloudWatchDeps): AwsService {
   const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
     ListMetrics: (input) => listMetrics(metrics, clock.wallNow(), input),
     GetMetricStatistics: (input) => getMetricStatistics(metrics, input),

@@ -9,7 +9,7 @@ import { insightRules, type InsightRule } from "@azimuth/operations/tables/contr
 import type { KeyUse, Recorder } from "../../record/recorder.ts";
 import { numberIn, textIn, timeIn, type Members } from "./input.ts";
 
-export interface InsightDoors {
+export interface InsightDeps {
   readonly follower: Pick<MapFollower, "map">;
   readonly syncMap?: SyncMap;
   readonly recorder: Pick<Recorder, "keyUses">;
@@ -23,24 +23,24 @@ interface Rule {
   readonly rule: InsightRule;
 }
 
-export async function describeInsightRules(doors: InsightDoors): Promise<object> {
+export async function describeInsightRules(deps: InsightDeps): Promise<object> {
   const schema = '{"Name":"CloudWatchLogRule","Version":1}';
   return {
-    InsightRules: (await rulesOf(doors)).map(({ rule }) =>
+    InsightRules: (await rulesOf(deps)).map(({ rule }) =>
       ({ Name: rule.name, State: "ENABLED", Schema: schema, Definition: "{}", ManagedRule: true })),
   };
 }
 
-export async function getInsightRuleReport(doors: InsightDoors, input: Members): Promise<object> {
+export async function getInsightRuleReport(deps: InsightDeps, input: Members): Promise<object> {
   const name = textIn(input, "RuleName");
-  const found = (await rulesOf(doors)).find(({ rule }) => rule.name === name);
+  const found = (await rulesOf(deps)).find(({ rule }) => rule.name === name);
   if (found === undefined) throw new DynamoDbException("ResourceNotFoundException", `There is no rule ${name}`, 404);
   const { table, rule } = found;
   const [from = 0, to = Infinity] = [timeIn(input, "StartTime"), timeIn(input, "EndTime")];
   const periodMs = Math.max(60, numberIn(input, "Period") ?? 60) * 1000;
   const most = Math.min(contributorsMax, numberIn(input, "MaxContributorCount") ?? contributorsUsual);
   const byKey = new Map<string, KeyUse[]>();
-  for (const use of doors.recorder.keyUses(table, rule.of)) {
+  for (const use of deps.recorder.keyUses(table, rule.of)) {
     if (use.at < from || use.at >= to || (rule.counts === "throttled" && !use.isThrottled)) continue;
     const uses = byKey.get(use.key);
     if (uses === undefined) byKey.set(use.key, [use]);
@@ -65,7 +65,7 @@ function pointsOf(uses: readonly KeyUse[], periodMs: number): readonly object[] 
     .map(([at, { length }]) => ({ Timestamp: new Date(at), ApproximateValue: length }));
 }
 
-async function rulesOf({ follower, syncMap }: InsightDoors): Promise<readonly Rule[]> {
+async function rulesOf({ follower, syncMap }: InsightDeps): Promise<readonly Rule[]> {
   await syncMap?.(optionalSyncMs);
   return follower.map().tables.flatMap((table) =>
     (table.insights ?? []).flatMap((insights) => insightRules(table, insights).map((rule) => ({ table, rule }))));

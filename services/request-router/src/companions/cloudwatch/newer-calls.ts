@@ -2,14 +2,14 @@
 // today's SDKs speak and which has the operation in its path.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { HttpAnswer } from "../../http-answer.ts";
-import type { CompanionCall, CompanionRequest } from "../companion.ts";
+import type { ServiceCall, ServiceRequest } from "../companion.ts";
 import { jsonCall } from "../json-call.ts";
 import { rpcCall } from "../rpc-call.ts";
 import { wordedFor } from "./refusals.ts";
 
 const target = "GraniteServiceVersion20100801";
 
-export function graniteJsonCall(request: CompanionRequest): CompanionCall | undefined {
+export function graniteJsonCall(request: ServiceRequest): ServiceCall | undefined {
   const call = jsonCall(request, target);
   return call && {
     ...call,
@@ -22,7 +22,7 @@ export function graniteJsonCall(request: CompanionRequest): CompanionCall | unde
   };
 }
 
-export function cborCall(request: CompanionRequest): CompanionCall | undefined {
+export function cborCall(request: ServiceRequest): ServiceCall | undefined {
   const call = rpcCall(request, target);
   return call && {
     ...call,

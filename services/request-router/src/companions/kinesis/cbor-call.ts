@@ -1,14 +1,14 @@
 // The protocol that the SDKs for Java speak with Kinesis: CBOR, with the operation in X-Amz-Target as in JSON, and with
 // times in milliseconds.
 import type { HttpAnswer } from "../../http-answer.ts";
-import type { CompanionCall, CompanionRequest } from "../companion.ts";
+import type { ServiceCall, ServiceRequest } from "../companion.ts";
 import { jsonCall } from "../json-call.ts";
 import { decodeCbor, encodeCbor } from "../wire-values.ts";
 
 const contentType = "application/x-amz-cbor-1.1";
 
 /** Undefined when the request is for another service, or in another protocol. */
-export function cborCall(request: CompanionRequest, prefix: string): CompanionCall | undefined {
+export function cborCall(request: ServiceRequest, prefix: string): ServiceCall | undefined {
   if (request.headers["content-type"] !== contentType) return undefined;
   const call = jsonCall({ ...request, body: Buffer.alloc(0) }, prefix);
   const answer = async (status: number, output: object): Promise<HttpAnswer> =>

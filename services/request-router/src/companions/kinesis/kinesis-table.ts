@@ -14,7 +14,7 @@ import { partitionPrefix, positionOf, sortKeyBytes } from "@azimuth/operations/r
 import { throwIfRefused } from "@azimuth/operations/request/reply-text.ts";
 import { decodeBatch, encodeBatch, type RecordBatch } from "@azimuth/streams/kinesis/record-batch.ts";
 import { hasHeld } from "@azimuth/consumers/kept-items.ts";
-import { HiddenItems, type HiddenItemsDoors } from "../hidden-items.ts";
+import { HiddenItems, type HiddenItemsDeps } from "../hidden-items.ts";
 
 /** A batch and its number in the shard. */
 export interface NumberedBatch extends RecordBatch {
@@ -31,8 +31,8 @@ export interface BatchRange {
 const numberDigits = 12;
 
 export class KinesisTable extends HiddenItems {
-  constructor(doors: HiddenItemsDoors) {
-    super(doors, { name: "$kinesis" });
+  constructor(deps: HiddenItemsDeps) {
+    super(deps, { name: "$kinesis" });
   }
 
   /** False when the shard has a batch of this number already. */

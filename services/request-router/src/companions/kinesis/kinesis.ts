@@ -2,7 +2,7 @@
 // write its streams here. Reads and writes are not limited in their number. What the cluster cannot do, such as pushing
 // records to registered consumers, is refused as for an account that may not do it.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import type { Companion } from "../companion.ts";
+import type { AwsService } from "../companion.ts";
 import { jsonCall } from "../json-call.ts";
 import { rpcCall } from "../rpc-call.ts";
 import { cborCall } from "./cbor-call.ts";
@@ -29,7 +29,7 @@ const forbidden: ReadonlySet<string> = new Set([
   "UpdateStreamRecordDistributionStrategy", "UpdateStreamWarmThroughput",
 ]);
 
-export function createKinesis(service: KinesisService): Companion {
+export function createKinesis(service: KinesisService): AwsService {
   return {
     signedFor: "kinesis",
     read: (request) => cborCall(request, target) ?? jsonCall(request, target) ?? rpcCall(request, target),

@@ -2,27 +2,27 @@
 // ones are removed each minute.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { MinuteSeries } from "../../metrics/minute-series.ts";
-import type { HiddenItemsDoors } from "../hidden-items.ts";
+import type { HiddenItemsDeps } from "../hidden-items.ts";
 import { KinesisTable } from "./kinesis-table.ts";
 import type { KinesisService } from "./service.ts";
 import { ShardWriters } from "./shard-writers.ts";
 import { StreamCatalog } from "./stream-catalog.ts";
 import { Sweeper } from "./sweeper.ts";
 
-export interface KinesisDoors extends Omit<HiddenItemsDoors, "parseContext"> {
+export interface KinesisDeps extends Omit<HiddenItemsDeps, "parseContext"> {
   readonly log: Logger;
   readonly series: Pick<MinuteSeries, "onClose">;
   readonly region: string;
   readonly accountId: string;
 }
 
-export function openKinesis(doors: KinesisDoors): KinesisService {
-  const { clock, log, region, accountId } = doors;
-  const random = doors.random.split("kinesis");
-  const table = new KinesisTable({ ...doors, random, parseContext: { region, accountId } });
+export function openKinesis(deps: KinesisDeps): KinesisService {
+  const { clock, log, region, accountId } = deps;
+  const random = deps.random.split("kinesis");
+  const table = new KinesisTable({ ...deps, random, parseContext: { region, accountId } });
   const streams = new StreamCatalog(table, accountId);
   const writers = new ShardWriters({ clock, store: table, streams });
   const sweeper = new Sweeper({ clock, log, table, streams, writers });
-  doors.series.onClose(() => sweeper.minuteClosed());
+  deps.series.onClose(() => sweeper.minuteClosed());
   return { clock, random, region, accountId, streams, batches: table, writers };
 }

@@ -18,7 +18,7 @@ export type PutResult =
   /** It is not known whether the record was kept. */
   | { readonly error: unknown };
 
-export interface ShardWritersDoors {
+export interface ShardWritersDeps {
   readonly clock: Clock;
   readonly store: BatchStore;
   readonly streams: StreamCatalog;
@@ -30,18 +30,18 @@ export function batchesKey({ id }: Pick<KinesisStream, "id">, shard: number): st
 }
 
 export class ShardWriters {
-  readonly #doors: ShardWritersDoors;
+  readonly #deps: ShardWritersDeps;
   readonly #writers = new Map<string, ShardWriter>();
 
-  constructor(doors: ShardWritersDoors) {
-    this.#doors = doors;
+  constructor(deps: ShardWritersDeps) {
+    this.#deps = deps;
   }
 
   /** Results in the order of the records, which each shard keeps in their order. Throws when there is no stream. */
   async put(name: string, records: readonly NewRecord[]): Promise<readonly PutResult[]> {
     const results: PutResult[] = [];
     let rest = records.map((record, position) => ({ record, position }));
-    for (let stream = await this.#doors.streams.find(name); ; stream = await this.finish(name)) {
+    for (let stream = await this.#deps.streams.find(name); ; stream = await this.finish(name)) {
       const tried = rest.map(async (each) => {
         const shard = shardFor(stream, each.record.hashKey ?? hashKeyOf(each.record.partitionKey));
         const appended: Appended | { readonly error: unknown } =
@@ -58,7 +58,7 @@ export class ShardWriters {
 
   /** Carries out a change of shards that has begun; the stream as it is then. */
   async finish(name: string): Promise<KinesisStream> {
-    const { streams, clock } = this.#doors;
+    const { streams, clock } = this.#deps;
     const begun = await streams.find(name);
     if (begun.status !== "UPDATING") return begun;
     const ends = new Map<number, number>();
@@ -80,7 +80,7 @@ export class ShardWriters {
   #writerOf(stream: KinesisStream, shard: number): ShardWriter {
     const key = batchesKey(stream, shard);
     let writer = this.#writers.get(key);
-    if (writer === undefined) this.#writers.set(key, (writer = new ShardWriter(this.#doors, key)));
+    if (writer === undefined) this.#writers.set(key, (writer = new ShardWriter(this.#deps, key)));
     return writer;
   }
 }

@@ -11,7 +11,7 @@ import type { KinesisTable, NumberedBatch } from "./kinesis-table.ts";
 import { batchesKey, type ShardWriters } from "./shard-writers.ts";
 import type { DeletedStream, StreamCatalog } from "./stream-catalog.ts";
 
-export interface SweeperDoors {
+export interface SweeperDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly table: Pick<KinesisTable, "table" | "put" | "batches" | "removeBatch">;
@@ -26,16 +26,16 @@ const deletedAreSweptForMs = 10 * minuteMs;
 const chunk = { batchesMax: 100, bytesMax: 4 << 20 };
 
 export class Sweeper {
-  readonly #doors: SweeperDoors;
+  readonly #deps: SweeperDeps;
   #isSweeping = false;
 
-  constructor(doors: SweeperDoors) {
-    this.#doors = doors;
+  constructor(deps: SweeperDeps) {
+    this.#deps = deps;
   }
 
   /** To be called when a minute is over. */
   minuteClosed(): void {
-    const { table, log, writers } = this.#doors;
+    const { table, log, writers } = this.#deps;
     writers.forgetIdle();
     if (table.table === undefined || this.#isSweeping) return;
     this.#isSweeping = true;
@@ -46,7 +46,7 @@ export class Sweeper {
 
   /** Does nothing if another router has begun to in this minute. */
   async sweep(): Promise<void> {
-    const { clock, table, streams, writers } = this.#doors;
+    const { clock, table, streams, writers } = this.#deps;
     const now = clock.wallNow();
     if (!await isFirst(table, "sweeping", Math.floor(now / minuteMs))) return;
     for (const stream of await streams.all()) {
@@ -65,18 +65,18 @@ export class Sweeper {
         isWhole || (arrivedAt <= since && !isLast));
     }
     if (shards.length === stream.shards.length) return;
-    await this.#doors.streams.change(stream.name, (present) =>
+    await this.#deps.streams.change(stream.name, (present) =>
       (present.id === stream.id ? withoutOldShards(present, now) : present));
   }
 
   async #sweepDeleted(deleted: DeletedStream, now: number): Promise<void> {
     for (const shard of deleted.shards) await this.#remove(batchesKey(deleted, shard), () => true);
-    if (now - deleted.deletedAt > deletedAreSweptForMs) await this.#doors.streams.forget(deleted);
+    if (now - deleted.deletedAt > deletedAreSweptForMs) await this.#deps.streams.forget(deleted);
   }
 
   /** From the first batch on, as long as `isOld`. */
   async #remove(shard: string, isOld: (batch: NumberedBatch, isLast: boolean) => boolean): Promise<void> {
-    const { table } = this.#doors;
+    const { table } = this.#deps;
     for (let from = 0; ;) {
       const batches = await table.batches(shard, { from, ...chunk });
       for (const [place, batch] of batches.entries()) {

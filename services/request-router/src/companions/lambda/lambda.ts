@@ -13,11 +13,11 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { nothingYet, type FunctionMappings } from "../../consumers/function-mappings.ts";
 import type { StreamReaders } from "../../consumers/stream-readers.ts";
-import type { Companion } from "../companion.ts";
+import type { AwsService } from "../companion.ts";
 import { changeTags, readTagKeys, readTags, type TagChange, type TagError } from "../resource-tags.ts";
 import { restCall } from "./rest-call.ts";
 
-export interface LambdaDoors {
+export interface LambdaDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly readers: StreamReaders;
@@ -31,8 +31,8 @@ const changeMsMax = 5000;
 const tagError: TagError = (message) => invalidValue(message);
 const streamForm = /^arn:aws[a-z-]*:dynamodb:[a-z0-9-]*:\d*:table\/[^/]+\/stream\/.+$/;
 
-export function createLambda(doors: LambdaDoors): Companion {
-  const service = new Lambda(doors);
+export function createLambda(deps: LambdaDeps): AwsService {
+  const service = new Lambda(deps);
   const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
     CreateEventSourceMapping: (input) => service.create(input),
     GetEventSourceMapping: (input) => service.get(input),
@@ -56,14 +56,14 @@ export function createLambda(doors: LambdaDoors): Companion {
 }
 
 class Lambda {
-  readonly #doors: LambdaDoors;
+  readonly #deps: LambdaDeps;
 
-  constructor(doors: LambdaDoors) {
-    this.#doors = doors;
+  constructor(deps: LambdaDeps) {
+    this.#deps = deps;
   }
 
   async create(input: Members): Promise<object> {
-    const { clock, random, readers, mappings } = this.#doors;
+    const { clock, random, readers, mappings } = this.#deps;
     const settings = readSettings(input);
     const streamArn = input["EventSourceArn"];
     if (typeof streamArn !== "string" || !streamForm.test(streamArn)) throw invalidValue("Unrecognized event source.");
@@ -72,7 +72,7 @@ class Lambda {
     const tags = readTags(input["Tags"], tagError);
     this.#checkDestination(settings);
     // The stream may have been created through another router a moment ago.
-    await this.#doors.syncMap(optionalSyncMs);
+    await this.#deps.syncMap(optionalSyncMs);
     if (await readers.streamOf(streamArn).shards() === undefined) throw invalidValue(`Stream not found: ${streamArn}`);
     const mapping: Mapping = {
       ...defaults, ...settings, ...called, uuid: newUuid(random), streamArn, startsAt, tags, changedAt: clock.wallNow(),
@@ -111,19 +111,19 @@ class Lambda {
     const { before, mapping } = await this.#change(input, async (stored) => {
       this.#checkDestination(settings);
       const called = (input["FunctionName"] ?? undefined) === undefined ? undefined : this.#functionIn(input);
-      const changed = { ...stored, ...settings, ...called, changedAt: this.#doors.clock.wallNow() };
+      const changed = { ...stored, ...settings, ...called, changedAt: this.#deps.clock.wallNow() };
       if (called !== undefined) await this.#checkUnique(changed);
       return changed;
     });
     const state = mapping.isEnabled ? before.isEnabled ? "Updating" : "Enabling"
       : before.isEnabled ? "Disabling" : "Disabled";
-    return this.#described(mapping, state, (await this.#doors.mappings.progressOf(mapping)).result);
+    return this.#described(mapping, state, (await this.#deps.mappings.progressOf(mapping)).result);
   }
 
   async delete(input: Members): Promise<object> {
     const mapping = await this.find(input);
-    const { result } = await this.#doors.mappings.progressOf(mapping);
-    await this.#doors.mappings.delete(mapping);
+    const { result } = await this.#deps.mappings.progressOf(mapping);
+    await this.#deps.mappings.delete(mapping);
     return this.#described(mapping, "Deleting", result);
   }
 
@@ -134,7 +134,7 @@ class Lambda {
 
   /** The operations on tags name a mapping by its ARN, the others by its UUID. */
   async find({ UUID: uuid, Resource: arn }: Members): Promise<Mapping> {
-    const { place } = this.#doors.mappings;
+    const { place } = this.#deps.mappings;
     const mapping = (await this.#all()).find((each) =>
       uuid === undefined ? mappingArn(each, place) === arn : each.uuid === uuid);
     if (mapping !== undefined) return mapping;
@@ -142,7 +142,7 @@ class Lambda {
   }
 
   async #all(): Promise<readonly Mapping[]> {
-    const { readers, mappings, syncMap } = this.#doors;
+    const { readers, mappings, syncMap } = this.#deps;
     // Another router may just have created the table for the cluster's first mapping.
     if (!readers.table.isThere) await syncMap(optionalSyncMs);
     return mappings.all();
@@ -150,7 +150,7 @@ class Lambda {
 
   /** Runs `change` again if another request changed the mapping meanwhile. */
   async #change(input: Members, change: (stored: Mapping) => Promise<Mapping>) {
-    const { clock, mappings } = this.#doors;
+    const { clock, mappings } = this.#deps;
     for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {
       const before = await this.find(input);
       const mapping = await change(before);
@@ -169,13 +169,13 @@ class Lambda {
   }
 
   async #describe(mapping: Mapping): Promise<object> {
-    const { result, ageMs } = await this.#doors.mappings.progressOf(mapping);
+    const { result, ageMs } = await this.#deps.mappings.progressOf(mapping);
     // Lambda has no such member, and SDKs pass it over. The console shows it.
     return { ...this.#described(mapping, mapping.isEnabled ? "Enabled" : "Disabled", result), IteratorAge: ageMs };
   }
 
   #described(mapping: Mapping, state: string, result: string): object {
-    return describeMapping(mapping, state, result, this.#doors.mappings.place);
+    return describeMapping(mapping, state, result, this.#deps.mappings.place);
   }
 
   #functionIn({ FunctionName: given }: Members): NamedFunction {
@@ -184,13 +184,13 @@ class Lambda {
     constraints.length(given, "functionName", 1, 256);
     constraints.throwIfAny();
     const named = functionIn(given as string);
-    if (named !== undefined && this.#doors.mappings.functions.functions.includes(named.functionName)) return named;
+    if (named !== undefined && this.#deps.mappings.functions.functions.includes(named.functionName)) return named;
     throw invalidValue("Function does not exist (functions are named when the cluster starts: "
       + "--function NAME=FILE_OR_URL)");
   }
 
   #checkDestination({ onFailure = "" }: Partial<Mapping>): void {
-    if (onFailure === "" || this.#doors.mappings.functions.destinations.includes(destinationName(onFailure))) return;
+    if (onFailure === "" || this.#deps.mappings.functions.destinations.includes(destinationName(onFailure))) return;
     throw invalidValue(`The destination ${onFailure} does not exist (destinations are named when the cluster starts: `
       + "--destination NAME=FILE_OR_URL)");
   }

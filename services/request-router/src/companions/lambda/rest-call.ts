@@ -2,7 +2,7 @@
 // the query and the body, and errors name their type in a header.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { HttpAnswer } from "../../http-answer.ts";
-import type { CompanionCall, CompanionRequest } from "../companion.ts";
+import type { ServiceCall, ServiceRequest } from "../companion.ts";
 import { decodeJson } from "../wire-values.ts";
 import { isLambdaPath } from "./lambda-path.ts";
 
@@ -14,7 +14,7 @@ const tagOperations: Readonly<Record<string, string>> = {
 };
 
 /** Undefined: the request is for another API. */
-export function restCall({ method, path, query, body }: CompanionRequest): CompanionCall | undefined {
+export function restCall({ method, path, query, body }: ServiceRequest): ServiceCall | undefined {
   if (!isLambdaPath(path)) return undefined;
   const [mappings, uuid] = mappingsPath.exec(path) ?? [];
   const arn = tagsPath.exec(path)?.[1];

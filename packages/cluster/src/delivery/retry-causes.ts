@@ -1,0 +1,45 @@
+// Explains why no process could carry out a command, for the client's error message and the log: how the last attempt
+// at each process ended, and which other processes are out of reach. Those are not asked while others answer,
+// although they may be the reason why the others cannot help.
+import type { RequestResult } from "@azimuth/rpc/requests.ts";
+
+const noAnswer = "no answer from";
+const noConnection = "no connection to";
+
+export class RetryCauses {
+  readonly #outOfReach: () => readonly string[];
+  readonly #whatByName = new Map<string, string>();
+
+  /** `outOfReach`: names of all nodes that do not answer at present. */
+  constructor(outOfReach: () => readonly string[] = () => []) {
+    this.#outOfReach = outOfReach;
+  }
+
+  /** `what` is followed by the name: "no answer from", "no leader known to". */
+  note(name: string, what: string): void {
+    this.#whatByName.set(name, what);
+  }
+
+  noteSilence(name: string, { kind }: Exclude<RequestResult, { kind: "response" }>): void {
+    this.note(name, kind === "timeout" ? noAnswer : noConnection);
+  }
+
+  /** "no connection to node-1; no leader known to node-2 and node-3": first who says nothing. */
+  toString(): string {
+    const namesByWhat = new Map<string, string[]>([[noConnection, []], [noAnswer, []]]);
+    const silent = this.#outOfReach().filter((name) => this.#whatByName.get(name) !== noConnection);
+    for (const [name, what] of new Map([...this.#whatByName, ...silent.map((name) => [name, noAnswer] as const)])) {
+      const names = namesByWhat.get(what);
+      if (names === undefined) namesByWhat.set(what, [name]);
+      else names.push(name);
+    }
+    const told = [...namesByWhat].filter(([, names]) => names.length > 0);
+    if (told.length === 0) return "no time was left to ask anyone";
+    return told.map(([what, names]) => `${what} ${listed(names.sort())}`).join("; ");
+  }
+}
+
+/** "node-1, node-2 and node-3" */
+export function listed(names: readonly string[]): string {
+  return names.length === 1 ? (names[0] as string) : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+}

@@ -1,0 +1,66 @@
+// Decides what an operator wishes for a node: that it is drained, used again, or removed for good. The wish is refused
+// with a sentence when it cannot work. That is decided here, on the newest state, and not where the wish was made:
+// two drains at the same time must not empty both nodes of a zone.
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import type { NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
+import { putNode } from "../state/control-records.ts";
+import type { ControlState } from "../state/control-state.ts";
+import { refused, type ControlDecision, type DecisionContext } from "./decision.ts";
+
+export function decideNodeAction(
+  state: ControlState, { name, wish }: NodeActionCommand, { options }: DecisionContext,
+): ControlDecision {
+  const node = state.nodeByName(name);
+  if (node === undefined) return refused("NodeNotFound", `There is no node ${name}.`);
+  if (wish === "remove") return remove(state, node);
+  if (wish === "use") return node.state === "draining" ? become(node, "up") : unchanged(node);
+  if (node.state === "draining") return unchanged(node);
+  const blocker = findBlocker(state, node, options.replicas);
+  return blocker === undefined ? become(node, "draining") : refused("NodeNeeded", blocker);
+}
+
+function become(node: NodeRecord, state: "up" | "draining"): ControlDecision {
+  const changed = { ...node, state };
+  return { effects: [putNode(changed)], outcome: { node: changed } };
+}
+
+function unchanged(node: NodeRecord): ControlDecision {
+  return { effects: [], outcome: { node, ignored: true } };
+}
+
+/** Why the copies on the node could go nowhere; undefined when they can. */
+function findBlocker(state: ControlState, node: NodeRecord, replicas: number): string | undefined {
+  if (copiesOn(state, node.number) === 0) return undefined;
+  const members = [...state.nodes.values()].filter(({ retired }) => retired !== true);
+  const others = members.filter((other) => other.number !== node.number && other.state === "up");
+  if (others.some(({ zone }) => zone === node.zone)) return undefined;
+  const zonesOf = (nodes: readonly NodeRecord[]): number => new Set(nodes.map(({ zone }) => zone)).size;
+  // Two copies may share a zone only where there are fewer zones than copies (placer.ts).
+  if (zonesOf(members) >= replicas) {
+    if (zonesOf(others) >= replicas) return undefined;
+    return `${node.name} is the only node of zone ${node.zone} that can hold copies: the zone needs 2 such nodes `
+      + "before one can be drained.";
+  }
+  if (others.length >= replicas) return undefined;
+  return `The copies on ${node.name} have nowhere to go: the cluster needs ${replicas} other nodes, and has `
+    + `${others.length} that can take some.`;
+}
+
+/** The record goes at once: a node that is only marked would be taken back when its process starts again. */
+function remove(state: ControlState, node: NodeRecord): ControlDecision {
+  const copies = copiesOn(state, node.number);
+  if (copies > 0) {
+    const what = copies === 1 ? "a copy of one partition" : `copies of ${copies} partitions`;
+    return refused("NodeNeeded", `${node.name} still holds ${what}: drain it first.`);
+  }
+  // It could get copies at any moment.
+  if (node.state === "up") return refused("NodeNeeded", `${node.name} is in use: drain it first.`);
+  return { effects: [{ kind: "delete", record: "node", id: String(node.number) }], outcome: { node } };
+}
+
+/** Those that it holds or is to hold, of the control plane, too. */
+function copiesOn(state: ControlState, node: number): number {
+  return state.groups().filter(({ voters, learners }) =>
+    [...voters, ...learners].some((replica) => nodeOfReplica(replica) === node)).length;
+}

@@ -1,0 +1,106 @@
+// Lets commands wait for a table that is about to change its state. A new table is ready in a fifth of a second. But
+// the waiters of the AWS SDKs that look at once and find it CREATING look again only after twenty seconds. So a
+// command says how long it may wait, and is decided as soon as the table is ready, or when that time is over.
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
+import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import type { ControlState } from "./state/control-state.ts";
+
+/**
+ * No command waits longer, whatever time it names, because its sender repeats it after some time without an answer.
+ */
+export const waitTimeoutMsMax = 1000;
+
+/** A shorter rest of a wait may be lost in the clock's rounding, and would then begin again and again. */
+const worthWaitingMs = 1;
+
+export interface WaitingCommand {
+  readonly command: ControlCommand;
+  /** By Clock.now. */
+  readonly waitUntil: number;
+}
+
+export function waitTimeoutOf(command: ControlCommand): number {
+  const patienceMs = "patienceMs" in command ? command.patienceMs ?? 0 : 0;
+  return Math.min(patienceMs, waitTimeoutMsMax);
+}
+
+/** Whether a little later the answer will likely be another one than `answerNow`. */
+function isUntimely(state: ControlState, command: ControlCommand, answerNow: () => ControlOutcome): boolean {
+  switch (command.operation) {
+    case "DescribeTable":
+      return isOnItsWay(state.tableByName(command.name));
+    case "DescribeRecovery":
+    case "ArchiveMoment":
+    case "RestoreTable": {
+      // A table's first archive is made in a moment.
+      const source = command.operation !== "RestoreTable" ? { table: command.name } : command.source;
+      const { recovery } = ("table" in source ? state.tableByName(source.table) : undefined) ?? {};
+      return recovery !== undefined && recovery.from === undefined;
+    }
+    case "DescribeBackup":
+      return state.backups.get(command.id)?.status === "CREATING";
+    case "CreateTable":
+      return state.tableByName(command.definition.name)?.status === "DELETING";
+    case "DeleteTable":
+    case "UpdateTable":
+    case "UpdateTimeToLive": {
+      const table = state.tableByName(command.name);
+      // The service takes minutes to add an index, and clients must be ready for its refusals meanwhile.
+      const concernsIndexes = command.operation === "DeleteTable" || "indexUpdate" in command;
+      if (concernsIndexes && addedIndex(table) !== undefined) return false;
+      const mayChange = table?.status !== "DELETING" && isOnItsWay(table);
+      return mayChange && answerNow().refused?.type === "ResourceInUseException";
+    }
+    default:
+      return false;
+  }
+}
+
+function isOnItsWay(table: TableDefinition | undefined): boolean {
+  if (table === undefined || table.filling !== undefined || addedIndex(table)?.vector !== undefined) return false;
+  const { status, indexes = [] } = table;
+  return status !== "ACTIVE" || indexes.some((index) => index.kind === "global" && index.status !== "ACTIVE");
+}
+
+/** The index that is being added to a live table. */
+function addedIndex(table: TableDefinition | undefined): IndexDefinition | undefined {
+  const isLive = table?.status === "ACTIVE" || table?.status === "UPDATING";
+  return isLive ? table.indexes?.find(({ status }) => status === "CREATING") : undefined;
+}
+
+/** Those that wait. */
+export class WaitQueue<Command extends WaitingCommand> {
+  readonly #clock: Clock;
+  /** With the timer that ends the wait. */
+  readonly #waiting = new Map<Command, Timer>();
+  readonly #timedOut: (command: Command) => void;
+
+  constructor(clock: Clock, timedOut: (command: Command) => void) {
+    this.#clock = clock;
+    this.#timedOut = timedOut;
+  }
+
+  get size(): number {
+    return this.#waiting.size;
+  }
+
+  /** Takes the command if it should wait; otherwise it is to be decided now. */
+  takes(command: Command, state: ControlState, answerNow: () => ControlOutcome): boolean {
+    const leftMs = command.waitUntil - this.#clock.now();
+    if (leftMs < worthWaitingMs || !isUntimely(state, command.command, answerNow)) return false;
+    this.#waiting.set(command, this.#clock.after(leftMs, () => {
+      this.#waiting.delete(command);
+      this.#timedOut(command);
+    }));
+    return true;
+  }
+
+  /** The state has changed, or there is no reason to wait any more: all of them, in the order they came. */
+  empty(): readonly Command[] {
+    const all = [...this.#waiting.keys()];
+    for (const timer of this.#waiting.values()) timer.cancel();
+    this.#waiting.clear();
+    return all;
+  }
+}

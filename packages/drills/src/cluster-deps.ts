@@ -1,0 +1,113 @@
+// Opens the doors of a drill to a cluster whose agents and routers can be reached from here: for the command line, the
+// console and `startCluster()`.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
+import { collectRequests, keepRequests } from "@azimuth/operator/collect-requests.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
+import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
+import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
+import type { DrillDeps, Injected } from "./drill-deps.ts";
+import type { Service } from "./load/service-client.ts";
+import { sleep } from "./sleep.ts";
+
+export interface OutsideDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly fetchJson: FetchJson;
+  readonly runCommand: DrillDeps["runCommand"];
+}
+
+export type ReachableCluster = Omit<Sources, "timeoutMs">;
+
+const actMs = 30_000;
+const readMs = 10_000;
+const statusMs = 2_000;
+const startMsMax = 60_000;
+const askEveryMs = 200;
+
+/** The ways to a cluster, each with its answers as the operators' tools give them. */
+interface Ways {
+  status(): Promise<ClusterStatus>;
+  fault(wish: FaultSpec): Promise<HttpReply>;
+  faults(): Promise<HttpReply>;
+  heal(): Promise<HttpReply>;
+  readonly keepRequests: DrillDeps["keepRequests"];
+  readonly readRequests: DrillDeps["readRequests"];
+}
+
+/** For whoever reaches its agents, nodes and routers. */
+export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, service: Service): DrillDeps {
+  const { fetchJson, clock } = outside;
+  const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, clock.wallNow());
+  const faultDeps = { fetchJson, status };
+  const faultSources = { ...cluster, timeoutMs: actMs };
+  const recordSources = { ...cluster, timeoutMs: readMs };
+  return depsBy(outside, service, {
+    status,
+    fault: (wish) => sendFault(faultDeps, faultSources, wish),
+    faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusMs }),
+    heal: () => endFaults(faultDeps, faultSources),
+    keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
+    readRequests: (after) => collectRequests(fetchJson, recordSources, after),
+  });
+}
+
+/** For whoever reaches only its console, as that of a cluster in containers: http://host:port. */
+export function depsOfConsole(outside: OutsideDeps, console: string, service: Service): DrillDeps {
+  const ask = async (path: string, body?: object): Promise<HttpReply> => {
+    const method = body === undefined ? "GET" : "POST";
+    const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actMs });
+    return reply.kind === "reply" ? reply : failure(502, `The console does not answer: ${reply.reason}.`);
+  };
+  return depsBy(outside, service, {
+    status: async () => (await ask("status")).body as ClusterStatus,
+    fault: (wish) => ask("faults", wish),
+    faults: () => ask("faults"),
+    heal: () => ask("heal", {}),
+    keepRequests: async (forMs) => injectedIn(await ask("record", { forMs })).problems,
+    readRequests: async (after) => listAt((await ask("record", { after })).body, "records") as RecordedRequests[],
+  });
+}
+
+function depsBy(outside: OutsideDeps, service: Service, ways: Ways): DrillDeps {
+  const { clock } = outside;
+  const { keepRequests, readRequests } = ways;
+  return {
+    ...outside, service, keepRequests, readRequests,
+    async strike(wish) {
+      const { faults, problems } = injectedIn(await ways.fault(wish));
+      const hasBegun = faults.length > 0 || problems.length === 0;
+      const missing = hasBegun && wish.kind === "restart" ? await untilRunning(clock, ways) : [];
+      return { hasBegun, faults, problems: [...problems, ...missing] };
+    },
+    heal: async () => [...injectedIn(await ways.heal()).problems, ...await untilRunning(clock, ways)],
+    listFaults: async () => injectedIn(await ways.faults()).faults,
+  };
+}
+
+/**
+ * Waits until every node and router answers: what a process needs for its start is no fault of the service. Gives
+ * sentences on those that do not.
+ */
+async function untilRunning(clock: Clock, { status }: Pick<Ways, "status">): Promise<readonly string[]> {
+  const giveUpAt = clock.now() + startMsMax;
+  for (;;) {
+    const { nodes = [], routers = [] } = await status();
+    const missing = [...nodes, ...routers].filter(({ state }) => state !== "running");
+    if (missing.length === 0) return [];
+    if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} does not run again: it is ${state}.`);
+    await sleep(clock, askEveryMs);
+  }
+}
+
+function injectedIn({ body }: HttpReply): Injected {
+  const error = stringAt(body, "error");
+  return {
+    faults: listAt(body, "faults") as readonly CurrentFault[],
+    problems: [...textsAt(body, "problems", ""), ...(error === null ? [] : [error])],
+  };
+}

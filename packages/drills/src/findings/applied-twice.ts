@@ -1,0 +1,100 @@
+// Finds writes that a retry applied twice, one of the mistakes that a drill reports. The first attempt was carried
+// out, but its answer was lost or came too late, so the SDK sent the request again; to the service that is a new
+// request. That is harmless for a write that sets a value. It is wrong for one that adds to a value, and for one that
+// replaces an item which somebody else has written in between.
+import { equalValues } from "@azimuth/model/value-compare.ts";
+import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { identityOf } from "../traffic/repetitions.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { ItemPart, Understood } from "../traffic/understood.ts";
+import { wasApplied, type Call } from "../verdict/calls.ts";
+import { accumulatedBy, assignedBy, changedBy, replacedBy, writeShape } from "../traffic/written-attributes.ts";
+import type { Finding } from "./finding.ts";
+import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
+
+export function findAppliedTwice(traffic: Traffic): readonly Finding[] {
+  return traffic.calls.filter(({ attempts }) => attempts.length > 1).flatMap((call) => judge(call, traffic) ?? []);
+}
+
+function judge({ attempts }: Call, traffic: Traffic): Finding | undefined {
+  const done = attempts.filter(wasApplied);
+  const [first, second] = done;
+  const understood = first && traffic.understood.get(first);
+  if (first === undefined || second === undefined || understood === undefined || identityOf(understood) !== undefined) {
+    return undefined;
+  }
+  const added = understood.parts.find(({ command }) => accumulatedBy(command as WriteCommand).length > 0);
+  if (added !== undefined) return addedTwice(added, done, attempts);
+  return overwritten(understood, first, second, attempts, traffic);
+}
+
+function addedTwice(
+  { table, key, command }: ItemPart, done: readonly RequestRecord[], attempts: readonly RequestRecord[],
+): Finding {
+  const [first, second] = done as [RequestRecord, RequestRecord];
+  const [times, again] = done.length === 2 ? ["twice", "once more"] : [`${done.length} times`, "each time"];
+  return {
+    kind: "applied twice", level: "error", table: table.name, key, attributes: accumulatedBy(command as WriteCommand),
+    sentence: `${first.operation} on ${table.name} (${keyText(key)}) counted ${times}. The first attempt was ` +
+      `applied at ${timeText(first.ended)}, but no response reached the application, so its SDK retried ` +
+      `${laterText(first.ended, second.began)}, and the service added ${again}.`,
+    mend: "Send the update in a TransactWriteItems, whose ClientRequestToken makes a retry harmless; or record an " +
+      "operation id in the item, and make the update conditional on its absence.",
+    requests: attempts.map((attempt) => showRequest(attempt, attempts.length)),
+  };
+}
+
+/** Returns the attributes that `other` has written and that are lost when `command` comes after it. */
+function undoneBy(command: WriteCommand, other: WriteCommand): readonly string[] | undefined {
+  const isDeletion = [command, other].some(({ operation }) => operation === "DeleteItem");
+  if (isDeletion) return command.operation === other.operation ? undefined : [];
+  const [set, wasSet] = [assignedBy(command), assignedBy(other)];
+  const [mine, theirs] = [replacedBy(command), changedBy(other) ?? new Set(wasSet.keys())];
+  const isLost = (name: string): boolean => {
+    const [value, before] = [set.get(name), wasSet.get(name)];
+    return value === undefined || before === undefined || !equalValues(value, before);
+  };
+  const lost = [...theirs].filter((name) => (mine === undefined || mine.has(name)) && isLost(name));
+  return lost.length === 0 ? undefined : lost.sort();
+}
+
+/**
+ * Whether the overwritten write built on the item, or wrote other attributes. Otherwise both may be blind writes of the
+ * same kind, of which the application lets the last one win.
+ */
+function buildsOnItem(other: Understood, command: WriteCommand, retried: Understood): boolean {
+  if (command.operation === "DeleteItem") return false;
+  const isConditional = typeof command["condition"] === "string";
+  return isConditional || accumulatedBy(command).length > 0 ||
+    (command.operation === "UpdateItem" && writeShape(other) !== writeShape(retried));
+}
+
+/** A put or a plain update that is repeated over what another call has written since. */
+function overwritten(
+  retried: Understood, first: RequestRecord, second: RequestRecord, attempts: readonly RequestRecord[],
+  { items, understood }: Traffic,
+): Finding | undefined {
+  for (const { item, table, key, command } of retried.parts) {
+    if (command.kind !== "write") continue;
+    for (const { request, isCertain, part } of items.get(item)?.writes ?? []) {
+      const isBetween = isCertain && request.status === 200 && request.began > first.ended &&
+        request.ended < second.began;
+      const other = understood.get(request);
+      const attributes = isBetween ? undoneBy(command as WriteCommand, part.command as WriteCommand) : undefined;
+      if (attributes === undefined || attempts.includes(request)) continue;
+      const isLoss = other !== undefined && buildsOnItem(other, part.command as WriteCommand, retried);
+      return {
+        kind: "applied twice", level: isLoss ? "error" : "warning", table: table.name, key, attributes,
+        sentence: `${first.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(first.ended)} ` +
+          `and, because no response had reached the application, again ${laterText(first.ended, second.ended)}: ` +
+          `over what another call had written in between, at ${timeText(request.ended)}.` +
+          (isLoss ? "" : " That is harmless if the last writer is meant to win."),
+        mend: "Write on condition that the item is still as it was read, for example with a version number.",
+        requests: [...attempts, request].toSorted((one, later) => one.began - later.began)
+          .map((each) => showRequest(each, each === request ? 1 : attempts.length)),
+      };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,71 @@
+// Finds calls that an application repeats without a pause while the service refuses or fails them, one of the
+// mistakes that a drill reports. They keep the service busy and use up their attempts before it can have recovered.
+// An SDK pauses longer each time; an application that has switched that off, or has a loop of its own, sends dozens
+// in a row.
+import { durationText } from "../file/duration.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import { isFailure } from "../verdict/calls.ts";
+import { percentileOf } from "../verdict/percentile.ts";
+import type { Finding } from "./finding.ts";
+import { keyText, showRequest, timeText } from "./show-request.ts";
+
+/** An SDK gives up earlier. */
+const triesMin = 8;
+/** Half of an SDK's pauses are longer: its fourth is a tenth of a second on average. */
+const pauseMsMax = 25;
+/** On a busy machine a program's own loop needs that long even without a pause, but it does not get slower. */
+const flatPauseMsMax = 200;
+const requestsShown = 6;
+
+export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
+  // A router that is overloaded refuses requests unread: their record does not tell one from another.
+  const requests = calls.flatMap(({ attempts }) => attempts).filter(({ tables }) => tables.length > 0);
+  const alike = Map.groupBy(requests, ({ client, operation, tables, keys, input = "" }) =>
+    JSON.stringify([client, operation, tables, keys, input]));
+  return [...alike.values()].flatMap((same) => judge(same) ?? []);
+}
+
+function judge(same: readonly RequestRecord[]): Finding | undefined {
+  if (same.length < triesMin) return undefined;
+  const ordered = same.toSorted((one, other) => one.began - other.began);
+  // Several workers that do the same at once look like one that does not pause.
+  if (ordered.some(({ began }, at) => at > 0 && began < (ordered[at - 1] as RequestRecord).ended)) return undefined;
+  const storm = longestStorm(ordered);
+  if (storm.length < triesMin) return undefined;
+  const pauses = storm.slice(1).map(({ began }, at) => began - (storm[at] as RequestRecord).ended);
+  const pauseMs = percentileOf(pauses, 50) as number;
+  if (pauseMs > pauseMsMax && !isFlatLoop(storm, pauses)) return undefined;
+  const first = storm[0] as RequestRecord;
+  const last = storm.at(-1) as RequestRecord;
+  const [table = ""] = first.tables;
+  const what = first.keys.length === 1 ? ` (${keyText(first.keys[0] as string)})` : "";
+  return {
+    kind: "no back-off", level: "warning", attributes: [],
+    table, key: first.keys.length === 1 ? (first.keys[0] as string) : "",
+    sentence: `${first.operation} on ${table}${what} was sent ${storm.length} times in a row from ` +
+      `${timeText(first.began)} to ${timeText(last.ended)}, each time ${durationText(pauseMs)} after ` +
+      `${first.error ?? "a failure"}: that keeps an overloaded service busy, and uses up ` +
+      "all attempts before it has recovered.",
+    mend: "Leave retries to the SDK (retryMode standard or adaptive), or wait between attempts: twice as " +
+      "long each time, with a random part.",
+    requests: [...storm.slice(0, requestsShown - 1), last].map((request) => showRequest(request)),
+  };
+}
+
+/** A program's own loop whose pauses are still short in the end. */
+function isFlatLoop(storm: readonly RequestRecord[], pauses: readonly number[]): boolean {
+  const last = pauses.slice(Math.floor(pauses.length / 2));
+  return storm.every(({ attempt }) => attempt === 1) && (percentileOf(last, 25) as number) <= flatPauseMsMax;
+}
+
+/** The longest row of tries that each follow a failure. */
+function longestStorm(ordered: readonly RequestRecord[]): readonly RequestRecord[] {
+  let [longest, current]: [readonly RequestRecord[], RequestRecord[]] = [[], []];
+  for (const request of ordered) {
+    current.push(request);
+    if (current.length > longest.length) longest = current;
+    if (!isFailure(request)) current = [];
+  }
+  return longest;
+}

@@ -1,0 +1,156 @@
+// Finds changes that the application's own retry applied twice. To the SDK such a retry is a new call, so neither the
+// invocation id nor the idempotency token connects it with the first. Two patterns do:
+//
+// - A call is applied but fails for the application, and an identical request follows.
+// - A conditional write fails its own retry, and a later write makes the same change to the item again.
+//
+// The second request could also be a new operation that happens to look the same. So the finding is certain only if the
+// application's requests, or its changes, do not otherwise repeat.
+import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
+import { decodeItem } from "@azimuth/model/item-codec.ts";
+import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { membersOf } from "../traffic/attribute-members.ts";
+import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
+import { identityOf } from "../traffic/repetitions.ts";
+import { seenItem } from "../traffic/seen-item.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { Understood } from "../traffic/understood.ts";
+import { accumulatedBy, assignedBy, writeShape } from "../traffic/written-attributes.ts";
+import { wasApplied } from "../verdict/calls.ts";
+import type { Finding } from "./finding.ts";
+import { findOwnFailures } from "./retry-failed-own-condition.ts";
+import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
+
+const retryWithinMs = 30_000;
+/** If more of the acknowledged requests are repeated than this, a repetition proves nothing. */
+const repeatedShareMax = 0.05;
+/** An amount is distinctive only among at least this many other amounts. */
+const amountsMin = 5;
+
+export function findRepeatedByApplication(traffic: Traffic): readonly Finding[] {
+  return [...findRepeatedRequests(traffic), ...findRepeatedChanges(traffic)];
+}
+
+interface AppliedCall {
+  readonly write: Understood;
+  readonly attempts: readonly RequestRecord[];
+  readonly isAcknowledged: boolean;
+}
+
+function findRepeatedRequests({ calls, understood }: Traffic): readonly Finding[] {
+  const applied = calls.flatMap(({ attempts, outcome }): readonly AppliedCall[] => {
+    const write = understood.get(attempts.find(wasApplied) as RequestRecord);
+    const accumulates = write?.parts.some(({ command }) => accumulatedBy(command as WriteCommand).length > 0) === true;
+    return write !== undefined && accumulates ? [{ write, attempts, isAcknowledged: outcome === "answered" }] : [];
+  });
+  if (applied.every(({ isAcknowledged }) => isAcknowledged)) return [];
+  return [...Map.groupBy(applied, ({ write }) => writeShape(write)).values()].flatMap((sameShape) => {
+    const pairs = [...Map.groupBy(sameShape, ({ write }) => bodyOf(write)).values()].flatMap((same) =>
+      same.slice(1).map((second, at) => ({ first: same[at] as AppliedCall, second })))
+      .filter(({ first, second }) => isRepetition(first, second));
+    const usual = pairs.filter(({ first }) => first.isAcknowledged).length;
+    const isCertain = usual <= repeatedShareMax * sameShape.filter(({ isAcknowledged }) => isAcknowledged).length;
+    return pairs.filter(({ first }) => !first.isAcknowledged)
+      .map(({ first, second }) => describeRequest(first, second, isCertain));
+  });
+}
+
+function isRepetition(first: AppliedCall, second: AppliedCall): boolean {
+  const waitedMs = second.write.request.began - (first.attempts.at(-1) as RequestRecord).began;
+  const identity = identityOf(first.write);
+  return waitedMs > 0 && waitedMs < retryWithinMs && (identity === undefined || identity !== identityOf(second.write));
+}
+
+function bodyOf({ request }: Understood): string {
+  return (request.input ?? "").replace(/"ClientRequestToken":\s*"[^"]*"/, "");
+}
+
+function describeRequest(first: AppliedCall, second: AppliedCall, isCertain: boolean): Finding {
+  const { request, parts, plan } = first.write;
+  const own = parts.filter(({ command }) => accumulatedBy(command as WriteCommand).length > 0);
+  const { table, key } = own[0] as (typeof own)[number];
+  const isTransaction = plan.kind === "transact-write";
+  return {
+    kind: "applied twice", level: isCertain ? "error" : "warning", table: table.name, key,
+    attributes: [...new Set(own.flatMap(({ command }) => accumulatedBy(command as WriteCommand)))].sort(),
+    sentence: `${request.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(request.ended)}, ` +
+      "but failed for the application, which sent the same request " +
+      laterText(request.ended, second.write.request.began) +
+      `${isTransaction ? " with a new ClientRequestToken" : ""}. ` +
+      (isCertain ? "Both were applied." : "Both were applied, but the application also repeats it without a failure."),
+    mend: isTransaction
+      ? "Create one ClientRequestToken for the operation, and send it with every retry of your own."
+      : "Send the update in a TransactWriteItems, with one ClientRequestToken for all retries of the operation.",
+    requests: [...first.attempts, ...second.attempts].map((attempt) => showRequest(attempt)),
+  };
+}
+
+/** What a write added to one attribute: a member of a list, or an amount. */
+interface Addition {
+  readonly attribute: string;
+  readonly text: string;
+  readonly isAmount: boolean;
+}
+
+function findRepeatedChanges(traffic: Traffic): readonly Finding[] {
+  const failures = findOwnFailures(traffic);
+  const failed = new Set(failures.map(({ applied }) => applied.request));
+  const tables = new Set(failures.map(({ part }) => part.table.name));
+  const additions = [...traffic.items.values()].filter(({ writes }) => tables.has(writes[0]?.part.table.name ?? ""))
+    .flatMap(additionsIn);
+  return [...Map.groupBy(additions, ({ write, attribute }) => `${write.part.table.name} ${attribute}`).values()]
+    .flatMap((all) => {
+      const pairs = [...Map.groupBy(all, ({ write, text }) => `${write.part.item} ${text}`).values()].flatMap((same) =>
+        same.slice(1).map((second, at) => ({ first: same[at] as (typeof same)[number], second })))
+        .filter(({ first, second }) => second.write.request.began - first.write.request.ended < retryWithinMs);
+      const usual = pairs.filter(({ first }) => !failed.has(first.write.request)).length;
+      const distinct = new Set(all.map(({ text }) => text)).size;
+      if (usual > repeatedShareMax * all.length || (all[0]?.isAmount === true && distinct < amountsMin)) return [];
+      return pairs.filter(({ first }) => failed.has(first.write.request))
+        .map(({ first, second }) => describeChange(first.write, second.write, first));
+    });
+}
+
+function additionsIn({ writes, reads }: ItemHistory): readonly (Addition & { readonly write: ItemWrite })[] {
+  let read = 0;
+  let last: Item | undefined;
+  return writes.flatMap((write) => {
+    while (Number(reads[read]?.request.ended) <= write.request.began) read++;
+    const basis = reads[read - 1];
+    // A write that passed its condition follows the previous one, also if their times overlap.
+    const before = write.before ? decodeItem(write.before) : last ?? (basis && seenItem(basis));
+    const assigned = assignedBy(write.part.command as WriteCommand);
+    last = write.isCertain && write.part.command.operation === "PutItem" ? assigned : undefined;
+    const after = write.after ? decodeItem(write.after) : assigned;
+    if (!write.isCertain || before === undefined) return [];
+    return [...after].flatMap(([attribute, value]) =>
+      additionsTo(before.get(attribute), value).map((each) => ({ ...each, attribute, write })));
+  });
+}
+
+function additionsTo(
+  before: AttributeValue | undefined, after: AttributeValue,
+): readonly Omit<Addition, "attribute">[] {
+  if (after.type === "N" && before?.type === "N") {
+    const amount = Number((Number(after.value) - Number(before.value)).toPrecision(12));
+    // The difference between two timestamps is not an amount.
+    return amount === 0 || Math.abs(Number(after.value)) >= 1e9 ? [] : [{ text: String(amount), isAmount: true }];
+  }
+  const known = before?.type === "L" ? before.value.length : 0;
+  if (after.type !== "L" || after.value.length <= known) return [];
+  return (membersOf({ type: "L", value: after.value.slice(known) }) ?? []).map((text) => ({ text, isAmount: false }));
+}
+
+function describeChange(first: ItemWrite, second: ItemWrite, { attribute, text }: Addition): Finding {
+  const { request, part: { table, key } } = first;
+  return {
+    kind: "applied twice", level: "error", table: table.name, key, attributes: [attribute],
+    sentence: `${request.operation} on ${table.name} (${keyText(key)}) added ${text} to "${attribute}" at ` +
+      `${timeText(request.ended)}, but its response was lost and its retry failed the condition. The application ` +
+      `took that for a conflict, and added ${text} again ${laterText(request.ended, second.request.began)}.`,
+    mend: "Give each change a unique id that is stored with it. After a failed condition, look for that id in the " +
+      "item before you apply the change again.",
+    requests: [first, second].map((write) => showRequest(write.request)),
+  };
+}

@@ -1,0 +1,32 @@
+// Words for the sentences about an application's mistakes: what a request did and how it ended, times and item keys.
+import { durationText } from "../file/duration.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { ShownRequest } from "./finding.ts";
+
+export function showRequest(request: RequestRecord, attempts = 1): ShownRequest {
+  const { requestId, client, operation, attempt, began, ended } = request;
+  const what = attempts > 1 || attempt > 1 ? `${operation}, attempt ${attempt}` : operation;
+  return { requestId, client, what, end: endOf(request), began, ended };
+}
+
+function endOf({ status, error, disturbance }: RequestRecord): string {
+  if (disturbance === "lost") return error === null ? "applied, response lost" : `${error}, which was lost`;
+  if (status === 0) return "its client was gone before the answer";
+  return error ?? (status === 200 ? "done" : `HTTP ${status}`);
+}
+
+/** "12:00:01.250", in UTC. */
+export function timeText(time: number): string {
+  return new Date(time).toISOString().slice(11, 23);
+}
+
+/** {"id":{"S":"a"},"n":{"N":"1"}} as "id a, n 1". */
+export function keyText(key: string): string {
+  if (key === "") return "an item";
+  const members = Object.entries(JSON.parse(key) as Record<string, Record<string, string>>);
+  return members.map(([name, value]) => `${name} ${Object.values(value)[0]}`).join(", ");
+}
+
+export function laterText(earlier: number, later: number): string {
+  return `${durationText(Math.max(0, later - earlier))} later`;
+}

@@ -1,0 +1,135 @@
+// Finds reads that did not show what the same client had written before. Only eventually consistent reads and those of
+// a global index can be so late. DynamoDB allows it and many applications tolerate it, so it is a warning, unless the
+// read was a check for uniqueness and a duplicate was written because of it (unique-through-index.ts).
+import type { JsonObject } from "@azimuth/model/attribute-json.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { PointReadOperation, RangeReadCommand, RangeReadOperation } from "@azimuth/operations/operation.ts";
+import { indexEntryOf } from "@azimuth/operations/index-entries.ts";
+import { nodeOperations } from "@azimuth/operations/registry.ts";
+import { decodeItem } from "@azimuth/model/item-codec.ts";
+import { keyNames } from "@azimuth/model/key.ts";
+import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
+import { itemText, type ItemText } from "../traffic/item-text.ts";
+import type { ItemImage } from "../traffic/single-copy.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { Understood } from "../traffic/understood.ts";
+import type { Finding } from "./finding.ts";
+import { findDuplicate } from "./unique-through-index.ts";
+import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
+
+export function findStaleReads(traffic: Traffic): readonly Finding[] {
+  const writtenByClient = new Map<string, Set<string>>();
+  for (const [item, { writes }] of traffic.items) {
+    for (const { request } of writes) {
+      const items = writtenByClient.get(request.client);
+      if (items === undefined) writtenByClient.set(request.client, new Set([item]));
+      else items.add(item);
+    }
+  }
+  return traffic.requests.filter(isEventual).flatMap((read) => {
+    const own = writtenByClient.get(read.request.client);
+    return own === undefined ? [] : judge(read, own, traffic) ?? [];
+  });
+}
+
+function isEventual({ request, range, parts }: Understood): boolean {
+  if (request.status !== 200 || request.output === undefined) return false;
+  if (range !== undefined) return !range.consistent;
+  return request.operation === "GetItem" && parts[0]?.command["consistent"] === false;
+}
+
+function judge(read: Understood, own: ReadonlySet<string>, traffic: Traffic): Finding | undefined {
+  const { items } = traffic;
+  const { range, parts } = read;
+  const candidates = range === undefined ? parts.map(({ item }) => item).filter((item) => own.has(item)) : own;
+  for (const item of candidates) {
+    const history = items.get(item) as ItemHistory;
+    if (range !== undefined && !isInIndex(history, range)) continue;
+    const write = missedWrite(read, history);
+    if (write !== undefined) return findDuplicate(read, write, traffic) ?? convict(read, write);
+  }
+  return undefined;
+}
+
+function isInIndex({ writes: [write] }: ItemHistory, { indexId }: RangeReadCommand): boolean {
+  return write?.part.table.indexes?.some((index) => index.indexId === indexId) ?? false;
+}
+
+/** The client's own last write before the read, if the read shows neither it nor anything later. */
+function missedWrite(read: Understood, { writes }: ItemHistory): ItemWrite | undefined {
+  const { began, ended, client } = read.request;
+  const earlier = writes.filter(({ request }) => request.began < ended);
+  const at = earlier.findLastIndex(({ request, isCertain }) =>
+    request.client === client && isCertain && request.status === 200 && request.ended < began);
+  const write = earlier[at];
+  if (write === undefined) return undefined;
+  const since = earlier.slice(at);
+  const wanted = since.map(({ after, part }) => after === undefined ? undefined : shownOf(read, after, part.table));
+  if (wanted.some((shown) => shown === undefined)) return undefined;
+  const seen = seenIn(read, write);
+  return seen === undefined || wanted.includes(seen) ? undefined : write;
+}
+
+/** What the read would show if the item were so; undefined when that cannot be said. */
+function shownOf({ plan, range }: Understood, image: ItemImage, table: TableDefinition): ItemText | undefined {
+  if (plan.kind === "point-read") {
+    const operation = nodeOperations.get(plan.command.operation) as PointReadOperation;
+    const outcome = operation.read(plan.command as never, table, image ?? undefined);
+    return itemText((JSON.parse(plan.reply(outcome)) as { readonly Item?: JsonObject }).Item);
+  }
+  if (range === undefined || range["countOnly"] === true) return undefined;
+  const entry = image === null ? undefined : entryIn(range, image, table);
+  if (entry === undefined) return itemText(null);
+  const page = (nodeOperations.get(range.operation) as RangeReadOperation).open(range as never, table);
+  page.accept(entry.key, entry.value, range.fetch === true ? (image as Uint8Array) : undefined);
+  const [item] = page.finish(true)["items"] as readonly Uint8Array[];
+  return itemText(item);
+}
+
+/** The pair by which a range has the item; undefined when it lies outside. */
+function entryIn(
+  { indexId, start, end }: RangeReadCommand, image: Uint8Array, table: TableDefinition,
+): { readonly key: Uint8Array; readonly value: Uint8Array } | undefined {
+  const index = table.indexes?.find((each) => each.indexId === indexId);
+  // Where the table's own items are read, strong reads would do; the judge of point reads sees most of those mistakes.
+  if (index === undefined) return undefined;
+  const entry = indexEntryOf(table, index, decodeItem(image), image);
+  if (entry === undefined) return undefined;
+  const isAfterStart = Buffer.compare(entry.key, start) >= 0;
+  const isBeforeEnd = end.length === 0 || Buffer.compare(entry.key, end) < 0;
+  return isAfterStart && isBeforeEnd ? entry : undefined;
+}
+
+/** What the answer shows of the item that was written; undefined when a further page might show it. */
+function seenIn({ plan, request, range }: Understood, { part }: ItemWrite): ItemText | undefined {
+  const answer = JSON.parse(request.output as string) as {
+    readonly Item?: JsonObject; readonly Items?: readonly JsonObject[]; readonly LastEvaluatedKey?: object;
+    readonly NextToken?: string;
+  };
+  if (plan.kind === "point-read") return itemText(answer.Item);
+  const isOfIndex = part.table.indexes?.some(({ indexId }) => indexId === range?.indexId) ?? false;
+  if (!isOfIndex || answer.Items === undefined) return undefined;
+  const key = JSON.parse(part.key === "" ? "{}" : part.key) as JsonObject;
+  const names = keyNames(part.table.key);
+  const found = answer.Items.find((item) =>
+    names.every((name) => JSON.stringify(item[name]) === JSON.stringify(key[name])));
+  if (found !== undefined) return itemText(found);
+  return answer.LastEvaluatedKey === undefined && answer.NextToken === undefined ? itemText(null) : undefined;
+}
+
+function convict({ request, range }: Understood, write: ItemWrite): Finding {
+  const { table, key } = write.part;
+  const index = table.indexes?.find(({ indexId }) => indexId === range?.indexId);
+  const where = index === undefined ? table.name : `the index ${index.name} of ${table.name}`;
+  return {
+    kind: "stale read", level: "warning", table: table.name, key, attributes: [],
+    sentence: `${request.operation} on ${where} did not show what the same client had written to ` +
+      `${keyText(key)} at ${timeText(write.request.ended)}, ${laterText(write.request.ended, request.began)}: ` +
+      (index === undefined ? "without ConsistentRead any replica answers, also one that lags."
+        : "an index follows its table with a delay."),
+    mend: index?.kind !== "global" ? "Read your own writes with ConsistentRead: true."
+      : "Do not look for your own writes in a global index: read the item by its key with ConsistentRead, or " +
+        "go on with what you have just written.",
+    requests: [showRequest(write.request), showRequest(request)],
+  };
+}

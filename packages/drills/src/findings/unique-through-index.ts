@@ -1,0 +1,75 @@
+// Recognises an application that asks a global index whether a value is taken, and then writes an item with that value.
+// If the index lacked an earlier item, the value now exists twice. The evidence that the value is meant to be unique is
+// that the application never writes a second item after a query that found one.
+import { decodeItem } from "@azimuth/model/item-codec.ts";
+import type { WriteCommand } from "@azimuth/operations/operation.ts";
+import type { ItemWrite } from "../traffic/item-histories.ts";
+import { valueText } from "../traffic/item-text.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { Understood } from "../traffic/understood.ts";
+import { assignedBy } from "../traffic/written-attributes.ts";
+import type { Finding } from "./finding.ts";
+import { keyText, showRequest, timeText } from "./show-request.ts";
+
+/** A write that is decided by a query follows it within this time. */
+const decidedWithinMs = 5_000;
+
+interface IndexUse {
+  /** The first write of each item, by the value of the index's partition key. */
+  readonly insertsByValue: ReadonlyMap<string, readonly ItemWrite[]>;
+  readonly isMeantUnique: boolean;
+}
+
+const usesByTraffic = new WeakMap<Traffic, Map<number, IndexUse>>();
+
+/** `missed` is the write that the read of an index lacked. */
+export function findDuplicate(read: Understood, missed: ItemWrite, traffic: Traffic): Finding | undefined {
+  const { table, key, item } = missed.part;
+  const index = table.indexes?.find(({ indexId }) => indexId === read.range?.indexId);
+  const attribute = index?.key.partition[0]?.name;
+  if (index?.kind !== "global" || attribute === undefined || !isEmpty(read) || !missed.after) return undefined;
+  const value = decodeItem(missed.after).get(attribute);
+  const uses = usesByTraffic.get(traffic) ?? new Map<number, IndexUse>();
+  const use = uses.get(index.indexId) ?? describeUse(traffic, table.name, index.indexId, attribute);
+  usesByTraffic.set(traffic, uses.set(index.indexId, use));
+  const second = value && use.insertsByValue.get(valueText(value))?.find((write) =>
+    write.part.item !== item && follows(write, read));
+  if (value === undefined || second === undefined || !use.isMeantUnique) return undefined;
+  return {
+    kind: "stale read", level: "error", table: table.name, key, attributes: [attribute],
+    sentence: `Query on the index ${index.name} of ${table.name} found no item with ${attribute} ` +
+      `${valueText(value)} at ${timeText(read.request.began)}, although one had been written (${keyText(key)}). ` +
+      `The application then wrote a second one (${keyText(second.part.key)}).`,
+    mend: "A global index cannot keep a value unique, and has no consistent reads. Write a marker item whose key is " +
+      "the value, with attribute_not_exists, in one TransactWriteItems with the item itself.",
+    requests: [missed.request, read.request, second.request].map((request) => showRequest(request)),
+  };
+}
+
+function describeUse({ items, requests }: Traffic, table: string, indexId: number, attribute: string): IndexUse {
+  const inserts = [...items.values()].flatMap(({ writes }) => {
+    const write = writes.find(({ isCertain }) => isCertain);
+    if (write?.part.table.name !== table) return [];
+    const value = assignedBy(write.part.command as WriteCommand).get(attribute);
+    return value === undefined ? [] : [{ write, value: valueText(value) }];
+  });
+  const groups = [...Map.groupBy(inserts, ({ value }) => value)];
+  const insertsByValue = new Map(groups.map(([value, own]) => [value, own.map(({ write }) => write)]));
+  const shared = [...insertsByValue].filter(([, writes]) => writes.length > 1);
+  // A second item that no empty query preceded shows that the application allows several.
+  const empty = requests.filter((read) => read.range?.indexId === indexId && isEmpty(read));
+  const isMeantUnique = shared.every(([value, writes]) => {
+    const own = empty.filter(({ request }) => request.input?.includes(value.replaceAll('"', "")));
+    return writes.toSorted((one, other) => one.request.began - other.request.began).slice(1)
+      .every((write) => own.some((read) => follows(write, read)));
+  });
+  return { insertsByValue, isMeantUnique };
+}
+
+function follows({ request: write }: ItemWrite, { request: read }: Understood): boolean {
+  return write.began >= read.ended && write.began - read.ended < decidedWithinMs;
+}
+
+function isEmpty({ request }: Understood): boolean {
+  return request.status === 200 && /"Count":0\b|"Items":\[\]/.test(request.output ?? "");
+}

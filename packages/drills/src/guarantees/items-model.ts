@@ -1,0 +1,113 @@
+// The model by which judge-guarantees.ts checks the requests of a drill: a single copy of some items, on which the
+// requests are carried out one after the other. It computes the answers with the code of the storage nodes
+// (packages/operations). So it cannot find mistakes in DynamoDB's semantics, only in replication, failover and
+// transactions.
+import type { Operation } from "@azimuth/history/history.ts";
+import { illegal, type Model } from "@azimuth/history/models/model.ts";
+import type { Outcome, PointReadOperation, WriteCommand } from "@azimuth/operations/operation.ts";
+import { nodeOperations } from "@azimuth/operations/registry.ts";
+import { itemText, type ItemText } from "../traffic/item-text.ts";
+import { writeItem, type ItemImage, type Written } from "../traffic/single-copy.ts";
+import type { ItemPart } from "../traffic/understood.ts";
+import type { HistoryOperation } from "./history-operations.ts";
+
+/** By the position of the item in the model; undefined: nobody knows, as it was there before the drill. */
+export type ItemsState = readonly (ItemImage | undefined)[];
+
+export function createItemsModel(
+  items: readonly string[], initial: ItemsState, deeds: readonly HistoryOperation[],
+): Model<ItemsState> {
+  const positionOf = new Map(items.map((item, at) => [item, at]));
+  const operationById = new Map(deeds.map((deed) => [deed.operation.id, deed]));
+  const at = ({ item }: ItemPart): number => positionOf.get(item) as number;
+  const once = createWriter();
+  return {
+    name: "items",
+    initial,
+    step(state, operation) {
+      const deed = operationById.get(operation.id) as HistoryOperation;
+      const { parts, told } = deed;
+      if (deed.isRead) {
+        return parts.every((part, number) => agrees(shownOf(part, state[at(part)]), told[number])) ? state : illegal;
+      }
+      return write(state, deed, operation, { at, once });
+    },
+    isPure: ({ id, outcome }) => outcome === "refused" || (operationById.get(id) as HistoryOperation).isRead,
+    encode: (state) => state.map(imageText).join("\n"),
+    describe: (state) => (state.length === 1 ? `the item is ${imageText(state[0])}`
+      : `the items are ${state.map(imageText).join("; ")}`),
+  };
+}
+
+interface WriteDeps {
+  readonly at: (part: ItemPart) => number;
+  readonly once: typeof writeItem;
+}
+
+function write(
+  state: ItemsState, { parts, told, refused }: HistoryOperation, { outcome }: Operation, { at, once }: WriteDeps,
+): ItemsState | typeof illegal {
+  const next = [...state];
+  for (const [number, part] of parts.entries()) {
+    const before = state[at(part)];
+    const command = part.command as WriteCommand;
+    if (before === undefined) {
+      next[at(part)] = afterUnknown(command);
+      continue;
+    }
+    const written = once(command, before, part.table);
+    const isRefused = written.outcome.refused !== undefined;
+    if (outcome === "refused") {
+      const isSeen = !isRefused || agrees(itemText(written.outcome.refused?.item), told[number]);
+      if (isRefused !== refused[number] || !isSeen) return illegal;
+    } else if (isRefused || !agrees(toldBy(written.outcome), told[number])) return illegal;
+    next[at(part)] = written.after;
+  }
+  return outcome === "refused" ? state : next;
+}
+
+/**
+ * The search tries the same write on the same item again and again. The image is the same object for equal items, so it
+ * can be a key here, and its text is made once.
+ */
+function createWriter(): typeof writeItem {
+  const images = new Map<string, ItemImage>();
+  const written = new WeakMap<WriteCommand, Map<ItemImage, Written>>();
+  return (command, before, table) => {
+    let known = written.get(command);
+    if (known === undefined) written.set(command, (known = new Map()));
+    let result = known.get(before);
+    if (result === undefined) {
+      const { after, outcome } = writeItem(command, before, table);
+      const text = itemText(after);
+      if (!images.has(text)) images.set(text, after);
+      known.set(before, (result = { after: images.get(text) as ItemImage, outcome }));
+    }
+    return result;
+  };
+}
+
+function afterUnknown(command: WriteCommand): ItemImage | undefined {
+  if (command.operation === "PutItem") return command["item"] as Uint8Array;
+  return command.operation === "DeleteItem" ? null : undefined;
+}
+
+function toldBy(outcome: Outcome): ItemText {
+  return itemText(outcome["attributes"] as Uint8Array | undefined);
+}
+
+function shownOf({ command, table }: ItemPart, image: ItemImage | undefined): ItemText | undefined {
+  if (image === undefined) return undefined;
+  const { read } = nodeOperations.get(command.operation) as PointReadOperation;
+  const outcome = read(command as never, table, image ?? undefined);
+  return itemText(outcome["item"] as Uint8Array | undefined);
+}
+
+/** Undefined is what nobody knows. */
+function agrees(one: ItemText | undefined, other: ItemText | undefined): boolean {
+  return one === undefined || other === undefined || one === other;
+}
+
+function imageText(image: ItemImage | undefined): string {
+  return image === undefined ? "unknown" : itemText(image);
+}

@@ -1,0 +1,121 @@
+// Judges whether the database kept its promises during a drill: that no acknowledged write is lost, that strong reads
+// see every write before them, and that transactions are serializable. It looks for one order of all strong reads and
+// writes that explains what clients were told. Items that transactions connect are judged together, all others one by
+// one.
+import { checkLinearizable } from "@azimuth/history/linearizable.ts";
+import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
+import type { Anomaly, Verdict } from "@azimuth/history/verdict.ts";
+import type { Traffic } from "../traffic/traffic.ts";
+import type { Guarantee } from "./guarantee.ts";
+import { historyOperationsOf, withoutUnseen, type HistoryOperation } from "./history-operations.ts";
+import { createItemsModel, type ItemsState } from "./items-model.ts";
+
+/** Steps of the search, each a request carried out on one copy: some seconds for each promise. */
+const stepsMax = 2_000_000;
+const picturesMax = 5;
+
+interface Group {
+  readonly traffic: Traffic;
+  readonly items: readonly string[];
+  readonly deeds: readonly HistoryOperation[];
+}
+
+/** `chapters`: parts of the drill between which something may have happened that nobody knows (chapters.ts). */
+export function judgeGuarantees(chapters: readonly Traffic[], slackMs: number): readonly Guarantee[] {
+  const groups = chapters.flatMap((traffic) => {
+    const known = traffic.requests.filter(({ parts }) =>
+      parts.every(({ table }) => !traffic.blindTables.has(table.name)));
+    return groupOperations(historyOperationsOf(known, slackMs)).map((group) => ({ ...group, traffic }));
+  });
+  const [transacted, single] = [groups.filter(isTransacted), groups.filter((group) => !isTransacted(group))];
+  return [
+    judge("no acknowledged write is lost, and strong reads see every write before them", single),
+    judge("transactions are serializable", transacted),
+  ].filter((guarantee) => guarantee !== undefined);
+}
+
+function isTransacted({ items }: Group): boolean {
+  return items.length > 1;
+}
+
+function judge(promise: string, groups: readonly Group[]): Guarantee | undefined {
+  if (groups.length === 0) return undefined;
+  const anomalies: Anomaly[] = [];
+  const steps = { left: stepsMax };
+  const itemCount = new Set(groups.flatMap(({ items }) => items)).size;
+  const undecided = new Set<string>();
+  let count = 0;
+  for (const group of groups) {
+    count += group.deeds.length;
+    const result = findOrder(group, steps);
+    if (result.verdict === "unknown") for (const item of group.items) undecided.add(item);
+    anomalies.push(...result.anomalies);
+  }
+  const [first] = anomalies;
+  if (first !== undefined) {
+    const pictures = anomalies.slice(0, picturesMax).map(explainAsSvg);
+    return { promise, verdict: "broken", sentence: first.explanation, pictures };
+  }
+  const all = itemCount === 1 ? "one item" : `${itemCount} items`;
+  if (undecided.size === 0) {
+    const sentence = "reads and writes fit together in one order; " +
+      `${count === 1 ? "one was" : `${count} were`} looked at, on ${all}`;
+    return { promise, verdict: "kept", sentence, pictures: [] };
+  }
+  const open = undecided.size === itemCount ? all : `${undecided.size} of ${all}`;
+  const sentence = `too much happened at once to judge ${open}; ` +
+    "a lower rate or a shorter drill can be judged";
+  return { promise, verdict: "unknown", sentence, pictures: [] };
+}
+
+/**
+ * Each write without an answer doubles the orders to be tried. An order without those that nobody has seen is as good
+ * a proof as any; only if there is none, they are considered.
+ */
+function findOrder({ items, deeds, traffic }: Group, steps: { left: number }): Verdict {
+  const initial = items.map((item) => heldAtFirst(item, traffic));
+  const model = createItemsModel(items, initial, deeds);
+  const step = (...words: Parameters<typeof model.step>): ReturnType<typeof model.step> => {
+    steps.left--;
+    return model.step(...words);
+  };
+  const check = (some: readonly HistoryOperation[], stepsMax: number): Verdict => {
+    const operations = new Map([[nameOf(deeds, items), some.map(({ operation }) => operation)]]);
+    return checkLinearizable(operations, { ...model, step }, { stepsMax: Math.max(1, stepsMax) });
+  };
+  const few = withoutUnseen(deeds);
+  if (few.length === deeds.length) return check(deeds, steps.left);
+  // A search that fails also looks for the reason, at several times its cost.
+  const verdict = check(few, steps.left / 4);
+  return verdict.verdict === "ok" ? verdict : check(deeds, steps.left);
+}
+
+/** Items that some transaction names together are in one group. */
+function groupOperations(deeds: readonly HistoryOperation[]): readonly Omit<Group, "traffic">[] {
+  const parent = new Map<string, string>();
+  const rootOf = (item: string): string => {
+    let root = item;
+    while (parent.get(root) !== root) root = parent.get(root) as string;
+    parent.set(item, root);
+    return root;
+  };
+  for (const { parts } of deeds) {
+    for (const { item } of parts) if (!parent.has(item)) parent.set(item, item);
+    const [first] = parts;
+    if (first !== undefined) for (const { item } of parts) parent.set(rootOf(item), rootOf(first.item));
+  }
+  const itemsByRoot = Map.groupBy(parent.keys(), rootOf);
+  const operationsByRoot = Map.groupBy(deeds, ({ parts }) => rootOf(parts[0]?.item ?? ""));
+  return [...operationsByRoot].map(([root, own]) => ({ items: itemsByRoot.get(root) ?? [], deeds: own }));
+}
+
+/** What an item was before its first write, if a strong read showed it. */
+function heldAtFirst(item: string, { items }: Traffic): ItemsState[number] {
+  return items.get(item)?.writes[0]?.before;
+}
+
+function nameOf(deeds: readonly HistoryOperation[], items: readonly string[]): string {
+  const part = deeds[0]?.parts[0];
+  const name = `${part?.table.name ?? ""} ${part?.key ?? ""}`;
+  return items.length === 1 ? name : `${name} and ${items.length - 1} more`;
+}

@@ -1,0 +1,15 @@
+// Draws a mistake of the application for a drill's HTML report: its requests on a time line, one row for each client,
+// the last one marked. It is drawn like the counter-examples of packages/history.
+import type { Operation } from "@azimuth/history/history.ts";
+import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
+import type { Finding } from "../findings/finding.ts";
+
+export function findingSvg({ kind, requests }: Finding): string {
+  const operations = requests.map(({ client, what, end, began, ended }, id): Operation => ({
+    id, process: client.split(" ").at(-1) ?? client, key: undefined,
+    f: what, input: undefined, output: end, outcome: "ok",
+    invokeIndex: began, returnIndex: ended, invokeTime: began, returnTime: ended,
+  }));
+  const culprit = operations.at(-1);
+  return explainAsSvg({ kind, explanation: "", operations, ...(culprit === undefined ? {} : { culprit }) });
+}

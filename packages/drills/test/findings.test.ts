@@ -1,0 +1,226 @@
+// Each judge of mistakes with made-up traffic: an application that is wrong is convicted with the right
+// sentence, and its mended twin is not.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { detectFindings } from "../src/findings/detect-findings.ts";
+import type { FindingKind } from "../src/findings/finding.ts";
+import type { Traffic } from "../src/traffic/traffic.ts";
+import { item, key, lostThenRepeated, put, request, start, traffic } from "./made-up.ts";
+
+function convicted(of: Traffic, kind: FindingKind, sentence: RegExp, level = "error"): void {
+  const mistakes = detectFindings(of);
+  assert.deepEqual(mistakes.map((mistake) => [mistake.kind, mistake.level]), [[kind, level]]);
+  assert.match(mistakes[0]?.sentence ?? "", sentence);
+}
+
+const warned = (of: Traffic, kind: FindingKind, sentence: RegExp): void => convicted(of, kind, sentence, "warning");
+const errorsIn = (of: Traffic) => detectFindings(of).filter(({ level }) => level === "error");
+const times = <Each>(count: number, each: (at: number) => Each): Each[] => Array.from({ length: count }, (_, at) => each(at));
+
+function acquitted(...all: readonly Traffic[]): void {
+  for (const of of all) assert.deepEqual(detectFindings(of), []);
+}
+
+const one = { ExpressionAttributeValues: { ":one": { N: "1" } } };
+const add = { ...key(), UpdateExpression: "ADD n :one", ...one };
+const failed = { status: 400, error: "ConditionalCheckFailedException" };
+
+test("a write that adds, repeated after a lost answer, is applied twice", () => {
+  convicted(traffic(lostThenRepeated(0, "UpdateItem", add)), "applied twice", /UpdateItem on Things \(id a\) counted twice/);
+  const sum = { ...key(), UpdateExpression: "SET #n = #n + :one", ExpressionAttributeNames: { "#n": "n" }, ...one };
+  convicted(traffic(lostThenRepeated(0, "UpdateItem", sum)), "applied twice", /counted twice/);
+  const late = lostThenRepeated(0, "UpdateItem", add).map((each) => ({ ...each, status: 200, disturbance: null }));
+  convicted(traffic(late), "applied twice", /no response reached the application/);
+  const elsewhere = lostThenRepeated(0, "UpdateItem", add).map((each) => ({ ...each, client: `app by way ${each.attempt}` }));
+  convicted(traffic(elsewhere), "applied twice", /counted twice/);
+});
+
+test("a write that says what is to be, a transaction with a token, or a first attempt that failed is no mistake", () => {
+  const set = { ...key(), UpdateExpression: "SET n = :one", ...one };
+  const transaction = { TransactItems: [{ Update: add }], ClientRequestToken: "t" };
+  const repeated = lostThenRepeated(0, "UpdateItem", add);
+  acquitted(
+    traffic(lostThenRepeated(0, "UpdateItem", set)), traffic(lostThenRepeated(0, "PutItem", put(1))),
+    traffic(lostThenRepeated(0, "TransactWriteItems", transaction)),
+    traffic(repeated.map((each) => (each.attempt === 1 ? { ...each, status: 500, error: "InternalServerError" } : each))),
+    traffic(request(0, "UpdateItem", add), request(50, "UpdateItem", add)),
+    traffic(repeated.map((each) => ({ ...each, isRecognised: true as const }))),
+  );
+});
+
+test("a put that is repeated over somebody else's later write is certain only if that write built on the item", () => {
+  const retried = lostThenRepeated(0, "PutItem", put(1));
+  warned(traffic(retried, request(20, "PutItem", put(7), { client: "other" })), "applied twice", /last writer is meant to win/);
+  convicted(traffic(retried, request(20, "UpdateItem", add)), "applied twice", /over what another call had written/);
+});
+
+test("a repeated ADD to a set overwrites nothing", () => {
+  const join = (name: string) => ({ ...key(), UpdateExpression: "ADD workers :w", ExpressionAttributeValues: { ":w": { SS: [name] } } });
+  acquitted(traffic(lostThenRepeated(0, "UpdateItem", join("ann")), request(20, "UpdateItem", join("bob"))));
+});
+
+test("the application's own retry of a transaction is applied twice if it has a new token", () => {
+  const transfer = (at: number, cents: number, token: string, told = {}) => request(at, "TransactWriteItems", {
+    TransactItems: [{ Update: { ...add, ExpressionAttributeValues: { ":one": { N: String(cents) } } } }], ClientRequestToken: token,
+  }, told);
+  const lost = transfer(0, 17, "a", { status: 0, disturbance: "lost" });
+  convicted(traffic(lost, transfer(50, 17, "b")), "applied twice", /same request .* with a new ClientRequestToken. Both were applied/);
+  acquitted(traffic(lost, transfer(50, 17, "a")), traffic(lost, transfer(50, 18, "b")));
+  const equalAnyway = times(5, (at) => transfer(100 + at * 100, 17, `token-${at}`));
+  warned(traffic(lost, equalAnyway), "applied twice", /also repeats it without a failure/);
+});
+
+test("a version loop that takes its own write for a conflict applies its change twice", () => {
+  const cart = (version: number, lines: readonly string[]) => item(version, { lines: { L: lines.map((S) => ({ S })) } });
+  const read = (at: number, Item: object) => request(at, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item } });
+  const write = (Item: object) => ({ TableName: "Things", Item, ConditionExpression: "n = :one", ...one });
+  const first = [read(0, cart(1, [])), lostThenRepeated(10, "PutItem", write(cart(2, ["tea"])), failed), read(80, cart(2, ["tea"]))];
+  const [finding] = errorsIn(traffic(...first, request(90, "PutItem", write(cart(3, ["tea", "tea"])))));
+  assert.deepEqual([finding?.kind, finding?.attributes], ["applied twice", ["lines"]]);
+  assert.deepEqual(errorsIn(traffic(...first, request(90, "PutItem", write(cart(3, ["tea", "jam"]))))), []);
+});
+
+test("a repeated read undoes nothing", () => {
+  const read = { ...key(), ConsistentRead: true };
+  const other = request(20, "PutItem", put(2), { client: "other" });
+  acquitted(traffic(lostThenRepeated(0, "GetItem", read, { output: { Item: item(2) } }), other));
+});
+
+test("a repeated update undoes only what it sets itself", () => {
+  const set = (name: string, value: string) => ({
+    ...key(), UpdateExpression: `SET ${name} = :v`, ExpressionAttributeValues: { ":v": { S: value } },
+  });
+  const other = (name: string, value: string) => request(20, "UpdateItem", set(name, value), { client: "other" });
+  warned(traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "2")), "applied twice", /over what/);
+  acquitted(
+    traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("y", "2")),
+    traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "1")),
+  );
+});
+
+test("a retry that fails its own condition is a warning, whatever the application could see", () => {
+  const create = { ...put(1), ConditionExpression: "attribute_not_exists(id)" };
+  warned(traffic(lostThenRepeated(0, "PutItem", create, failed)), "own refusal", /the call itself .* cannot know/);
+  const told = { ...create, ReturnValuesOnConditionCheckFailure: "ALL_OLD" };
+  const look = request(200, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item: item(1) } });
+  warned(traffic(lostThenRepeated(0, "PutItem", told, failed)), "own refusal", /check that it recognises/);
+  warned(traffic(lostThenRepeated(0, "PutItem", create, failed), look), "own refusal", /check that it recognises/);
+  acquitted(traffic(request(0, "PutItem", create), request(50, "PutItem", create, failed)));
+});
+
+test("a retry that fails its own condition is certain if the write that usually follows is missing", () => {
+  const claim = (id: string) => ({ TableName: "Things", Item: { id: { S: id } }, ConditionExpression: "attribute_not_exists(id)" });
+  const book = (at: number, id: string) => request(at, "PutItem", { TableName: "Things", Item: { id: { S: `booking#${id}` } } });
+  const payments = times(4, (at) => [request(at * 100, "PutItem", claim(`p${at}`)), book(at * 100 + 10, `p${at}`)]);
+  const [own, later] = [lostThenRepeated(500, "PutItem", claim("mine"), failed), request(9_000, "GetItem", key("z"))];
+  convicted(traffic(...payments, own, later), "own refusal", /The PutItem on Things that follows a successful call never came/);
+  acquitted(traffic(...payments, own, book(600, "mine"), later));
+  assert.deepEqual(errorsIn(traffic(...payments, own)), [], "the drill ended before the booking was due");
+});
+
+test("an eventual read that misses the client's own write is a stale read", () => {
+  const read = (n: number, more: object = {}, told = {}) =>
+    request(50, "GetItem", { ...key(), ...more }, { output: { Item: item(n) }, ...told });
+  const [first, second] = [request(0, "PutItem", put(1)), request(20, "PutItem", put(2))];
+  warned(traffic(first, second, read(1)), "stale read", /GetItem on Things did not show .* 25 ms later/);
+  acquitted(
+    traffic(first, second, read(2)), traffic(first, second, read(1, {}, { client: "other" })),
+    traffic(first, { ...second, ended: second.ended + 100 }, read(1)),
+    traffic(first, { ...second, client: "other" }, read(1)),
+  );
+});
+
+test("an index that does not yet have the client's own write is a stale read", () => {
+  const query = {
+    TableName: "Things", IndexName: "by-owner", KeyConditionExpression: "#o = :me",
+    ExpressionAttributeNames: { "#o": "owner" }, ExpressionAttributeValues: { ":me": { S: "me" } },
+  };
+  const owned = put(1, { owner: { S: "me" } });
+  const ask = (Items: readonly object[], more: object = {}) => request(50, "Query", query, { keys: [], output: { Items, ...more } });
+  warned(traffic(request(0, "PutItem", owned), ask([])), "stale read", /the index by-owner of Things/);
+  acquitted(
+    traffic(request(0, "PutItem", owned), ask([owned.Item])),
+    traffic(request(0, "PutItem", put(1, { owner: { S: "you" } })), ask([])),
+    traffic(request(0, "PutItem", owned), ask([], { LastEvaluatedKey: {} })),
+  );
+  const second = (at: number, id: string) => request(at, "PutItem", { ...owned, Item: { ...owned.Item, id: { S: id } } });
+  const duplicated = [request(0, "PutItem", owned), ask([]), second(60, "b")];
+  convicted(traffic(duplicated), "stale read", /found no item with owner "me" .* then wrote a second one \(id b\)/);
+  assert.match(detectFindings(traffic(duplicated))[0]?.mend ?? "", /TransactWriteItems/);
+  assert.deepEqual(errorsIn(traffic(duplicated, second(9_000, "c"))), [], "an owner may have several things");
+});
+
+test("an unconditional write of what was read before somebody else's write loses an update", () => {
+  const read = (at: number, client: string, n: number) =>
+    request(at, "GetItem", { ...key(), ConsistentRead: true }, { client, output: { Item: item(n) } });
+  const write = (at: number, client: string, n: number, more: object = {}) =>
+    request(at, "PutItem", { ...put(n), ...more }, { client });
+  const begin = request(0, "PutItem", put(1), { client: "setup" });
+  const both = [begin, read(10, "one", 1), read(20, "two", 1), write(30, "one", 2)];
+  convicted(traffic(both, write(40, "two", 2)), "lost update", /undid what another call had written to "n"/);
+  const same = [begin, read(10, "one", 1), read(20, "one", 1), write(30, "one", 2), write(40, "one", 2)];
+  convicted(traffic(same), "lost update", /undid/);
+  const onlyIfOld = { ConditionExpression: "n = :one", ...one };
+  acquitted(
+    traffic(both, { ...write(40, "two", 2, onlyIfOld), ...failed }),
+    traffic(both, read(35, "two", 2), write(45, "two", 3)),
+    traffic(begin, read(10, "one", 1), write(30, "one", 2), write(40, "one", 3)),
+  );
+});
+
+test("replicas that look like one client lose each other's updates, and a cache does not", () => {
+  const read = (at: number, Item: object) => request(at, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item } });
+  const write = (at: number, Item: object) => request(at, "PutItem", { TableName: "Things", Item });
+  const race = (at: number, seen: object, first: object, second: object) =>
+    [read(at, seen), read(at + 10, seen), write(at + 20, first), write(at + 30, second)];
+  const cart = (...lines: string[]) => ({ id: { S: "a" }, lines: { L: lines.map((S) => ({ S })) } });
+  convicted(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye"))), "lost update", /written to "lines"/);
+  const next = [read(40, cart("tea", "rye")), write(50, cart("tea", "rye", "oat"))];
+  convicted(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye")), next), "lost update", /written to "lines"/);
+  const deposits = times(8, (at) => [read(at * 100, item(at * 50)), write(at * 100 + 10, item(at * 50 + 50))]);
+  convicted(traffic(...deposits, race(900, item(400), item(417), item(433))), "lost update", /written to "n"/);
+  warned(traffic(race(0, item(400), item(417), item(383))), "lost update", /may have been computed/);
+  const cached = (rate: string, expires: number) => ({ id: { S: "a" }, rate: { S: rate }, expires: { N: String(start + expires) } });
+  acquitted(
+    traffic(race(0, cached("1.1", 0), cached("1.2", 500), cached("1.3", 510))),
+    traffic(race(0, cart("tea"), cart("jam"), cart("rye"))),
+  );
+});
+
+test("a page that announces more must be continued, unless it has as many items as its Limit", () => {
+  const LastEvaluatedKey = { id: { S: "m" } };
+  const scan = (at: number, more: object, output: object, told = {}) =>
+    request(at, "Scan", { TableName: "Things", ...more }, { output, ...told });
+  const later = request(9_000, "GetItem", key("z"));
+  const first = scan(0, {}, { Count: 2, LastEvaluatedKey });
+  warned(traffic(first, later), "ignored page", /never asked for the next page/);
+  const { output: pageEnd = "", ...tooLong } = first;
+  warned(traffic({ ...tooLong, pageEnd }, later), "ignored page", /LastEvaluatedKey/);
+  acquitted(
+    traffic(first, scan(20, { ExclusiveStartKey: LastEvaluatedKey }, { Count: 1 }), later), traffic(first),
+    traffic(scan(0, { Limit: 2 }, { Count: 2, LastEvaluatedKey }), later),
+  );
+});
+
+test("parts of a batch that were handed back must be sent again", () => {
+  const entries = ["a", "b"].map((id) => ({ PutRequest: { Item: { id: { S: id } } } }));
+  const batch = request(0, "BatchWriteItem", { RequestItems: { Things: entries } }, {
+    keys: ["a", "b"].map((id) => JSON.stringify({ id: { S: id } })), output: { UnprocessedItems: { Things: [entries[1]] } },
+  });
+  const later = request(9_000, "GetItem", key("z"));
+  convicted(traffic(batch, later), "left unprocessed", /handed back one part of 2 .* never sent it again.*\(id b\)/);
+  const again = request(100, "BatchWriteItem", { RequestItems: { Things: [entries[1]] } }, { output: { UnprocessedItems: {} } });
+  acquitted(traffic(batch, again, later), traffic(batch));
+});
+
+test("repeating at once while the service refuses is a mistake, and pausing longer each time is none", () => {
+  const throttled = { status: 400, error: "ThrottlingException" };
+  const tries = (pauseOf: (number: number) => number) => {
+    let at = 0;
+    return Array.from({ length: 12 }, (_, number) => request((at += 5 + pauseOf(number)), "PutItem", put(1), throttled));
+  };
+  warned(traffic(tries(() => 2)), "no back-off", /PutItem on Things \(id a\) was sent 12 times in a row/);
+  const workers = tries(() => 2).flatMap((each) => [each, { ...each, requestId: `${each.requestId}-b`, began: each.began + 1 }]);
+  const unread = tries(() => 2).map((each) => ({ ...each, tables: [], keys: [] }));
+  acquitted(traffic(tries((number) => 25 * 2 ** number)), traffic(workers), traffic(unread));
+});

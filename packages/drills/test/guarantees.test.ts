@@ -1,0 +1,102 @@
+// What the database owed, judged from made-up traffic.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { judgeGuarantees } from "../src/guarantees/judge-guarantees.ts";
+import { chaptersOf } from "../src/traffic/chapters.ts";
+import { readTraffic } from "../src/traffic/traffic.ts";
+import { item, key, lostThenRepeated, put, request, start, tables, traffic, type Passed } from "./made-up.ts";
+
+const read = (at: number, n: number | undefined, told = {}) =>
+  request(at, "GetItem", { ...key(), ConsistentRead: true }, { output: n === undefined ? {} : { Item: item(n) }, ...told });
+const one = { ExpressionAttributeValues: { ":one": { N: "1" } } };
+const add = { ...key(), UpdateExpression: "ADD n :one", ...one };
+const verdicts = (...all: readonly Passed[]) => judgeGuarantees([traffic(...all)], 0).map(({ verdict }) => verdict);
+
+test("an acknowledged write that later reads do not show is a broken promise, with a picture", () => {
+  const writes = [request(0, "PutItem", put(1)), request(10, "UpdateItem", add)];
+  const [kept] = judgeGuarantees([traffic(writes, read(20, 2))], 0);
+  assert.equal(kept?.verdict, "kept");
+  assert.equal(kept?.sentence, "reads and writes fit together in one order; 3 were looked at, on one item");
+  const [guarantee] = judgeGuarantees([traffic(writes, read(20, 1))], 0);
+  assert.equal(guarantee?.verdict, "broken");
+  assert.match(guarantee?.sentence ?? "", /No order explains read → id "a", n 1 by app/);
+  assert.match(guarantee?.pictures[0] ?? "", /^<svg/);
+});
+
+test("a write without an answer may have happened or not, but not half", () => {
+  const open = request(10, "UpdateItem", add, { status: 500, error: "InternalServerError" });
+  const begin = request(0, "PutItem", put(1));
+  assert.deepEqual(verdicts(begin, open, read(20, 1), read(30, 2)), ["kept"]);
+  assert.deepEqual(verdicts(begin, open, read(20, 2), read(30, 1)), ["broken"]);
+});
+
+test("many writes without an answer can be judged as long as nobody has seen them", () => {
+  const set = (at: number, n: number, told = {}) => request(at, "UpdateItem", {
+    ...key(), UpdateExpression: "SET n = :n", ExpressionAttributeValues: { ":n": { N: String(n) } },
+  }, told);
+  const open = Array.from({ length: 60 }, (_, number) => set(10 + number, 100 + number, { status: 0 }));
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, read(200, 1), set(300, 2), read(400, 2)), ["kept"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, read(200, 1), set(300, 2), read(400, 107)), ["kept"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, set(300, 2), read(400, 3)), ["broken"]);
+});
+
+test("a transaction that is repeated under its token is carried out once", () => {
+  const transaction = { TransactItems: [{ Update: add }], ClientRequestToken: "t" };
+  const told = { keys: [JSON.stringify(key().Key)] };
+  const repeated = [
+    request(10, "TransactWriteItems", transaction, { ...told, status: 0, disturbance: "lost" }),
+    request(50, "TransactWriteItems", transaction, told),
+  ];
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated, read(90, 2)), ["kept"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated, read(90, 3)), ["broken"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated.slice(0, 1), read(90, 1)), ["broken"]);
+});
+
+test("a call whose attempts the router recognises is carried out once", () => {
+  const create = { ...put(2), ConditionExpression: "attribute_not_exists(id)" };
+  const repeated = lostThenRepeated(10, "PutItem", create);
+  const recognised = repeated.map((each) => ({ ...each, isRecognised: true as const }));
+  assert.deepEqual(verdicts(recognised, read(200, 2)), ["kept"]);
+  assert.deepEqual(verdicts(repeated, read(200, 2)), ["broken"], "two puts cannot both find nothing there");
+});
+
+test("what was there before the drill is learned from the first strong read", () => {
+  assert.deepEqual(verdicts(read(0, 5), request(10, "UpdateItem", add), read(20, 6)), ["kept"]);
+  assert.deepEqual(verdicts(read(0, 5), request(10, "UpdateItem", add), read(20, 5)), ["broken"]);
+});
+
+test("a refusal testifies, too", () => {
+  const onlyOnce = { ...put(2), ConditionExpression: "attribute_not_exists(id)" };
+  const refusal = request(10, "PutItem", onlyOnce, { status: 400, error: "ConditionalCheckFailedException" });
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), refusal), ["kept"]);
+  assert.deepEqual(verdicts(request(0, "DeleteItem", key()), refusal), ["broken"]);
+});
+
+test("a transaction that is seen in part is no transaction", () => {
+  const both = ["a", "b"].map((id) => ({ ...key(id), UpdateExpression: "SET n = :one", ...one }));
+  const keys = ["a", "b"].map((id) => JSON.stringify({ id: { S: id } }));
+  const seen = (...ids: readonly string[]) => request(20, "TransactGetItems", { TransactItems: both.map(({ TableName, Key }) =>
+    ({ Get: { TableName, Key } })) }, {
+    keys, output: { Responses: ["a", "b"].map((id) => (ids.includes(id) ? { Item: { id: { S: id }, n: { N: "1" } } } : {})) },
+  });
+  const begin = [request(0, "DeleteItem", key("a")), request(0, "DeleteItem", key("b"))];
+  const write = request(10, "TransactWriteItems", { TransactItems: both.map((Update) => ({ Update })) }, { keys });
+  assert.deepEqual(verdicts(begin, write, seen("a", "b")), ["kept"]);
+  assert.deepEqual(verdicts(begin, write, seen("a")), ["broken"]);
+  const during = { ...write, ended: write.ended + 30 };
+  assert.deepEqual(verdicts(begin, during, seen()), ["kept"]);
+  assert.deepEqual(verdicts(begin, during, seen("b")), ["broken"]);
+});
+
+test("what happened while nobody took notes breaks no promise, and what is known before and after is judged", () => {
+  const early = [request(0, "PutItem", put(1)), read(10, 1), request(45, "PutItem", put(3))];
+  const late = [read(200, 7), request(210, "UpdateItem", add), read(220, 8)];
+  const gap = { began: start + 40, ended: start + 150 };
+  const judged = (...requests: readonly Passed[]) =>
+    judgeGuarantees(chaptersOf(requests.flat(), [gap]).map((chapter) => readTraffic(chapter, tables)), 0);
+  assert.deepEqual(judged(early, late).map(({ verdict, sentence }) => [verdict, sentence]),
+    [["kept", "reads and writes fit together in one order; 5 were looked at, on one item"]]);
+  assert.deepEqual(verdicts(early, late), ["broken"], "with the notes of all that time");
+  assert.deepEqual(judged(early, late, read(230, 7)).map(({ verdict }) => verdict), ["broken"]);
+  assert.deepEqual(judged(early, read(20, 2), late).map(({ verdict }) => verdict), ["broken"]);
+});

@@ -1,0 +1,27 @@
+// A Clock whose wall clock is wrong as the faults of this process say: ahead, behind, or running too fast or too slow.
+// It is right again when they end. Durations and timers are not touched, as on a machine whose time is set.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { ActiveFaults } from "./active-faults.ts";
+
+export function createFaultyClock(clock: Clock, faults: ActiveFaults): Clock {
+  /** When each drift began, by the fault's id. */
+  let driftsSince: ReadonlyMap<string, number> = new Map();
+  faults.onChange(() => {
+    driftsSince = new Map(faults.of("clock-drift").map(({ id }) => [id, driftsSince.get(id) ?? clock.now()]));
+  });
+  const aheadMs = (): number => {
+    let ahead = 0;
+    for (const { fault } of faults.of("clock-jump")) ahead += fault.ms;
+    for (const { id, fault } of faults.of("clock-drift")) {
+      ahead += (clock.now() - (driftsSince.get(id) ?? clock.now())) * fault.percent / 100;
+    }
+    return Math.round(ahead);
+  };
+  return {
+    now: () => clock.now(),
+    wallNow: () => (faults.strike ? clock.wallNow() + aheadMs() : clock.wallNow()),
+    after: (delayMs, callback) => clock.after(delayMs, callback),
+    every: (periodMs, callback) => clock.every(periodMs, callback),
+    defer: (callback) => clock.defer(callback),
+  };
+}

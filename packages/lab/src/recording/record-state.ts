@@ -1,0 +1,88 @@
+// Adds the state of a node's replicas, and the cluster's map, to the film where they differ from what it has.
+import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
+import type { Entry } from "@azimuth/raft/types.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import type { NodeLife } from "@azimuth/simulation/world/world.ts";
+import type { GroupLog } from "@azimuth/storage/log-store.ts";
+import { groupName } from "../view/words.ts";
+import { entryName, tailEntries, type Recording, type ReplicaState } from "./recording.ts";
+
+/** Returns whether anything has changed. */
+export function recordReplicas(recording: Recording, at: number, node: string, life: NodeLife): boolean {
+  const tracks = recording.replicas.get(node) ?? new Map<number, ReplicaState[]>();
+  recording.replicas.set(node, tracks);
+  let hasChanged = false;
+  life.node.visitReplicas((status, partition) => {
+    const { group, term, commit, applied } = status;
+    const log = life.logStore.group(group);
+    if (log === undefined) return;
+    const track = tracks.get(group) ?? [];
+    const before = track.at(-1);
+    const state: ReplicaState = {
+      at, node, group, term, commit, applied, last: status.lastIndex, stored: log.lastIndex(),
+      role: !status.initialised || status.config.learners.includes(status.replica) ? "learner" : status.role,
+      leader: nodeOfReplica(status.leader), vote: log.hardState.term === term ? nodeOfReplica(log.hardState.vote) : 0,
+      terms: tailOf(recording, at, log, before), isQuiet: status.quiet,
+      items: partition?.statistics.items ?? 0, queued: partition?.statistics.queued ?? 0,
+    };
+    if (before !== undefined && isSame(before, state)) return;
+    hasChanged = true;
+    track.push(state);
+    tracks.set(group, track);
+    if (at > 0 && state.role === "leader" && (before?.role !== "leader" || before.term !== term)) {
+      recording.notes.push({ at, kind: "leader", group, text: `${node} leads ${groupName(group)} in term ${term}` });
+    }
+  });
+  for (const [group, track] of tracks) {
+    const last = track.at(-1);
+    const isGone = last !== undefined && last.role !== "removed" && life.logStore.group(group) === undefined;
+    if (isGone) track.push({ ...last, at, role: "removed" });
+  }
+  return hasChanged;
+}
+
+function isSame(one: ReplicaState, other: ReplicaState): boolean {
+  return one.last === other.last && one.stored === other.stored && one.commit === other.commit
+    && one.applied === other.applied && one.role === other.role && one.term === other.term && one.vote === other.vote
+    && one.leader === other.leader && one.terms === other.terms && one.isQuiet === other.isQuiet
+    && one.items === other.items && one.queued === other.queued;
+}
+
+/** The terms at the end of a log; the list of before if they are the same. The film gets the entries that it lacks. */
+function tailOf(recording: Recording, at: number, log: GroupLog, before: ReplicaState | undefined): readonly number[] {
+  const last = log.lastIndex();
+  if (before?.stored === last && before.terms[0] === log.term(last)) return before.terms;
+  const terms: number[] = [];
+  for (let index = last; index >= log.firstIndex() && terms.length < tailEntries; index--) {
+    const term = log.term(index) ?? 0;
+    terms.push(term);
+    if (index <= (before?.stored ?? 0) || recording.entries.has(entryName(log.group, index, term))) continue;
+    keepEntries(recording, at, log.group, log.entries(index, index + 1, 1));
+  }
+  const isAsBefore = before?.terms.length === terms.length && terms.every((term, back) => before.terms[back] === term);
+  return isAsBefore ? before.terms : terms;
+}
+
+export function keepEntries(recording: Recording, at: number, group: number, entries: readonly Entry[]): void {
+  for (const entry of entries) {
+    const name = entryName(group, entry.index, entry.term);
+    if (!recording.entries.has(name)) recording.entries.set(name, { at, entry });
+  }
+}
+
+export function recordMap(recording: Recording, at: number, map: ClusterMap): void {
+  const before = recording.maps.at(-1);
+  if (before?.revision === map.revision) return;
+  const namesById = new Map(map.tables.flatMap(({ tableId, name, indexes = [] }) =>
+    [[tableId, name] as const, ...indexes.map((index) => [index.indexId, `${name}/${index.name}`] as const)]));
+  const share = (token: string): number => Number.parseInt(token, 16) / 2 ** 64;
+  const partitions = map.partitions.map(({ partition, tableId, firstToken, lastToken, splitting }) => ({
+    group: partition, table: namesById.get(tableId) ?? "a deleted table",
+    from: share(firstToken), to: share(lastToken), isSplitting: splitting !== undefined,
+  }));
+  recording.maps.push({ at, revision: map.revision, tables: map.tables, partitions });
+  for (const { group, table } of partitions) {
+    if (before === undefined || before.partitions.some((known) => known.group === group)) continue;
+    recording.notes.push({ at, kind: "map", group, text: `${table} has a new partition, ${groupName(group)}` });
+  }
+}

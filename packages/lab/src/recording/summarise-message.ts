@@ -1,0 +1,55 @@
+// Reduces a message between processes to the few fields that the film keeps, and sorts it into the kinds of the legend.
+import { toHex } from "@azimuth/foundation/bytes.ts";
+import type { Heartbeat, HeartbeatsMessage, RaftEnvelope, WireMessage } from "@azimuth/rpc/messages.ts";
+import type { Message } from "./recording.ts";
+
+type Summary = Pick<Message, "kind" | "type"> & Partial<Message>;
+
+/** `confirming`: the beat in it that serves a strong read. */
+export function summarise(wire: WireMessage, confirming: Heartbeat | undefined): Summary {
+  switch (wire.kind) {
+    case "raft":
+      return summariseRaft(wire);
+    case "heartbeats": {
+      if (confirming === undefined) return { kind: "routine", type: "heartbeat" };
+      const { response, group, term } = confirming;
+      return { kind: "confirm", type: response ? "confirmed" : "confirm", group, term };
+    }
+    case "snapshot-chunk": case "snapshot-reply":
+      return { kind: "copy", type: "snapshot", group: wire.group };
+    case "request": {
+      const { trace, method: type, group, id: index, requestToken } = wire;
+      const call = trace.startsWith("call-") ? Number.parseInt(trace.slice("call-".length)) : undefined;
+      const kind = call !== undefined ? "request" : type.includes("index") ? "copy" : "routine";
+      return { kind, type, group, index, call, token: requestToken.length > 0 ? toHex(requestToken) : undefined };
+    }
+    case "response": {
+      const refuses = wire.status !== "ok";
+      return { kind: wire.replica !== 0 || refuses ? "answer" : "routine", type: wire.status, index: wire.id, refuses };
+    }
+    default:
+      return { kind: "routine", type: wire.topic };
+  }
+}
+
+function summariseRaft({ group, message: { type, term, index, entries, reject } }: RaftEnvelope): Summary {
+  const kind = type === "append" ? "append" : type === "append-response" ? "stored"
+    : type.includes("vote") || type === "timeout-now" ? "vote" : "routine";
+  return { kind, type, group, term, index: index + entries.length, entries: entries.length, refuses: reject };
+}
+
+/** Tells the heartbeats that confirm a leadership for a strong read from the others: they name a new read. */
+export class ReadRounds {
+  readonly #positionByWay = new Map<string, number>();
+
+  newIn({ beats }: HeartbeatsMessage): Heartbeat | undefined {
+    let found: Heartbeat | undefined;
+    for (const beat of beats) {
+      if (beat.readPosition === 0 || beat.group === 0) continue;
+      const way = `${beat.group}/${beat.from}/${beat.to}`;
+      if (this.#positionByWay.get(way) !== beat.readPosition) found = beat;
+      this.#positionByWay.set(way, beat.readPosition);
+    }
+    return found;
+  }
+}

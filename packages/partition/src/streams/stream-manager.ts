@@ -1,0 +1,87 @@
+// Keeps a partition's streams as the map says, on its leader. When the table has got a stream, or lost it, or is
+// deleted, the leader proposes an entry that says so. The control plane takes the change for done when every partition
+// reports it (plan-tables.ts): from then on no change is left out. What is older than a day goes by such an entry, too.
+//
+// A map that is out of date changes nothing: streams have numbers, and one that was open here is never opened again.
+import type { KeyValue } from "@azimuth/storage/engine.ts";
+import { indexOfStreamRecord, streamRange, streamRecordKey } from "@azimuth/storage/keys/stream-key.ts";
+import { streamRetentionMs } from "@azimuth/streams/limits.ts";
+import { timeOfRecord } from "@azimuth/streams/stream-record.ts";
+import { writtenStream } from "@azimuth/streams/table-streams.ts";
+import type { PartitionDeps } from "../deps.ts";
+import { rangeChunkBytes } from "../limits.ts";
+import type { ReplicaState } from "../replica-state.ts";
+import type { WritePath } from "../writes/write-path.ts";
+import { nothingToDo, ownTask } from "../writes/write-task.ts";
+import { openShard } from "./stream-state.ts";
+import type { StreamWork } from "./stream-work.ts";
+
+export class StreamManager {
+  readonly #deps: PartitionDeps;
+  readonly #state: ReplicaState;
+  readonly #writes: WritePath;
+  #isBusy = false;
+
+  constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
+    this.#deps = deps;
+    this.#state = state;
+    this.#writes = writes;
+  }
+
+  /** Follows the map; to be called when it has changed, and now and then. */
+  look(): void {
+    const work = this.#state.readyTerm === 0 || this.#isBusy ? undefined : this.#wanted();
+    if (work !== undefined) this.#submit(work);
+  }
+
+  #wanted(): StreamWork | undefined {
+    const { descriptor: { tableId }, streams } = this.#state;
+    const table = this.#deps.findTable(tableId);
+    if (table?.tableId !== tableId || streams.isRetired === true) return undefined;
+    const time = this.#deps.clock.wallNow();
+    if (table.formerName !== undefined) return { kind: "retire", time };
+    const open = openShard(streams);
+    const written = writtenStream(table);
+    if (written === undefined) {
+      const latest = table.streams?.at(-1)?.number;
+      return open !== undefined && open.stream === latest ? { kind: "close", stream: latest, time } : undefined;
+    }
+    const { number: stream, view } = written;
+    // Records that hold more than is needed harm nobody; ones that a leader with an old map made too small would.
+    const isTooSmall = open?.stream === stream && open.view !== view && view === "NEW_AND_OLD_IMAGES";
+    return stream > streams.newest || isTooSmall ? { kind: "open", stream, view, time } : undefined;
+  }
+
+  /** Removes what is older than a day; to be called now and then. */
+  trim(): void {
+    const { readyTerm, streams, descriptor: { partition } } = this.#state;
+    if (readyTerm === 0 || this.#isBusy || streams.shards.length === 0) return;
+    const time = this.#deps.clock.wallNow();
+    const latest = time - streamRetentionMs;
+    const { end } = streamRange(partition);
+    const iterator = this.#deps.engine.iterate({ start: streamRecordKey(partition, streams.trimmed + 1), end });
+    iterator.next(rangeChunkBytes, (pairs) => {
+      const through = lastOf(pairs, latest);
+      iterator.close();
+      const hasOldShard = streams.shards.some(({ closed }) => closed !== undefined && closed.at <= latest);
+      if (through === undefined && !hasOldShard) return;
+      this.#submit({ kind: "trim", through: through ?? streams.trimmed, time });
+    });
+  }
+
+  #submit(streamWork: StreamWork): void {
+    this.#isBusy = true;
+    const task = ownTask(this.#state.descriptor, [], () => ({ ...nothingToDo({}), streamWork }));
+    this.#writes.submitTask(task, ({ status }) => {
+      this.#isBusy = false;
+      if (status === "ok") this.#deps.changed();
+    });
+  }
+}
+
+/** Log index of the last record, from the first on, that is no younger than `latest`. */
+function lastOf(pairs: readonly KeyValue[], latest: number): number | undefined {
+  const young = pairs.findIndex(({ value }) => timeOfRecord(value) > latest);
+  const last = pairs.at((young < 0 ? pairs.length : young) - 1);
+  return young === 0 || last === undefined ? undefined : indexOfStreamRecord(last.key);
+}

@@ -1,0 +1,177 @@
+// Carries out the faults of a drill in the simulator, in the words that the command line and drill files have for them
+// (packages/faults). What a real process does to its own doors a simulated one does, too, by the same code; processes
+// and the network belong to the world. The tables of a drill's load are not here, so the leader of a table that does
+// not exist is the node that leads most partitions.
+import type { DrillStep } from "@azimuth/drills/drill.ts";
+import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
+import { kindsInjectedBy, nameOf } from "@azimuth/faults/fault-names.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { World } from "../world/world.ts";
+import { Holds, type Undo } from "./holds.ts";
+
+type NetworkFault = Extract<Fault, { readonly kind: "cut" | "delay" | "loss" }>;
+
+export interface InjectedFault {
+  /** Of the processes that it strikes. */
+  readonly names: readonly string[];
+  readonly end: Undo;
+}
+
+const restartMs = 300;
+/** Until a process that was started again has caught up, and the next step may begin. */
+const caughtUpMs = 3_000;
+/** As the real transport has them (rpc, faulty-network.ts). */
+const firstRepeatMs = 200;
+const repeatsMax = 4;
+
+export class DrillFaults {
+  readonly #world: World;
+  readonly #random: Random;
+  readonly #holds = new Holds();
+  readonly #active = new Set<Undo>();
+  readonly #told = new Map<string, readonly ToldFault[]>();
+  #stopped = false;
+  /** How often each kind struck. */
+  readonly counts = new Map<string, number>();
+
+  constructor(world: World, random: Random) {
+    this.#world = world;
+    this.#random = random;
+  }
+
+  start(steps: readonly DrillStep[]): void {
+    let before = 0;
+    for (const { atMs = before, fault } of steps) {
+      before = atMs + (fault.kind === "restart" ? restartMs + caughtUpMs : fault.forMs ?? 0);
+      this.#world.time.after(atMs, () => this.strike(fault));
+    }
+  }
+
+  /** Ends everything under way and begins nothing more. */
+  stop(): void {
+    this.#stopped = true;
+    for (const end of [...this.#active]) end();
+  }
+
+  /** Begins a fault now, and calls `ended` at its end. Undefined when it finds no process to strike. */
+  strike({ forMs, ...fault }: FaultSpec, ended?: () => void): InjectedFault | undefined {
+    const { time } = this.#world;
+    const names = this.#within(fault.target).filter((name) => canInject(fault, name));
+    if (this.#stopped || names.length === 0) return undefined;
+    this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
+    this.#world.note("drill", `begins ${nameOf(fault)}: ${names.join(" ")}`);
+    const undos = names.map((name) => this.#begin(fault, name, names));
+    const end = (): void => {
+      if (!this.#active.delete(end)) return;
+      this.#world.note("drill", `ends ${nameOf(fault)}`);
+      for (const undo of undos) undo();
+      ended?.();
+    };
+    this.#active.add(end);
+    if (fault.kind === "restart") time.after(restartMs, end);
+    else if (forMs !== undefined) time.after(forMs, end);
+    return { names, end };
+  }
+
+  #begin(fault: Fault, name: string, struck: readonly string[]): Undo {
+    const world = this.#world;
+    switch (fault.kind) {
+      case "kill": case "stop": case "restart":
+        return this.#holds.hold(`${name} down`, () => this.#turn(name, "off"), () => this.#turn(name, "on"));
+      case "pause":
+        return this.#holds.hold(`${name} paused`, () => world.pause(name), () => world.resume(name));
+      case "cut": case "delay": case "loss": {
+        const peers = this.#within(fault.from).filter((peer) => !struck.includes(peer));
+        const undos = peers.flatMap((peer) => this.#disturb(fault, name, peer));
+        return () => undos.forEach((undo) => undo());
+      }
+      case "failed-sync":
+        world.nodes.get(name)?.disk.failNextSync("EIO: a sync failed, as a fault has asked for");
+        return () => {};
+      case "clock-jump": case "clock-drift": {
+        const set = (by: number) => (): void => {
+          const clock = world.clockOf(name);
+          if (clock !== undefined && fault.kind === "clock-jump") clock.offsetMs = by;
+          else clock?.setDrift(by);
+        };
+        const by = fault.kind === "clock-jump" ? fault.ms : fault.percent / 100;
+        return this.#holds.hold(`${name} ${fault.kind}`, set(by), set(0));
+      }
+      default:
+        return this.#tell(name, { id: nameOf(fault), fault, restMs: null } as ToldFault);
+    }
+  }
+
+  #turn(name: string, to: "on" | "off"): void {
+    const world = this.#world;
+    if (world.nodes.has(name)) return to === "on" ? world.startNode(name) : world.crashNode(name);
+    if (to === "on") world.startRouter(name);
+    else world.crashRouter(name);
+  }
+
+  #disturb(fault: NetworkFault, name: string, peer: string): readonly Undo[] {
+    const { network } = this.#world;
+    const isOneWay = fault.kind === "cut" && fault.oneWay === true;
+    const directions = isOneWay ? [[name, peer]] as const : [[name, peer], [peer, name]] as const;
+    return directions.map(([from, to]) => {
+      if (fault.kind !== "cut") return network.slow(from, to, () => this.#extraMs(fault));
+      return this.#holds.hold(`${from} → ${to} cut`, () => network.cut(from, to), () => network.heal(from, to));
+    });
+  }
+
+  /** How much longer a message takes. */
+  #extraMs(fault: Exclude<NetworkFault, { readonly kind: "cut" }>): number {
+    if (fault.kind === "delay") {
+      return Math.max(0, fault.ms + (2 * this.#random.next() - 1) * (fault.jitterMs ?? 0));
+    }
+    let waitMs = 0;
+    for (let repeats = 0; repeats < repeatsMax && this.#random.chance(fault.percent / 100); repeats++) {
+      waitMs += firstRepeatMs * 2 ** repeats;
+    }
+    return waitMs;
+  }
+
+  #tell(name: string, told: ToldFault): Undo {
+    const change = (faults: readonly ToldFault[]): void => {
+      this.#told.set(name, faults);
+      this.#world.tell(name, faults);
+    };
+    change([...this.#told.get(name) ?? [], told]);
+    return () => change((this.#told.get(name) ?? []).filter((other) => other !== told));
+  }
+
+  /** Names of the nodes and routers there; all when no place is given. */
+  #within(place: string | undefined): readonly string[] {
+    const { nodes, routers } = this.#world;
+    const all = [
+      ...[...nodes].map(([name, { member }]) => ({ name, zone: member.zone })),
+      ...[...routers].map(([name, { zone }]) => ({ name, zone })),
+    ];
+    const sought = place && this.placeNow(place);
+    return all.filter(({ name, zone }) => sought === undefined || name === sought || zone === sought)
+      .map(({ name }) => name);
+  }
+
+  /** For "leader of TABLE" the node that is meant at this moment; any other place as it is. */
+  placeNow(place: string): string {
+    const [, table] = /^leader of (.+)$/.exec(place) ?? [];
+    return table === undefined ? place : this.#leaderOf(table);
+  }
+
+  #leaderOf(table: string): string {
+    const led = [...this.#world.nodes].flatMap(([name, { life }]) =>
+      (life?.node.status().groups ?? []).filter(({ role, group }) => role === "leader" && group !== 0)
+        .map((group) => ({ name, isOfTable: group.table === table })));
+    const ofTable = led.filter(({ isOfTable }) => isOfTable);
+    const counts = new Map<string, number>();
+    for (const { name } of ofTable.length > 0 ? ofTable : led) counts.set(name, (counts.get(name) ?? 0) + 1);
+    const [most] = [...counts].toSorted(([, left], [, right]) => right - left);
+    return most?.[0] ?? "nobody";
+  }
+}
+
+function canInject(fault: Fault, name: string): boolean {
+  const kind = name.startsWith("router") ? "request-router" : "storage-node";
+  return kindsInjectedBy(fault.kind)?.includes(kind) ?? true;
+}

@@ -1,0 +1,209 @@
+// Draws the options of a run from its seed: the cluster, its disks and network, limits far from the production ones,
+// the faults and the workloads, whose list is here. This is swarm testing: each run has only some of everything, each
+// in a strength drawn for it, so that it reaches rare states that a run with everything would hide.
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
+import { drawFaultPlan, type FaultPlan } from "./faults/fault-plan.ts";
+import { createBankWorkload } from "@azimuth/workloads/bank.ts";
+import { createCountersWorkload } from "@azimuth/workloads/counters.ts";
+import { createDialectsWorkload } from "@azimuth/workloads/dialects.ts";
+import { createEventualReadsWorkload } from "@azimuth/workloads/eventual-reads.ts";
+import { createExpiryWorkload } from "@azimuth/workloads/expiry.ts";
+import { createFunctionsWorkload } from "@azimuth/workloads/streams/functions.ts";
+import { createIndexAgreementWorkload } from "@azimuth/workloads/index-agreement.ts";
+import { createItemsWorkload } from "@azimuth/workloads/items.ts";
+import { createListAppendWorkload } from "@azimuth/workloads/list-append.ts";
+import { createMeteredWritesWorkload } from "@azimuth/workloads/metered-writes.ts";
+import { createRangesWorkload } from "@azimuth/workloads/ranges.ts";
+import { createRecoveryWorkload } from "@azimuth/workloads/archives/recovery.ts";
+import { createRegistersWorkload } from "@azimuth/workloads/registers.ts";
+import { createScansWorkload } from "@azimuth/workloads/scans.ts";
+import { createStreamsWorkload } from "@azimuth/workloads/streams/streams.ts";
+import { createTablesWorkload } from "@azimuth/workloads/tables.ts";
+import { createTransactAppendWorkload } from "@azimuth/workloads/transact-append.ts";
+import { createTransfersWorkload } from "@azimuth/workloads/transfers.ts";
+import { createVersionChainWorkload } from "@azimuth/workloads/version-chain.ts";
+import type { SimulatedCapacity } from "./world/world.ts";
+import type { Workload } from "@azimuth/workloads/workload.ts";
+
+const workloadMakers: Readonly<Record<string, () => Workload>> = {
+  registers: () => createRegistersWorkload(true),
+  "plain-registers": () => createRegistersWorkload(false),
+  counters: createCountersWorkload,
+  "version-chain": createVersionChainWorkload,
+  bank: createBankWorkload,
+  "list-append": createListAppendWorkload,
+  ranges: createRangesWorkload,
+  scans: createScansWorkload,
+  "eventual-reads": createEventualReadsWorkload,
+  tables: createTablesWorkload,
+  "index-agreement": createIndexAgreementWorkload,
+  expiry: createExpiryWorkload,
+  transfers: createTransfersWorkload,
+  "transact-append": createTransactAppendWorkload,
+  items: createItemsWorkload,
+  "metered-writes": createMeteredWritesWorkload,
+  dialects: createDialectsWorkload,
+  streams: createStreamsWorkload,
+  recovery: createRecoveryWorkload,
+  functions: createFunctionsWorkload,
+};
+
+export const workloadNames: readonly string[] = Object.keys(workloadMakers);
+/** No seed draws these: the committed ones would have another load than the one that they are kept for. */
+const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "functions"]);
+
+export interface DrawnOptions {
+  readonly nodesPerZone: number;
+  readonly routers: number;
+  readonly syncMeanMs: number;
+  readonly engineMeanMs: number;
+  readonly segmentBytes: number;
+  readonly cacheBytes: number;
+  readonly nodeDeadAfterMs: number;
+  readonly partitionsPerTable: number;
+  readonly routerDeadlineMs: number;
+  readonly recognisesRetries: boolean;
+  readonly capacity: SimulatedCapacity | undefined;
+  readonly ttlSweepMs: number;
+  readonly recordSweepMs: number;
+  readonly replication: Partial<ReplicationLimits>;
+  readonly workloads: readonly string[];
+  readonly clientsPerWorkload: number;
+  readonly thinkMeanMs: number;
+  readonly faults: FaultPlan;
+  /** Share of the rare legal paths (seeded-buggify.ts) that this run forces now and then. */
+  readonly mischief: number;
+  /** Mean time between splits of partitions; 0: none. */
+  readonly splitMeanMs: number;
+  /** The zone that stays down in the liveness phase, if it may; 0 for none. */
+  readonly zoneLeftDown: number;
+}
+
+export interface DrawRequest {
+  /** Which faults may be drawn; see faults.ts. */
+  readonly scenario: string;
+  /** Virtual milliseconds of load under faults. */
+  readonly loadMs: number;
+  /** Instead of those that the seed draws. */
+  readonly workloads?: readonly string[] | undefined;
+}
+
+/** Scenarios whose faults are to meet splits. */
+const splitMeansMs: Readonly<Record<string, readonly number[]>> = { splits: [200, 1000], nodes: [500, 2000] };
+const slowSyncMs = 20;
+const smallBatchBytes = 2000;
+
+/** Calls in one run if none had to wait; a run makes fewer by the time that its calls take. */
+const callsAimedAt = [1500, 1500, 1500, 2000, 2000, 4000];
+
+export function drawOptions(random: Random, request: DrawRequest): DrawnOptions {
+  const drawn = drawAll(random, request.scenario);
+  const { workloads = drawn.workloads, loadMs } = request;
+  // A long run is worth its time for its faults: the same calls, spread over all of it, meet more of them.
+  const spreadMs = (workloads.length * drawn.clientsPerWorkload * loadMs) / random.split("calls").pick(callsAimedAt);
+  // A recognised retry is never refused for want of capacity, so there a table has no limit to be measured.
+  const recognisesRetries = drawn.recognisesRetries && !workloads.includes("metered-writes");
+  return withUsableLog({ ...drawn, workloads, recognisesRetries, thinkMeanMs: Math.max(drawn.thinkMeanMs, spreadMs) });
+}
+
+/**
+ * A log that takes one group at a time on a slow disk is slower than the elections of all groups at once: they never
+ * end, and that tells nothing of the code.
+ */
+function withUsableLog(drawn: DrawnOptions): DrawnOptions {
+  const { syncMeanMs, replication } = drawn;
+  if (replication.appendBatchBytesMax !== 1 || syncMeanMs < slowSyncMs) return drawn;
+  return { ...drawn, replication: { ...replication, appendBatchBytesMax: smallBatchBytes } };
+}
+
+function drawAll(random: Random, scenario: string): DrawnOptions {
+  // From streams of their own: one workload more leaves the clusters of all seeds as they are.
+  const choosing = random.split("workloads");
+  const chosen = drawWorkloads(choosing);
+  // Tables come and go, too.
+  const workloads = scenario === "nodes" ? [...new Set([...chosen.slice(0, 3), "tables"])] : chosen;
+  return {
+    nodesPerZone: random.pick([1, 1, 2]),
+    routers: random.pick([1, 2, 3]),
+    syncMeanMs: random.pick([0.2, 1, 5, 20]),
+    engineMeanMs: random.pick([0, 0.2, 2, 10]),
+    segmentBytes: random.pick([1 << 12, 1 << 14, 1 << 16, 1 << 20]),
+    cacheBytes: random.pick([1 << 10, 1 << 26]),
+    nodeDeadAfterMs: random.pick([2000, 10_000, 30_000]),
+    partitionsPerTable: random.pick([1, 2, 4]),
+    routerDeadlineMs: random.pick([1000, 5000]),
+    recognisesRetries: random.split("retries").chance(0.3),
+    capacity: drawCapacity(random.split("capacity"), scenario),
+    ttlSweepMs: choosing.pick([100, 500, 2000]),
+    recordSweepMs: choosing.pick([50, 10_000]),
+    replication: drawReplicationLimits(random),
+    workloads,
+    clientsPerWorkload: random.between(3, 8),
+    thinkMeanMs: random.pick([100, 300]),
+    faults: drawFaultPlan(random.split("faults"), scenario),
+    mischief: scenario === "calm" ? 0 : random.split("mischief").pick([0, 0.2, 0.4]),
+    splitMeanMs: random.split("splits").pick(splitMeansMs[scenario] ?? [0, 0, 500, 2000, 8000]),
+    zoneLeftDown: random.chance(0.3) ? random.between(1, 3) : 0,
+  };
+}
+
+/** Half of the runs meet no limit; where nothing may fail, nothing is refused. */
+function drawCapacity(random: Random, scenario: string): SimulatedCapacity | undefined {
+  const [readUnits, heatWindowMs] = [random.pick([30, 90]), random.pick([1000, 5000])];
+  const capacity = scenario === "calm" ? "count" : random.pick(["count", "enforce"] as const);
+  if (random.chance(0.5)) return undefined;
+  const colocatesLeaders = random.chance(0.5);
+  return { capacity, partitionUnits: { readUnits, writeUnits: readUnits / 3 }, heatWindowMs, colocatesLeaders };
+}
+
+/**
+ * Draws a separate random number for each workload and takes the two to four workloads with the lowest. So a workload
+ * that is added to the list changes only the runs of those seeds that choose it.
+ */
+function drawWorkloads(random: Random): readonly string[] {
+  const count = random.between(2, 4);
+  const drawable = workloadNames.filter((name) => !onlyByName.has(name));
+  const lots = drawable.map((name) => ({ name, lot: random.split(name).next() }));
+  return lots.sort((one, other) => one.lot - other.lot).slice(0, count).map(({ name }) => name);
+}
+
+export function createWorkload(name: string): Workload {
+  const make = workloadMakers[name];
+  if (make === undefined) throw new RangeError(`there is no workload ${name}; there are ${workloadNames.join(", ")}`);
+  return make();
+}
+
+/** Each limit is left as it is in production more often than not. */
+function drawReplicationLimits(random: Random): Partial<ReplicationLimits> {
+  const choices: { readonly [Name in keyof ReplicationLimits]?: readonly number[] } = {
+    heartbeatTicks: [1, 4],
+    electionTimeoutTicks: [6, 20],
+    quietAfterTicks: [0, 3, 10],
+    orphanedProposalTicks: [2],
+    inboxMessagesMax: [50],
+    appendBatchBytesMax: [1, smallBatchBytes],
+    applyBatchBytesMax: [1, 1000],
+    applyBatchEntriesMax: [1, 3],
+    applyQueueBytesMax: [100, 5000],
+    snapshotChunkBytes: [64, 2000],
+    snapshotWindowChunks: [1],
+    snapshotSendsMax: [1],
+    snapshotReceivesMax: [1],
+    snapshotTimeoutMs: [1000],
+    snapshotRetryMs: [50],
+    compactionPeriodMs: [200, 1000],
+    flushAfterBytes: [1, 20_000],
+    flushAfterMs: [300, 3000],
+    logTailEntries: [0, 5, 100],
+    logEntriesMax: [10, 200],
+    logBytesMax: [2000, 100_000],
+  };
+  const drawn: Record<string, number> = {};
+  const eagerness = random.pick([0, 0.15, 0.4]);
+  for (const [name, values] of Object.entries(choices)) {
+    const value = random.pick(values as readonly number[]);
+    if (random.chance(eagerness)) drawn[name] = value;
+  }
+  return drawn as Partial<ReplicationLimits>;
+}

@@ -1,0 +1,144 @@
+// An engine that answers from memory what was read before, for items that are used again and again: a write looks at
+// the item that it replaces, and a query reads the same few items. What is known at once is answered before `get` or
+// `next` returns. Nobody can tell the difference to the engine behind it (read-cache.ts).
+//
+// Short ranges are known by the token in their keys: what writes any item of that token makes them forgotten.
+//
+// A known value has memory of its own, which a write of the same length uses again, and readers get copies. Otherwise
+// each write of a hot item would leave a long-lived buffer behind, which only a collection of the whole heap frees.
+import { bytesName } from "@azimuth/foundation/bytes.ts";
+import type { Engine, EngineIterator, EngineSnapshot, IterateOptions, WriteOperation } from "../engine.ts";
+import { filledIn, type BufferingEngine } from "../write-buffer/buffering-engine.ts";
+import { collectionNameLength, collectionOf } from "../keys/item-key.ts";
+import { bytesOfRanges, RangeCache, type KnownRanges } from "./range-cache.ts";
+import { RecentValues } from "./recent-values.ts";
+import { ReadCache } from "./read-cache.ts";
+
+/** Of all values, and again of all ranges. */
+const cachedBytesMax = 32 * 1024 * 1024;
+/** Of one value; a larger one costs more to copy than it saves. */
+const valueBytesMax = 16 * 1024;
+const areas = 1 << 16;
+/** Values are given up when so many operations were written and fewer keys read: on a node that no longer leads. */
+const review = { operations: 1 << 16, keysReadMin: 1 << 10 } as const;
+
+/** `null` stands for a key that has no value. */
+type Known = Uint8Array | null;
+
+export class CachingEngine implements Engine {
+  readonly #engine: BufferingEngine;
+  readonly #values: ReadCache<Known>;
+  readonly #ranges: ReadCache<KnownRanges>;
+  readonly #rangeCache: RangeCache;
+  /** By `areaOf`: 1 once a value, or a range, was read there. Writes elsewhere have nothing to look up. */
+  readonly #hasValues = new Uint8Array(areas);
+  readonly #hasRanges = new Uint8Array(areas);
+  /** Since the last review. */
+  #operations = 0;
+  #keysRead = 0;
+  #isClosed = false;
+
+  constructor(engine: BufferingEngine, bytesMax = cachedBytesMax) {
+    this.#engine = engine;
+    this.#values = new ReadCache(new RecentValues<Known>(bytesMax, (value) => value?.length ?? 0));
+    this.#ranges = new ReadCache(new RecentValues<KnownRanges>(bytesMax, bytesOfRanges));
+    this.#rangeCache = new RangeCache(engine, this.#ranges);
+  }
+
+  get(keys: readonly Uint8Array[], done: (values: readonly (Uint8Array | undefined)[]) => void): void {
+    if (this.#isClosed) return;
+    this.#keysRead += keys.length;
+    const missing: Uint8Array[] = [];
+    const known = keys.map((key) => {
+      const value = this.#values.recall(bytesName(key));
+      if (value === undefined) missing.push(key);
+      return value && copyInto(Buffer.allocUnsafe(value.length), value);
+    });
+    if (missing.length === 0) return done(filledIn(known, missing));
+    for (const key of missing) this.#hasValues[areaOf(key)] = 1;
+    const asked = missing.map((key) => this.#values.beginRead(bytesName(key)));
+    this.#engine.get(missing, (found) => {
+      asked.forEach((one, at) => {
+        if (one !== undefined) this.#values.endRead(one, keep(found[at], null));
+      });
+      done(filledIn(known, found));
+    });
+  }
+
+  iterate(options: IterateOptions): EngineIterator {
+    if (this.#isClosed) return this.#engine.iterate(options);
+    this.#hasRanges[areaOf(options.start)] = 1;
+    return this.#rangeCache.iterate(options);
+  }
+
+  write(operations: readonly WriteOperation[], done: () => void): void {
+    for (const operation of operations) {
+      if (operation.kind === "delete-range") this.#forget(bytesName(operation.start), bytesName(operation.end));
+      else this.#note(operation.key, operation.kind === "put" ? operation.value : undefined);
+    }
+    this.#operations += operations.length;
+    if (this.#operations >= review.operations) this.#review();
+    this.#engine.write(operations, done);
+  }
+
+  snapshot(): EngineSnapshot {
+    return this.#engine.snapshot();
+  }
+
+  flush(done: () => void): void {
+    this.#engine.flush(done);
+  }
+
+  approximateBytes(start: Uint8Array, end: Uint8Array, done: (bytes: number) => void): void {
+    this.#engine.approximateBytes(start, end, done);
+  }
+
+  compact(start: Uint8Array, end: Uint8Array, done: () => void): void {
+    this.#engine.compact(start, end, done);
+  }
+
+  close(done: () => void): void {
+    this.#isClosed = true;
+    this.#engine.close(done);
+  }
+
+  #note(key: Uint8Array, value: Uint8Array | undefined): void {
+    const area = areaOf(key);
+    if (this.#hasValues[area] === 1) this.#values.written(bytesName(key), (before) => keep(value, before));
+    const collection = this.#hasRanges[area] === 1 ? collectionOf(bytesName(key)) : undefined;
+    if (collection !== undefined) this.#ranges.written(collection);
+  }
+
+  /** Keeping values up to date costs each write a look and a copy, which only reads pay for. */
+  #review(): void {
+    if (this.#keysRead < review.keysReadMin) {
+      this.#values.forgetAll();
+      this.#hasValues.fill(0);
+    }
+    this.#operations = 0;
+    this.#keysRead = 0;
+  }
+
+  #forget(start: string, end: string): void {
+    this.#values.writtenBetween(start, end);
+    // A range may begin within a collection, whose name lies before it.
+    this.#ranges.writtenBetween(start.slice(0, collectionNameLength), end);
+  }
+}
+
+/** A number for a key's space and, of an item, the last byte of its table's id. */
+function areaOf(key: Uint8Array): number {
+  return ((key[0] ?? 0) << 8) | (key[4] ?? 0);
+}
+
+/** What is known of a value from now on, in the memory of `before` if it fits. Undefined: it is too long. */
+function keep(value: Uint8Array | undefined, before: Known): Known | undefined {
+  if (value === undefined) return null;
+  if (value.length > valueBytesMax) return undefined;
+  return copyInto(before?.length === value.length ? before : Buffer.allocUnsafeSlow(value.length), value);
+}
+
+function copyInto(memory: Uint8Array, value: Uint8Array): Uint8Array {
+  memory.set(value);
+  return memory;
+}

@@ -1,0 +1,205 @@
+// The writes that go to the engine as one batch (buffering-engine.ts), and what they say about a key meanwhile. They
+// are indexed only when a read asks, so a follower that serves no reads pays for a copy and no more.
+//
+// Keys and values are copied into memory that later batches use again. Held as they come, they would outlive small
+// collections of the heap, and with them the messages in which they lie.
+import { concatBytes } from "@azimuth/foundation/bytes.ts";
+import type { WriteOperation } from "../engine.ts";
+import { collectionOf } from "../keys/item-key.ts";
+
+/** What an operation takes besides its key and value, roughly. */
+const operationBytes = 64;
+/** Memory beyond this is not used again. */
+const keptBytesMax = 2 << 20;
+
+const kinds = ["put", "delete", "delete-range"] as const;
+const [put, deletion, rangeDeletion] = [0, 1, 2];
+/** An operation is four numbers: where its key begins, where its value begins, where that ends, and its kind. */
+const stride = 4;
+const noBytes = new Uint8Array(0);
+
+/** Where the next key begins, when so many bytes of the memory are used. */
+export type Spacing = (used: number) => number;
+
+export class BufferedWrites {
+  readonly #spacing: Spacing;
+  #memory = Buffer.alloc(0);
+  #used = 0;
+  #fields = new Int32Array(16 * stride);
+  /** Where in `#fields` the next operation will be. Operations are named by such places. */
+  #end = 0;
+  /** The indexes below cover the operations before this one. */
+  #indexed = 0;
+  #lastByName = new Map<string, number>();
+  #deletedRanges: { readonly start: string; readonly end: string; readonly place: number }[] = [];
+  #collections = new Set<string | undefined>();
+
+  constructor(spacing: Spacing = (used) => used) {
+    this.#spacing = spacing;
+  }
+
+  get bytes(): number {
+    return this.#used + this.#end / stride * operationBytes;
+  }
+
+  /** All keys and values. What the spacing leaves between them is the caller's. */
+  get memory(): Buffer {
+    return this.#memory.subarray(0, this.#used);
+  }
+
+  kindOf(place: number): WriteOperation["kind"] {
+    return kinds[this.#field(place + 3)]!;
+  }
+
+  keyAt(place: number): number {
+    return this.#field(place);
+  }
+
+  /** The value follows the key. That of a range's deletion is the range's end. */
+  valueAt(place: number): number {
+    return this.#field(place + 1);
+  }
+
+  endOf(place: number): number {
+    return this.#field(place + 2);
+  }
+
+  add(operations: readonly WriteOperation[]): void {
+    for (const operation of operations) {
+      if (operation.kind === "put") this.#append(put, operation.key, operation.value);
+      else if (operation.kind === "delete") this.#append(deletion, operation.key, noBytes);
+      else this.#append(rangeDeletion, operation.start, operation.end);
+    }
+  }
+
+  /** The value that these writes leave under a key's name. Null: they delete it. Undefined: they do not touch it. */
+  find(name: string): Uint8Array | null | undefined {
+    this.#index();
+    const last = this.#lastByName.get(name);
+    for (const { start, end, place } of this.#deletedRanges) {
+      if (place > (last ?? -1) && name >= start && name < end) return null;
+    }
+    if (last === undefined) return undefined;
+    return this.kindOf(last) === "put" ? concatBytes(this.#value(last)) : null;
+  }
+
+  /** False only if none of these writes touches an item of the collection. */
+  mayChange(collection: string): boolean {
+    this.#index();
+    return this.#deletedRanges.length > 0 || this.#collections.has(collection);
+  }
+
+  /**
+   * Operations with the same effect: only the last one of each key, in the order of the keys, which RocksDB inserts
+   * faster. Nothing moves past the deletion of a range. They are valid until `clear`.
+   */
+  condensed(): readonly WriteOperation[] {
+    return this.condensedPlaces().map((place) => this.#operation(place));
+  }
+
+  condensedPlaces(): readonly number[] {
+    const condensed: number[] = [];
+    let run: number[] = [];
+    const endRun = (): void => {
+      // The sort is stable.
+      run.sort(this.#compareKeys);
+      run.forEach((place, at) => {
+        const next = run[at + 1];
+        if (next === undefined || this.#compareKeys(place, next) !== 0) condensed.push(place);
+      });
+      run = [];
+    };
+    for (let place = 0; place < this.#end; place += stride) {
+      if (this.kindOf(place) !== "delete-range") run.push(place);
+      else {
+        endRun();
+        condensed.push(place);
+      }
+    }
+    endRun();
+    return condensed;
+  }
+
+  clear(): void {
+    if (this.#memory.length > keptBytesMax) {
+      this.#memory = Buffer.alloc(0);
+      this.#fields = new Int32Array(16 * stride);
+    }
+    this.#used = 0;
+    this.#end = 0;
+    this.#indexed = 0;
+    this.#lastByName = new Map();
+    this.#deletedRanges = [];
+    this.#collections = new Set();
+  }
+
+  #append(kind: number, key: Uint8Array, value: Uint8Array): void {
+    const place = this.#end;
+    const keyAt = this.#spacing(this.#used);
+    const valueAt = keyAt + key.length;
+    this.#used = valueAt + value.length;
+    this.#makeRoom(this.#used);
+    this.#memory.set(key, keyAt);
+    this.#memory.set(value, valueAt);
+    this.#fields[place] = keyAt;
+    this.#fields[place + 1] = valueAt;
+    this.#fields[place + 2] = this.#used;
+    this.#fields[place + 3] = kind;
+    this.#end += stride;
+  }
+
+  #makeRoom(bytes: number): void {
+    if (bytes > this.#memory.length) {
+      const grown = Buffer.allocUnsafeSlow(2 ** Math.ceil(Math.log2(bytes)));
+      grown.set(this.#memory);
+      this.#memory = grown;
+    }
+    if (this.#end + stride > this.#fields.length) {
+      const grown = new Int32Array(2 * this.#fields.length);
+      grown.set(this.#fields);
+      this.#fields = grown;
+    }
+  }
+
+  #field(at: number): number {
+    return this.#fields[at] as number;
+  }
+
+  #value(place: number): Uint8Array {
+    return this.#memory.subarray(this.valueAt(place), this.endOf(place));
+  }
+
+  #operation(place: number): WriteOperation {
+    const key = this.#memory.subarray(this.keyAt(place), this.valueAt(place));
+    const kind = this.kindOf(place);
+    if (kind === "put") return { kind, key, value: this.#value(place) };
+    return kind === "delete" ? { kind, key } : { kind, start: key, end: this.#value(place) };
+  }
+
+  readonly #compareKeys = (left: number, right: number): number => {
+    const memory = this.#memory;
+    const leftEnd = this.#field(left + 1);
+    const rightEnd = this.#field(right + 1);
+    let leftAt = this.#field(left);
+    let rightAt = this.#field(right);
+    for (; leftAt < leftEnd && rightAt < rightEnd; leftAt++, rightAt++) {
+      const difference = (memory[leftAt] as number) - (memory[rightAt] as number);
+      if (difference !== 0) return difference;
+    }
+    return (leftEnd - leftAt) - (rightEnd - rightAt);
+  };
+
+  #index(): void {
+    for (; this.#indexed < this.#end; this.#indexed += stride) {
+      const place = this.#indexed;
+      const name = this.#memory.toString("latin1", this.keyAt(place), this.valueAt(place));
+      if (this.kindOf(place) === "delete-range") {
+        const end = this.#memory.toString("latin1", this.valueAt(place), this.endOf(place));
+        this.#deletedRanges.push({ start: name, end, place });
+      } else {
+        this.#lastByName.set(name, place);
+        this.#collections.add(collectionOf(name));
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+// Iterators and snapshots that can be used at once, although the engine makes them only when it has been given the
+// writes that they must show (buffering-engine.ts). Calls wait until then and are passed on in their order.
+import { assert } from "@azimuth/foundation/assert.ts";
+import type { EngineIterator, EngineSnapshot } from "../engine.ts";
+
+/** Calls `made` once, now or later. */
+type Make<Thing> = (made: (thing: Thing) => void) => void;
+
+export function laterIterator(make: Make<EngineIterator>): EngineIterator {
+  const use = whenMade(make);
+  let isClosed = false;
+  return {
+    next: (bytesMax, done) => use((iterator) => {
+      if (!isClosed) iterator.next(bytesMax, done);
+    }),
+    close() {
+      isClosed = true;
+      use((iterator) => iterator.close());
+    },
+  };
+}
+
+export function laterSnapshot(make: Make<EngineSnapshot>): EngineSnapshot {
+  const use = whenMade(make);
+  let isClosed = false;
+  return {
+    get(keys, done) {
+      assert(!isClosed, "the snapshot is closed");
+      use((snapshot) => snapshot.get(keys, done));
+    },
+    iterate(options) {
+      assert(!isClosed, "the snapshot is closed");
+      return laterIterator((made) => use((snapshot) => made(snapshot.iterate(options))));
+    },
+    close() {
+      isClosed = true;
+      use((snapshot) => snapshot.close());
+    },
+  };
+}
+
+function whenMade<Thing>(make: Make<Thing>): (call: (thing: Thing) => void) => void {
+  const calls: ((thing: Thing) => void)[] = [];
+  let thing: Thing | undefined;
+  make((made) => {
+    for (const call of calls) call(made);
+    calls.length = 0;
+    thing = made;
+  });
+  return (call) => (thing === undefined ? void calls.push(call) : call(thing));
+}

@@ -1,0 +1,42 @@
+// Tests the disk under faults; without any it does what every files door does.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { utf8 } from "@azimuth/foundation/bytes.ts";
+import type { Disk, DiskSpace } from "../src/disk.ts";
+import type { AppendFile, Files } from "../src/files.ts";
+import { withDiskFaults, withFileFaults } from "../src/faulty-disk.ts";
+
+function setUp(...kinds: readonly ToldFault["fault"][]) {
+  const clock = new ManualClock();
+  const faults = new ActiveFaults(clock);
+  faults.set(kinds.map((fault) => ({ id: fault.kind, restMs: null, fault })));
+  const below = { create: () => ({ name: "a", appendSynced: (_parts, done) => done(undefined) }) as AppendFile };
+  const file = withFileFaults(below as unknown as Files, { clock, faults }).create("a", 0);
+  const synced: string[] = [];
+  file.appendSynced([utf8("x")], (error) => synced.push(`${clock.now()} ${error?.message.slice(0, 3) ?? "ok"}`));
+  return { clock, faults, synced };
+}
+
+test("each sync of a slow disk takes longer", () => {
+  const { clock, synced } = setUp({ kind: "slow-disk", target: "node-1", ms: 80 });
+  clock.advance(200);
+  assert.deepEqual(synced, ["80 ok"]);
+  assert.deepEqual(setUp().synced, ["0 ok"]);
+});
+
+test("a sync that fails is reported as an error of the disk", () => {
+  assert.deepEqual(setUp({ kind: "failed-sync", target: "node-1" }).synced, ["0 EIO"]);
+});
+
+test("a full disk has no room until the fault ends", () => {
+  const { faults } = setUp({ kind: "full-disk", target: "node-1" });
+  const room: DiskSpace = { freeBytes: 5, totalBytes: 9 };
+  const disk: Disk = withDiskFaults({ measure: (done) => done([room]) }, faults);
+  const seen: (readonly DiskSpace[])[] = [];
+  disk.measure((rooms) => seen.push(rooms));
+  faults.set([]);
+  disk.measure((rooms) => seen.push(rooms));
+  assert.deepEqual(seen, [[{ freeBytes: 0, totalBytes: 9 }], [room]]);
+});

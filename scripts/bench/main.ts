@@ -1,0 +1,381 @@
+// npm run bench: measures Azimuth beside two emulators and a three-node etcd, in one run on this machine.
+//
+//   npm run bench -- [--quick] [--only azimuth,etcd] [--operations PutItem,GetItem] [--seconds 5]
+//                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
+//   npm run bench -- --record [--rounds 40] [--seconds 1]    what the router's record of requests costs
+//   npm run bench -- --access [--rounds 40] [--seconds 1]    what authorization costs
+//   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
+//   npm run bench -- --soak 60 [--pause 0]                   its memory over so many minutes; seconds between turns
+//   npm run bench -- --encryption [--starts 5] [--items N]   what encryption at rest costs, in so many new clusters
+//   npm run bench -- --tls [--starts 5] [--only mutual]      what closed links cost: Unix sockets, and mutual TLS
+//   npm run bench -- --equal [--starts 5]                    the control of those two: two equal clusters
+//   npm run bench -- --start                                 the time from `npm start` to a first write
+//
+// The systems run side by side and take turns, operation by operation and round by round, so that other work
+// of the machine affects them all, and every other round in the reverse order; the medians of the rounds are shown,
+// and how far the rounds are apart: a smaller difference between systems is noise. CPU time is that of all server
+// processes of a system, user and system, divided by the operations; the load generator's is not counted.
+// --profile takes CPU profiles of Azimuth's processes in the last round and sums them up. Everything started
+// here is stopped again, whatever happens.
+import { fork } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { asUser } from "./as-user.ts";
+import { syncedAppends } from "./disk.ts";
+import type { LoadAnswer, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
+import { operationNames, type OperationName } from "./operations.ts";
+import {
+  lineOfStart, linesOfStarts, pairedCost, takeTurns, type PairedCost, type Turns,
+} from "./paired-cost.ts";
+import { cpuMicroseconds, memoryMegabytes, stopChild } from "./processes.ts";
+import { profileTable, sumProfile, type ProfileSum } from "./profile-summary.ts";
+import { inspectorAddress, inspectorOptions, Profiler } from "./profiler.ts";
+import { recordCostLines, setDetail } from "./record-cost.ts";
+import { median, resultTable, spread, type Cell, type Latency } from "./report.ts";
+import { secondsToFirstWrite } from "./start-time.ts";
+import {
+  MissingSystemError, startSystem, systemNames, type ClusterShape, type System, type SystemName,
+} from "./systems.ts";
+
+/** `label` names it in the results. */
+type Labelled = System & { readonly label: string };
+type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts";
+
+interface Setting {
+  readonly label: string;
+  readonly shape?: ClusterShape;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+const text = { type: "string" } as const;
+const flagTypes = {
+  help: { type: "boolean", default: false },
+  quick: { type: "boolean", default: false },
+  record: { type: "boolean", default: false },
+  access: { type: "boolean", default: false },
+  encryption: { type: "boolean", default: false },
+  tls: { type: "boolean", default: false },
+  equal: { type: "boolean", default: false },
+  start: { type: "boolean", default: false },
+  partitions: text, items: text, soak: text, pause: text, starts: text,
+  only: text, operations: text, seconds: text, rounds: text, connections: text,
+  json: text, profile: text, directory: text,
+} as const;
+const flags = readFlags();
+
+const seconds = numberOf("seconds", 2.5);
+const warmUpSeconds = flags.quick ? 1.5 : 10;
+/**
+ * After their first minute nodes begin work that recurs each minute, for which V8 compiles much of the write path
+ * again. Clusters are compared only when that lies behind all of them.
+ */
+const settlingSeconds = flags.quick ? warmUpSeconds : 80;
+const rounds = numberOf("rounds", flags.quick ? 1 : 6);
+const connections = numberOf("connections", 64);
+const otherShapes = (["partitions", "items"] as const).flatMap((name) =>
+  numbersOf(name).map((count) => ({ label: `${count} ${name}`, shape: { [name]: count } })));
+const isAlone = flags.record || flags.access || flags.soak !== undefined || otherShapes.length > 0;
+const chosenSystems = pick(systemNames, isAlone || flags.tls ? "azimuth" : flags.only);
+const links = { "plain": ["1", "1"], "Unix sockets": ["0", "0"], "mutual TLS": ["0", "1"] } as const;
+const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? flags.only : undefined);
+const chosenOperations = pick(operationNames, flags.operations ?? (isAlone ? "PutItem,GetItem" : undefined));
+/** The share of CPU time that authorization may add, and that of mutual TLS or encryption at rest. */
+const accessAim = 0.03;
+const settingAim = 0.1;
+const latencySeconds = 1;
+const syncedAppendsCount = 500;
+const functionsShown = 45;
+
+const directory = mkdtempSync(join(flags.directory ?? tmpdir(), "azimuth-bench-"));
+const systems: Labelled[] = [];
+const generator = fork(join(import.meta.dirname, "load-generator.ts"), {
+  execArgv: ["--disable-warning=ExperimentalWarning"],
+});
+
+let stopping: Promise<void> | undefined;
+let interrupted = false;
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+  process.on(signal, () => {
+    interrupted = true;
+    generator.kill("SIGKILL");
+  });
+}
+
+try {
+  await bench();
+} catch (error) {
+  process.stderr.write(interrupted ? "bench: interrupted\n" : `bench: ${(error as Error).stack ?? error}\n`);
+  process.exitCode = 1;
+} finally {
+  await stopEverything();
+}
+
+function readFlags() {
+  try {
+    const { values } = parseArgs({ options: flagTypes });
+    if (!values.help) return values;
+  } catch (error) {
+    return refuse(`${(error as Error).message.split(/\.\s/)[0]}; --help lists the flags`);
+  }
+  const usage = readFileSync(import.meta.filename, "utf8").split("\n").filter((line) => line.startsWith("//   "));
+  process.stdout.write(`${usage.map((line) => line.slice("//   ".length)).join("\n")}\n`);
+  return process.exit(0);
+}
+
+function refuse(reason: string): never {
+  process.stderr.write(`bench: ${reason}.\n`);
+  return process.exit(2);
+}
+
+function numbersOf(name: NumberFlag): readonly number[] {
+  const numbers = flags[name]?.split(",").map(Number) ?? [];
+  if (numbers.every((number) => number > 0 || (name === "pause" && number === 0))) return numbers;
+  return refuse(`--${name} takes a number above 0, not "${flags[name]}"`);
+}
+
+function numberOf(name: NumberFlag, otherwise: number): number {
+  return numbersOf(name)[0] ?? otherwise;
+}
+
+/** The names chosen by a comma-separated list of beginnings; all of them without a list. */
+function pick<Name extends string>(names: readonly Name[], list: string | undefined): readonly Name[] {
+  if (list === undefined) return names;
+  const wanted = list.split(",").map((word) => word.trim().toLowerCase());
+  const chosen = names.filter((name) => wanted.some((word) => name.toLowerCase().startsWith(word)));
+  return chosen.length > 0 ? chosen : refuse(`none of ${names.join(", ")} begins with ${list}`);
+}
+
+async function bench(): Promise<void> {
+  say(`on Node ${process.versions.node}`);
+  if (flags.start) return measureStart();
+  if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
+  for (const name of chosenSystems) await start(name);
+  for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
+  if (systems.length === 0) return;
+  if (flags.soak !== undefined) return soak(systems[0] as System);
+  say(`warming up, ${warmUpSeconds} s each`);
+  for (const [operation, system] of turns()) await load(system, operation, { seconds: warmUpSeconds });
+  if (flags.record || flags.access) return measureRecord(systems[0] as System);
+  const cells: Cell[] = [];
+  for (let round = 1; round <= rounds; round++) {
+    say(`round ${round} of ${rounds}`);
+    for (const [operation, system] of round % 2 === 1 ? turns() : turns().toReversed()) {
+      const profiled = flags.profile !== undefined && round === rounds && system.label === "azimuth";
+      cells.push(profiled ? await measureProfiled(system, operation) : await measure(system, operation));
+    }
+  }
+  const latencies = await singleClientLatencies();
+  process.stdout.write(resultTable(cells, latencies, { seconds, rounds, connections }));
+  process.stdout.write(`\nmemory at the end\n${systems.map((each) => `${each.label}: ${memoryOf(each)}\n`).join("")}`);
+  if (flags.json !== undefined) {
+    writeFileSync(flags.json, `${JSON.stringify({ seconds, rounds, connections, cells, latencies }, undefined, 2)}\n`);
+  }
+}
+
+async function measureRecord(system: System): Promise<void> {
+  const turnSeconds = Number(flags.seconds ?? 1);
+  const pairs = Number(flags.rounds ?? 40);
+  const what = flags.access ? "authorization" : "the record of requests";
+  say(`${pairs} pairs of turns of ${turnSeconds} s for each operation, with ${what} and without`);
+  const withIt = flags.access ? await asUser(system) : system;
+  const lines = await recordCostLines({
+    system, operations: chosenOperations, pairs, aim: flags.access ? accessAim : undefined,
+    prepare: flags.access ? undefined : (isOn) => setDetail(system, isOn ? "outline" : "off"),
+    load: (operation, isOn) => load(isOn ? withIt : system, operation, { seconds: turnSeconds }),
+  });
+  for (const line of lines) say(`${what}, ${line}`);
+}
+
+function comparedSettings(): readonly Setting[] {
+  const [items] = numbersOf("items");
+  if (flags.tls) {
+    return (["plain", ...chosenLinks] as const).map((label) =>
+      ({ label, environment: { AZIMUTH_PLAIN_PEERS: links[label][0], AZIMUTH_TCP_PEERS: links[label][1] } }));
+  }
+  return [
+    { label: "plain", shape: { items } },
+    flags.equal ? { label: "equal", shape: { items } }
+      : { label: "encrypted", shape: { items, keyFile: join(directory, "key") } },
+  ];
+}
+
+async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
+  const starts = numberOf("starts", 1);
+  const costs: PairedCost[] = [];
+  for (let started = 0; started < starts; started++) {
+    if (starts > 1) say(`start ${started + 1} of ${starts}`);
+    // No setting is always the older cluster.
+    const isReversed = started % 2 === 1;
+    for (const { label, shape, environment } of isReversed ? settings.toReversed() : settings) {
+      Object.assign(process.env, environment);
+      await start("azimuth", label, shape);
+    }
+    if (isReversed) systems.reverse();
+    costs.push(...await costsOfThisStart());
+    while (systems.length > 0) {
+      const system = systems.pop() as Labelled;
+      await system.stop();
+      rmSync(join(directory, system.label), { recursive: true, force: true });
+    }
+  }
+  if (starts > 1) for (const line of linesOfStarts(costs, flags.equal ? undefined : settingAim)) say(line);
+  else say("one start may be off by several per cent; --starts 6 gives the mean of six, and a verdict");
+}
+
+async function costsOfThisStart(): Promise<readonly PairedCost[]> {
+  const operations = chosenOperations.filter((name) => systems[0]?.operations.includes(name));
+  const turnsOf = (operation: OperationName): Turns<Labelled> =>
+    ({ systems, seconds: numberOf("seconds", 0.25), load: (system, length) => load(system, operation, length) });
+  const warmUp = async (names: readonly OperationName[], duration: number): Promise<void> => {
+    const until = performance.now() + duration * 1000;
+    for (let round = 0; performance.now() < until; round++) {
+      for (const name of names) await takeTurns(turnsOf(name), round);
+    }
+  };
+  say(`warming up, ${settlingSeconds} s`);
+  await warmUp(operations, settlingSeconds);
+  const costs: PairedCost[] = [];
+  for (const operation of operations) {
+    // The compactions that the operation before has left end meanwhile.
+    await warmUp([operation], warmUpSeconds);
+    for (const cost of await pairedCost(turnsOf(operation), numberOf("rounds", flags.quick ? 10 : 80), operation)) {
+      costs.push(cost);
+      say(lineOfStart(cost));
+    }
+  }
+  return costs;
+}
+
+async function measureStart(): Promise<void> {
+  // The first start fills the cache of compiled sources.
+  say(`first start: ${(await secondsToFirstWrite(directory)).toFixed(2)} s`);
+  const times: number[] = [];
+  for (let round = 0; round < rounds; round++) if (!interrupted) times.push(await secondsToFirstWrite(directory));
+  say(`from npm start to a first write: ${median(times).toFixed(2)} s (${spread(times, 2)})`);
+}
+
+async function soak(system: System): Promise<void> {
+  const began = performance.now();
+  let operations = 0;
+  for (let minute = 1, turn = 0; minute <= numberOf("soak", 1); minute++) {
+    while (performance.now() - began < minute * 60_000) {
+      const operation = chosenOperations[turn++ % chosenOperations.length] as OperationName;
+      operations += (await load(system, operation, { seconds })).operations;
+      await wait(numberOf("pause", 0) * 1000);
+    }
+    say(`minute ${minute}, ${operations} operations: ${memoryOf(system)}`);
+  }
+}
+
+function memoryOf({ processes }: System): string {
+  const sizes = processes.map(({ pid }) => Math.round(memoryMegabytes(pid)));
+  const each = processes.map(({ name }, at) => `${name} ${sizes[at]}`).join(", ");
+  return `${sizes.reduce((sum, size) => sum + size)} MB (${each})`;
+}
+
+async function start(name: SystemName, label: string = name, shape: ClusterShape = {}): Promise<void> {
+  say(`starting ${label}`);
+  const path = join(directory, label);
+  mkdirSync(path);
+  const options = process.env.NODE_OPTIONS;
+  if (flags.profile !== undefined && name === "azimuth") process.env.NODE_OPTIONS = inspectorOptions;
+  try {
+    systems.push({ ...await startSystem(name, path, shape), label });
+  } catch (error) {
+    if (!(error instanceof MissingSystemError)) throw error;
+    say(`${error.message}; going on without it.`);
+  } finally {
+    if (options === undefined) delete process.env.NODE_OPTIONS;
+    else process.env.NODE_OPTIONS = options;
+  }
+  if (interrupted) throw new Error("interrupted");
+}
+
+function turns(): readonly (readonly [OperationName, Labelled])[] {
+  return chosenOperations.flatMap((operation) =>
+    systems.filter((system) => system.operations.includes(operation)).map((system) => [operation, system] as const));
+}
+
+async function measure(system: Labelled, operation: OperationName): Promise<Cell> {
+  const pids = system.processes.map(({ pid }) => pid);
+  const before = cpuMicroseconds(pids);
+  const result = await load(system, operation, { seconds });
+  const used = cpuMicroseconds(pids) - before;
+  return {
+    system: system.label, operation,
+    perSecond: result.operations / result.seconds,
+    p50Ms: result.p50Ms,
+    p99Ms: result.p99Ms,
+    cpuMicroseconds: used / result.operations,
+    operations: result.operations,
+  };
+}
+
+async function measureProfiled(system: Labelled, operation: OperationName): Promise<Cell> {
+  const into = flags.profile as string;
+  mkdirSync(into, { recursive: true });
+  const profiled = system.processes.filter(({ name }) => name !== "console");
+  const profilers = await Promise.all(profiled.map(({ name }) =>
+    Profiler.connect(inspectorAddress(join(directory, system.name, "logs", `${name}.log`)))));
+  await Promise.all(profilers.map((profiler) => profiler.start()));
+  const cell = await measure(system, operation);
+  const sums = new Map<string, ProfileSum>();
+  for (const [position, { name }] of profiled.entries()) {
+    const profiler = profilers[position] as Profiler;
+    const file = join(into, `${operation.replaceAll(" ", "-")}-${name}.cpuprofile`);
+    sums.set(name, sumProfile(await profiler.stop(file)));
+    profiler.close();
+  }
+  const summary = profileTable(sums, cell.operations, functionsShown);
+  const total = `all threads and processes: ${cell.cpuMicroseconds.toFixed(1)} µs per operation, profiler included`;
+  process.stdout.write(`\nprofile of ${operation}\n${summary}\n${total}\n\n`);
+  return cell;
+}
+
+async function singleClientLatencies(): Promise<readonly Latency[]> {
+  if (!chosenOperations.includes("PutItem")) return [];
+  const latencies: Latency[] = [];
+  const appends = syncedAppends(directory, syncedAppendsCount);
+  const at = (share: number): number => appends[Math.floor(share * (appends.length - 1))] as number;
+  latencies.push({ what: "append of 1 KB and fdatasync", p50Ms: at(0.5), p99Ms: at(0.99) });
+  for (let round = 1; round <= rounds; round++) {
+    for (const system of round % 2 === 1 ? systems : systems.toReversed()) {
+      const { p50Ms, p99Ms } = await load(system, "PutItem", { seconds: latencySeconds }, 1);
+      latencies.push({ what: `${system.label}: put, one client`, p50Ms, p99Ms });
+    }
+  }
+  return latencies;
+}
+
+function load(
+  system: System, operation: OperationName, length: LoadLength, clients = connections,
+): Promise<LoadResult> {
+  const order: LoadOrder = { target: system.target, operation, connections: clients, ...length };
+  return new Promise((resolve, reject) => {
+    const ended = (): void => reject(new Error("the load generator ended"));
+    if (!generator.connected) return ended();
+    generator.once("exit", ended);
+    generator.once("message", (answer: LoadAnswer) => {
+      generator.off("exit", ended);
+      if ("result" in answer) resolve(answer.result);
+      else reject(new Error(`${system.name}: ${answer.error}`));
+    });
+    generator.send(order);
+  });
+}
+
+function stopEverything(): Promise<void> {
+  stopping ??= (async () => {
+    const stops = await Promise.allSettled([...systems.map((system) => system.stop()), stopChild(generator)]);
+    for (const stop of stops) if (stop.status === "rejected") process.stderr.write(`bench: ${String(stop.reason)}\n`);
+    rmSync(directory, { recursive: true, force: true });
+  })();
+  return stopping;
+}
+
+function say(sentence: string): void {
+  process.stdout.write(`bench: ${sentence}\n`);
+}

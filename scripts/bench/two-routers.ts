@@ -1,0 +1,124 @@
+// Loads a table with provisioned capacity through two routers at once, with twice what it may take, and compares what
+// is let in with what is provisioned: for a minute with both routers, and for another after one of them was killed. The
+// clients do not retry. Before the first minute the table's savings are used up.
+//   node scripts/run.cjs scripts/bench/two-routers.ts [--units 100] [--seconds 60]
+import assert from "node:assert/strict";
+import { setTimeout as wait } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
+import { readLocalCluster, recordedPids } from "@azimuth/cli/local-files.ts";
+import { localHost, routerPortsOf } from "@azimuth/cli/local-plan.ts";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+
+interface Counts {
+  admitted: number;
+  throttled: number;
+  /** Neither: their router was killed. */
+  lost: number;
+  /** Sent and not yet answered. */
+  waiting: number;
+}
+
+const TableName = "Provisioned";
+/** Both routers together get so many times the provisioned rate, and so does the one that is left. */
+const excess = 2;
+/** The connections that the SDK has for each client; requests beyond them would only wait here. */
+const waitingMax = 50;
+const toleratedShare = 0.05;
+const settleMs = 5_000;
+
+const { values } = parseArgs({
+  options: { units: { type: "string", default: "100" }, seconds: { type: "string", default: "60" } },
+});
+const [units, seconds] = [Number(values.units), Number(values.seconds)];
+assert.ok(Number.isInteger(units) && units >= 10 && units <= 900, "--units is a number from 10 to 900");
+assert.ok(Number.isInteger(seconds) && seconds >= 10 && seconds <= 600, "--seconds is a number from 10 to 600");
+
+await using cluster = await startCluster({ capacity: "enforce", routers: 2 });
+const plan = readLocalCluster(cluster.directory) ?? assert.fail("the cluster has no plan");
+const clients = routerPortsOf(plan.ports).map(({ endpoint }) =>
+  new DynamoDBClient({ ...cluster.clientOptions, endpoint: `http://${localHost}:${endpoint}`, maxAttempts: 1 }));
+await clients[0]!.send(new CreateTableCommand({
+  TableName, AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
+  KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
+  ProvisionedThroughput: { ReadCapacityUnits: 10, WriteCapacityUnits: units },
+}));
+await waitUntilTableExists({ client: clients[0]!, minDelay: 1, maxWaitTime: 60 }, { TableName });
+
+const counts = clients.map((): Counts => ({ admitted: 0, throttled: 0, lost: 0, waiting: 0 }));
+let sent = 0;
+let isOver = false;
+const isDown = clients.map(() => false);
+const loads = clients.map((_, router) => load(router));
+await untilThrottled();
+const both = await measure("both routers");
+const killed = recordedPids(cluster.directory).find(({ name }) => name === "router-2") ?? assert.fail("no router-2");
+// The agent would start it again if it were not told.
+await cluster.kill("router-2");
+isDown[1] = true;
+say(`router-2 (process ${killed.pid}) was killed`);
+await wait(settleMs);
+const one = await measure("router-1 alone");
+isOver = true;
+await Promise.all(loads);
+for (const rate of [both, one]) {
+  assert.ok(Math.abs(rate / units - 1) <= toleratedShare, `${rate} is not within 5% of ${units} units a second`);
+}
+
+/** Sends at an even rate, whatever is answered, until its router is killed. */
+async function load(router: number): Promise<void> {
+  let due = 0;
+  for (let at = performance.now(); !isOver && !isDown[router];) {
+    await wait(10);
+    const now = performance.now();
+    // A router that is left alone takes over the load of the other.
+    const share = isDown[1 - router] ? 1 : 1 / clients.length;
+    due += ((now - at) / 1000) * units * excess * share;
+    at = now;
+    for (; due >= 1; due--) if (counts[router]!.waiting < waitingMax) void put(router);
+  }
+}
+
+async function put(router: number): Promise<void> {
+  const count = counts[router]!;
+  count.waiting++;
+  try {
+    await clients[router]!.send(new PutItemCommand({ TableName, Item: { Id: { S: `item-${sent++}` } } }));
+    count.admitted++;
+  } catch (error) {
+    if ((error as Error).name === "ProvisionedThroughputExceededException") count.throttled++;
+    else count.lost++;
+  } finally {
+    count.waiting--;
+  }
+}
+
+/** Until the savings of both routers and of the table are gone. */
+async function untilThrottled(): Promise<void> {
+  for (let refused = 0; refused < 3;) {
+    const before = total("throttled");
+    await wait(1000);
+    refused = total("throttled") - before > units / 2 ? refused + 1 : 0;
+  }
+}
+
+async function measure(name: string): Promise<number> {
+  const before = counts.map((count) => ({ ...count }));
+  const began = performance.now();
+  await wait(seconds * 1000);
+  const elapsed = (performance.now() - began) / 1000;
+  const rates = counts.map((count, router) => (count.admitted - before[router]!.admitted) / elapsed);
+  const refused = counts.reduce((sum, count, router) => sum + count.throttled - before[router]!.throttled, 0) / elapsed;
+  const rate = rates.reduce((sum, each) => sum + each, 0);
+  say(`${name}: ${rate.toFixed(1)} of ${units} units a second let in (${((rate / units) * 100).toFixed(1)}%; `
+    + `${rates.map((each) => each.toFixed(1)).join(" + ")}), ${refused.toFixed(0)} a second throttled`);
+  return rate;
+}
+
+function total(what: keyof Counts): number {
+  return counts.reduce((sum, count) => sum + count[what], 0);
+}
+
+function say(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

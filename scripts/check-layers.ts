@@ -1,0 +1,119 @@
+// Checks the layers of ARCHITECTURE.md: a package imports only packages of lower layers, by the file that owns the
+// thing. No barrel files, no files that import each other in a circle, no reaching into a neighbour's folder by a
+// relative path, and only tests, scripts and the lab import the simulation.
+//   node scripts/check-layers.ts        prints each breach as path:line: sentence
+import { posix } from "node:path";
+import { findCircles, importPattern } from "./circles.ts";
+import { sourceFiles, type SourceFile } from "./source-files.ts";
+
+const layerOf: Readonly<Record<string, number>> = {
+  foundation: 0,
+  model: 1, raft: 1, faults: 1,
+  storage: 2, rpc: 2, expression: 2, auth: 2, iam: 2, placement: 2, history: 2, partiql: 2, capacity: 2,
+  streams: 2,
+  transfer: 2,
+  operations: 3, replication: 3, workloads: 3, archive: 3,
+  consumers: 3,
+  cluster: 4, operator: 4,
+  partition: 5, "control-plane": 5, drills: 5,
+  "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6, explore: 6,
+  simulation: 7, cli: 7,
+  lab: 8,
+};
+
+export interface Breach {
+  readonly path: string;
+  readonly line: number;
+  readonly sentence: string;
+}
+
+export function findBreaches(files: readonly SourceFile[]): readonly Breach[] {
+  return files.filter(({ path }) => /\.(tsx?|js|cjs|mjs)$/.test(path)).flatMap(breachesOf);
+}
+
+/** ARCHITECTURE.md has the layers as a table; the two must say the same. */
+export function findDocumentedLayers({ path, text }: SourceFile): readonly Breach[] {
+  const documented = new Map<string, { readonly layer: number; readonly line: number }>();
+  for (const [index, row] of text.split("\n").entries()) {
+    const [, layer, names] = /^\| (\d) \| ((?:`[a-z-]+`(?:, )?)+) \|/.exec(row) ?? [];
+    for (const [, name] of names?.matchAll(/`([^`]+)`/g) ?? []) {
+      documented.set(name as string, { layer: Number(layer), line: index + 1 });
+    }
+  }
+  const names = new Set([...Object.keys(layerOf), ...documented.keys()]);
+  return [...names].flatMap((name) => {
+    const { layer, line = 1 } = documented.get(name) ?? {};
+    if (layer === layerOf[name]) return [];
+    return [{ path, line, sentence: `has ${name} on layer ${layer ?? "none"}, not ${layerOf[name] ?? "none"}` }];
+  });
+}
+
+function breachesOf(file: SourceFile): readonly Breach[] {
+  const owner = packageOf(file.path);
+  const breaches = imports(file).flatMap(({ line, target }) => {
+    const sentence = judge(file.path, owner, target);
+    return sentence === undefined ? [] : [{ path: file.path, line, sentence }];
+  });
+  if (owner === undefined || !isBarrel(file)) return breaches;
+  return [...breaches, { path: file.path, line: 1, sentence: "is a barrel file" }];
+}
+
+function imports(file: SourceFile): readonly { readonly line: number; readonly target: string }[] {
+  return [...file.text.matchAll(importPattern)].map((match) => ({
+    line: file.text.slice(0, match.index).split("\n").length,
+    target: match[1] as string,
+  }));
+}
+
+function judge(path: string, owner: string | undefined, target: string): string | undefined {
+  const from = owner === undefined ? undefined : layerOf[owner];
+  if (owner !== undefined && from === undefined) return `the package ${owner} has no layer`;
+  if (target.startsWith(".")) return judgeRelative(path, owner, target);
+  const match = /^@azimuth\/([^/]+)(\/.+)?$/.exec(target);
+  if (match === null) return undefined;
+  const to = match[1] as string;
+  if (layerOf[to] === undefined) return `imports ${to}, which has no layer`;
+  const namesFile = match[2] !== undefined && /\.[a-z]+$/.test(match[2]);
+  if (!namesFile) return `imports ${target}: name the file that owns the thing`;
+  if (owner === undefined) return undefined;
+  if (to === owner) return isTest(path) ? undefined : `imports its own package by name: ${target}`;
+  if (isTest(path)) return undefined;
+  if (to === "simulation" && owner !== "lab") return "imports the simulation, which only tests and scripts may";
+  if ((layerOf[to] as number) >= (from as number)) return `on layer ${from} imports ${to} of layer ${layerOf[to]}`;
+  return undefined;
+}
+
+function judgeRelative(path: string, owner: string | undefined, target: string): string | undefined {
+  if (owner === undefined) return undefined;
+  const reached = packageOf(posix.join(posix.dirname(path), target));
+  return reached === owner ? undefined : `reaches out of its package: ${target}`;
+}
+
+/** A file that only hands on what others own, or is named like one. */
+function isBarrel(file: SourceFile): boolean {
+  if (file.path.endsWith("/src/index.ts")) return true;
+  const code = file.text.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("//"));
+  return code.length > 0 && code.every((line) => /^export (type )?(\*|\{).* from ".*";$/.test(line));
+}
+
+function packageOf(path: string): string | undefined {
+  return /^(?:packages|services)\/([^/]+)\//.exec(path)?.[1];
+}
+
+function isTest(path: string): boolean {
+  return path.includes("/test/");
+}
+
+if (import.meta.main) {
+  // The tests of this script hold what it must find.
+  const files = sourceFiles().filter(({ path }) => !path.startsWith("scripts/test/"));
+  const documents = files.filter(({ path }) => path === "ARCHITECTURE.md");
+  const circles = findCircles(files.filter(({ path }) => /\.(tsx?|js|mjs)$/.test(path)));
+  const breaches = [
+    ...findBreaches(files), ...documents.flatMap(findDocumentedLayers),
+    ...circles.map(([path = "", ...others]) =>
+      ({ path, line: 1, sentence: `imports itself by way of ${others.join(", ")}` })),
+  ];
+  for (const { path, line, sentence } of breaches) process.stdout.write(`${path}:${line}: ${sentence}\n`);
+  if (breaches.length > 0) process.exitCode = 1;
+}

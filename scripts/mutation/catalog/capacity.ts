@@ -1,0 +1,89 @@
+// Mutations of everything about capacity: meters, limits, their shares among routers, and auto scaling (mutations.ts
+// says what the list is for).
+import type { Mutation } from "../mutation.ts";
+
+const capacity = "packages/capacity/src";
+const partition = "packages/partition/src/capacity";
+const router = "services/request-router/src/capacity";
+const control = "packages/control-plane/src";
+
+export const mutationsOfCapacity: readonly Mutation[] = [
+  {
+    name: "refuse a retry for want of capacity",
+    file: `${partition}/admission.ts`,
+    from: "    if (isOver && mayRefuse) {",
+    to: "    if (isOver) {",
+  },
+  {
+    name: "let what was only counted cost the next requests their turn",
+    file: `${capacity}/partition-meter.ts`,
+    from: "    if (!isOver) this.#left =",
+    to: "    this.#left =",
+  },
+  {
+    name: "save up capacity of a partition without an end",
+    file: `${capacity}/partition-meter.ts`,
+    from: "    this.#left = Math.min(savedMax, this.#left + (now - this.#filledAt) / 1000);",
+    to: "    this.#left += (now - this.#filledAt) / 1000;",
+  },
+  {
+    name: "split a partition for one hot key",
+    file: `${capacity}/key-heat.ts`,
+    from: "const shareMin = 0.1;",
+    to: "const shareMin = 0.001;",
+  },
+  {
+    name: "split a busy partition outside its range",
+    file: `${partition}/admission.ts`,
+    from: "    return at !== undefined && isWithin(this.#state.descriptor, at) ? at : undefined;",
+    to: "    return at;",
+  },
+  {
+    name: "grant capacity without taking it from the table",
+    file: `${capacity}/token-buckets.ts`,
+    from: "    bucket.level -= granted;",
+    to: "",
+  },
+  {
+    name: "give a table five minutes' capacity with each new leader",
+    file: `${capacity}/token-buckets.ts`,
+    from: "      ?? { level: 0,",
+    to: "      ?? { level: unitsPerSecond * savedSeconds,",
+  },
+  {
+    name: "keep what is left beside what is granted anew",
+    file: `${capacity}/table-budgets.ts`,
+    from: "      budget.left += budget.granted - draw.left - budget.borrowed;",
+    to: "      budget.left += budget.granted;",
+  },
+  {
+    name: "spend what was saved up again and again while the keeper is silent",
+    file: `${capacity}/table-budgets.ts`,
+    from: "        const part = Math.min(budget.granted, budget.income);",
+    to: "        const part = budget.granted;",
+  },
+  {
+    name: "forget the write capacity of global indexes",
+    file: `${router}/table-admission.ts`,
+    from: `      if (kind === "global" && isSpent(bucketKeyOf(indexId))) return bucketKeyOf(indexId);`,
+    to: "",
+  },
+  {
+    name: "charge a transaction like single writes",
+    file: `${partition}/consumption.ts`,
+    from: "(transactionFactor - 1) * answer.units",
+    to: "0",
+  },
+  {
+    name: "scale down a table that nobody uses",
+    file: `${control}/scaling/target-tracking.ts`,
+    from: "last.every((used) => used !== undefined && holds(used))",
+    to: "last.every((used) => holds(used ?? 0))",
+  },
+  {
+    name: "scale by a figure that somebody has changed since",
+    file: `${control}/decide/scaling.ts`,
+    from: "  const isOvertaken = owner.throughput[member] !== from || units === from;",
+    to: "  const isOvertaken = units === from;",
+  },
+];

@@ -1,0 +1,102 @@
+// The mutations of change streams: what would lose a record, double it, or show it at the wrong place. See
+// mutations.ts.
+import type { Mutation } from "../mutation.ts";
+
+const streams = "packages/partition/src/streams";
+const kinesis = "services/request-router/src/companions/kinesis";
+const consumers = "packages/consumers/src";
+
+const some: readonly Mutation[] = [
+  {
+    name: "tell a stream of a write that changed nothing",
+    file: `${streams}/item-change.ts`,
+    from: `  if (isSame(before, effect.kind === "put" ? effect.value : undefined)) return undefined;`,
+    to: "  void isSame;",
+  },
+  {
+    name: "leave a stream's shard open when its partition is split",
+    file: `${streams}/stream-state.ts`,
+    from: `withClosed(state, time, index);
+  const openedAt = laterThan(shards, time);
+  const begun`,
+    to: `state;
+  const openedAt = laterThan(shards, time);
+  const begun`,
+  },
+  {
+    name: "begin the second half of a split without the stream",
+    file: `${streams}/stream-state.ts`,
+    from: "    child: { ...noStreams, newest, shards: [begun(child, 0)] },",
+    to: "    child: { ...noStreams, newest },",
+  },
+  {
+    name: "give the last record of a page once more with the next",
+    file: `${streams}/stream-reads.ts`,
+    from: "      const next = last === undefined ? position : last.index + 1;",
+    to: "      const next = last === undefined ? position : last.index;",
+  },
+  {
+    name: "end a closed shard with the first page",
+    file: `${streams}/stream-reads.ts`,
+    from: "      const isReadOut = shard.closed !== undefined && !isFull;",
+    to: "      const isReadOut = shard.closed !== undefined;",
+  },
+  {
+    name: "record no whole changes for Kinesis while clients have a smaller stream",
+    file: `${streams}/stream-manager.ts`,
+    from: `open.view !== view && view === "NEW_AND_OLD_IMAGES";`,
+    to: "false;",
+  },
+  {
+    name: "write a batch of Kinesis records over another router's",
+    file: `${kinesis}/kinesis-table.ts`,
+    from: `condition: "attribute_not_exists(#batch)"`,
+    to: "condition: undefined",
+  },
+  {
+    name: "send records to a shard of Kinesis that has ended",
+    file: `${kinesis}/shard-writer.ts`,
+    from: "      if (last.isEnd) return { number: last.number, isOurs: false };",
+    to: "",
+  },
+  {
+    name: "remove the last batch of a shard of Kinesis, so that numbers begin anew",
+    file: `${kinesis}/sweeper.ts`,
+    from: "(arrivedAt <= since && !isLast)",
+    to: "arrivedAt <= since",
+  },
+  {
+    name: "read a shard before its parent was read to its end",
+    file: `${consumers}/worker.ts`,
+    from: "      const isNext = position !== undefined && !isUnread.has(parent);",
+    to: "      const isNext = position !== undefined && (isUnread.has(parent) || true);",
+  },
+  {
+    name: "let a worker that lost its lease move the checkpoint",
+    file: `${consumers}/leases.ts`,
+    from: `    ConditionExpression: "#owner = :owner AND moves <= :moves",`,
+    to: `    ConditionExpression: "(#owner = :owner OR #owner <> :owner) AND moves <= :moves",`,
+  },
+  {
+    name: "hand over more before the checkpoint is kept",
+    file: `${consumers}/shard-reader.ts`,
+    from: "    await this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
+    to: "    void this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
+  },
+  {
+    name: "skip what a function did not take",
+    file: `${consumers}/functions/function-shard.ts`,
+    from: "    const done = first < 0 ? this.#covered : first;",
+    to: "    const done = this.#covered;",
+  },
+  {
+    name: "take all records for handled of which a function reported one",
+    file: `${consumers}/functions/batch-failures.ts`,
+    from: "    Math.min(first, placeByNumber.get(",
+    to: "    Math.max(first, placeByNumber.get(",
+  },
+];
+
+const outOfSight = "seeds do not draw the workloads `streams` and `functions`; they are run by name";
+
+export const mutationsOfStreams: readonly Mutation[] = some.map((mutation) => ({ ...mutation, outOfSight }));

@@ -1,0 +1,52 @@
+// The mutations of exports and imports: what would lose items, or keep quiet about it. See mutations.ts.
+import type { Mutation } from "../mutation.ts";
+
+const transfers = "services/request-router/src/transfers";
+
+const some: readonly Mutation[] = [
+  {
+    name: "leave the first partition out of an export",
+    file: `${transfers}/run-export.ts`,
+    from: "let number = held.job.state.files.length;",
+    to: "let number = held.job.state.files.length + 1;",
+    judgedBy: "test/simulation/exports.test.ts",
+  },
+  {
+    name: "begin an export before the archive has its moment",
+    file: `${transfers}/run-export.ts`,
+    from: "if (moment?.isArchived === true) return table;",
+    to: "return table;",
+    judgedBy: "test/simulation/exports.test.ts",
+  },
+  {
+    name: "pass over the key condition of an export",
+    file: `${transfers}/export-lines.ts`,
+    from: "if (isInRange(item)) reader",
+    to: "reader",
+    judgedBy: "test/simulation/exports.test.ts",
+  },
+  {
+    name: "let nobody go on with an import whose router died",
+    file: `${transfers}/job-runner.ts`,
+    from: "now - seen.at >= abandonedMs",
+    to: "false",
+    judgedBy: "test/simulation/imports.test.ts",
+  },
+  {
+    name: "call an import with wrong items completed",
+    file: `${transfers}/run-import.ts`,
+    from: "if (run.state.errors > 0) failure = someFailed;",
+    to: "",
+    judgedBy: "test/simulation/imports.test.ts",
+  },
+  {
+    name: "end the router when the error log of an import fails",
+    file: `${transfers}/run-import.ts`,
+    from: "logged.catch(() => undefined);",
+    to: "",
+    judgedBy: "test/simulation/imports.test.ts",
+  },
+];
+
+export const mutationsOfTransfers: readonly Mutation[] =
+  some.map((mutation) => ({ ...mutation, outOfSight: "no workload exports or imports" }));

@@ -1,0 +1,113 @@
+// npm run mutate -- --random 200 --seed 7: tests the tests with random changes. It draws small changes all over the
+// core and drops those that do not compile. It tries each on the tests that run the changed code, nearest first, the
+// suite of real requests last, and then on a few seeds of the simulator. A change that none of them notices is listed
+// with its line and the promise it touches: a hole to be closed by a test, or a change without effect to be explained
+// in harmless.ts.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { failingTestOf, findFailingSeed, withCopies } from "./judges.ts";
+import { sourceFiles } from "../source-files.ts";
+import { compiling } from "./compiling.ts";
+import { judgeEnvironment, measureCoverage, testsAt, type Coverage } from "./coverage.ts";
+import { applied, drawMutations, type DrawnMutation } from "./generate.ts";
+import { reasonOfHarmless } from "./harmless.ts";
+import { Memory } from "./memory.ts";
+
+export interface DrawnJuryOptions {
+  readonly count: number;
+  readonly seed: string;
+  readonly jobs: number;
+  /** How many seeds of the simulator are asked about a change that the tests miss; 0: none. */
+  readonly seeds: number;
+  readonly until: number;
+}
+
+interface Verdict {
+  readonly mutation: DrawnMutation;
+  readonly noticedBy?: string | undefined;
+  readonly harmless?: string | undefined;
+}
+
+const judged = new RegExp(
+  "^(packages/(raft|replication|storage|partition|operations|expression|control-plane|cluster|auth)"
+    + "|services/request-router)/src/.*(?<!\\.d)\\.ts$",
+);
+/** More than the half of what is drawn compiles. */
+const drawnForEach = 2;
+const leastLimitMs = 20_000;
+const limitFactor = 8;
+
+/** True when every change was noticed or is known to be harmless. */
+export async function judgeDrawn(options: DrawnJuryOptions): Promise<boolean> {
+  const files = sourceFiles();
+  const random = createSeededRandom(options.seed);
+  const drawn = drawMutations(files.filter(({ path }) => judged.test(path)), options.count * drawnForEach, random);
+  return withCopies(options.jobs, async (copies) => {
+    const mutations = (await compiling(copies[0] as string, drawn)).slice(0, options.count);
+    const coverage = await measureCoverage(files, copies);
+    for (const test of coverage.unfit) process.stdout.write(`not asked, for it fails without any change: ${test}\n`);
+    const queue = [...mutations];
+    const verdicts: Verdict[] = [];
+    const memory = new Memory();
+    const work = async (copy: string): Promise<void> => {
+      for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+        const verdict = await judge(copy, next, coverage, memory, options);
+        verdicts.push(verdict);
+        process.stdout.write(`${verdicts.length}/${mutations.length} ${told(verdict)}\n`);
+      }
+    };
+    await Promise.all(copies.map(work));
+    const place = ({ mutation }: Verdict): number => mutations.indexOf(mutation);
+    const inOrder = verdicts.toSorted((left, right) => place(left) - place(right));
+    return conclude(inOrder, options);
+  });
+}
+
+async function judge(
+  copy: string, mutation: DrawnMutation, coverage: Coverage, memory: Memory, { seeds, until }: DrawnJuryOptions,
+): Promise<Verdict> {
+  const harmless = reasonOfHarmless(mutation);
+  if (harmless !== undefined) return { mutation, harmless };
+  const path = join(copy, mutation.file);
+  const original = readFileSync(path, "utf8");
+  writeFileSync(path, applied(original, mutation));
+  try {
+    const known = memory.testFor(mutation);
+    const tests = testsAt(coverage, mutation.file, mutation.runsAt ?? mutation.start)
+      .toSorted((left, right) => Number(right.test === known) - Number(left.test === known));
+    for (const { test, seconds } of tests) {
+      const limitMs = Math.max(leastLimitMs, seconds * 1000 * limitFactor);
+      const what = await failingTestOf(copy, [test], limitMs, judgeEnvironment);
+      if (what === undefined) continue;
+      memory.note(mutation, test);
+      return { mutation, noticedBy: `${test}: ${what}` };
+    }
+    const found = seeds === 0 ? undefined : await findFailingSeed(copy, { from: 1, seeds, until, seenBy: undefined });
+    return { mutation, noticedBy: found?.what };
+  } finally {
+    writeFileSync(path, original);
+  }
+}
+
+function told({ mutation, noticedBy, harmless }: Verdict): string {
+  const { file, line, kind, from, to, promise } = mutation;
+  const place = `${file}:${line} ${kind}`;
+  if (noticedBy !== undefined) return `noticed   ${place}\n      ${noticedBy}`;
+  const change = `\n      - ${from}\n      + ${to}`;
+  if (harmless !== undefined) return `harmless  ${place}${change}\n      ${harmless}`;
+  return `SURVIVED  ${place}${change}\n      promise: ${promise}`;
+}
+
+function conclude(verdicts: readonly Verdict[], { seed, count }: DrawnJuryOptions): boolean {
+  const survivors = verdicts.filter(({ noticedBy, harmless }) => noticedBy === undefined && harmless === undefined);
+  const harmless = verdicts.filter((verdict) => verdict.harmless !== undefined).length;
+  const real = verdicts.length - harmless;
+  const percent = real === 0 ? 100 : (100 * (real - survivors.length)) / real;
+  if (survivors.length > 0) process.stdout.write(`\nNobody noticed:\n\n${survivors.map(told).join("\n")}\n`);
+  process.stdout.write(
+    `\n${real - survivors.length} of ${real} drawn mutations noticed (${percent.toFixed(1)} %), `
+      + `${harmless} more are harmless; again: npm run mutate -- --random ${count} --seed ${seed}\n`,
+  );
+  return survivors.length === 0;
+}

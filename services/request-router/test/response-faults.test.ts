@@ -1,0 +1,114 @@
+// The fault "answers": which requests it strikes, what their clients see, and what has been carried out.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { createResponseFaultInjector } from "../src/response-faults.ts";
+import { FatedNodes, type Reply } from "./fated-nodes.ts";
+
+type Answers = Omit<ToldFault<"answers">["fault"], "kind">;
+
+/** A router that these faults strike. */
+function affectedBy(...struck: readonly Answers[]) {
+  const waited: number[] = [];
+  const clock = {
+    now: () => 0, wallNow: () => 0,
+    after(delayMs: number, callback: () => void) {
+      waited.push(delayMs);
+      setImmediate(callback);
+      return { cancel() {} };
+    },
+  } as unknown as Clock;
+  const faults = new ActiveFaults(clock);
+  faults.set(struck.map((fault, number) => ({ id: `${number}`, fault: { kind: "answers", ...fault }, restMs: null })));
+  const random = createSeededRandom("answers");
+  const nodes = new FatedNodes(random, { responseFaults: createResponseFaultInjector({ faults, clock, random }) });
+  return { nodes, waited, faults };
+}
+
+const put = (id: string, TableName = "users"): object => ({ TableName, Item: { id: { S: id } } });
+const typeOf = ({ body }: Reply): string | undefined => (body["__type"] as string | undefined)?.split("#")[1];
+
+test("a request that a fault refuses has changed nothing, and ends as one that the service refuses", async () => {
+  const refusals = {
+    InternalServerError: 500, ThrottlingException: 400, ProvisionedThroughputExceededException: 400,
+  } as const;
+  for (const [disturbance, status] of Object.entries(refusals)) {
+    const { nodes, faults } = affectedBy({ disturbance: disturbance as keyof typeof refusals });
+    const reply = await nodes.call("PutItem", put("a"));
+    assert.deepEqual([reply.status, typeOf(reply), nodes.items.size], [status, disturbance, 0]);
+    faults.set([]);
+    assert.equal((await nodes.call("PutItem", put("a"))).status, 200);
+  }
+});
+
+test("a request whose answer is lost or late has been carried out", async () => {
+  const lost = affectedBy({ disturbance: "lost" });
+  assert.equal((await lost.nodes.call("PutItem", put("a"))).status, 0);
+  assert.equal(lost.nodes.items.size, 1);
+  const late = affectedBy({ disturbance: "late", ms: 700 });
+  assert.equal((await late.nodes.call("PutItem", put("a"))).status, 200);
+  assert.deepEqual([late.nodes.items.size, late.waited], [1, [700]]);
+});
+
+test("a fault strikes the share of requests that it names, of its operation, table and keys only", async () => {
+  const some = affectedBy({ disturbance: "ThrottlingException", percent: 30 });
+  let refused = 0;
+  for (let i = 0; i < 200; i++) if ((await some.nodes.call("PutItem", put(`${i}`))).status === 400) refused++;
+  assert.ok(refused > 40 && refused < 80, `${refused} of 200`);
+  const { nodes } = affectedBy({
+    disturbance: "ThrottlingException", operation: "PutItem", table: "users", keyPrefix: "order-",
+  });
+  const statusOf = async (operation: string, input: object): Promise<number> => (await nodes.call(operation, input)).status;
+  assert.equal(await statusOf("PutItem", put("order-1")), 400);
+  assert.equal(await statusOf("PutItem", put("customer-1")), 200);
+  assert.equal(await statusOf("GetItem", { TableName: "users", Key: { id: { S: "order-1" } } }), 200);
+  const event = { TableName: "events", Item: { feed: { S: "order-1" }, seq: { N: "1" } } };
+  assert.equal(await statusOf("PutItem", event), 200);
+});
+
+test("an invalid request is refused as such", async () => {
+  const { nodes } = affectedBy({ disturbance: "InternalServerError" });
+  assert.equal(typeOf(await nodes.call("PutItem", { TableName: "users", Item: {} })), "ValidationException");
+});
+
+test("who sends unprocessed items again gets all of them done", async () => {
+  const { nodes } = affectedBy({ disturbance: "partly" });
+  let left: unknown[] = Array.from({ length: 25 }, (_, number) => ({ PutRequest: { Item: { id: { S: `${number}` } } } }));
+  const sizes: number[] = [];
+  while (left.length > 0) {
+    sizes.push(left.length);
+    const { status, body } = await nodes.call("BatchWriteItem", { RequestItems: { users: left } });
+    assert.equal(status, 200);
+    left = (body["UnprocessedItems"] as Record<string, unknown[]>)["users"] ?? [];
+  }
+  assert.deepEqual([sizes, nodes.items.size], [[25, 13, 7, 4, 2, 1], 25]);
+  const Keys = [...Array(4).keys()].map((number) => ({ id: { S: `${number}` } }));
+  const { body } = await nodes.call("BatchGetItem", { RequestItems: { users: { Keys } } });
+  assert.equal((body["Responses"] as Record<string, unknown[]>)["users"]?.length, 2);
+  assert.deepEqual(body["UnprocessedKeys"], { users: { Keys: [Keys[0], Keys[2]] } });
+});
+
+test("only parts with such keys are handed back, and a single item never is", async () => {
+  const { nodes } = affectedBy({ disturbance: "partly", keyPrefix: "hot" });
+  const write = async (...ids: readonly string[]): Promise<unknown> => {
+    const users = ids.map((id) => ({ PutRequest: { Item: { id: { S: id } } } }));
+    return (await nodes.call("BatchWriteItem", { RequestItems: { users } })).body["UnprocessedItems"];
+  };
+  assert.deepEqual(await write("cold", "hot 1"), { users: [{ PutRequest: { Item: { id: { S: "hot 1" } } } }] });
+  assert.deepEqual(await write("cold", "warm"), {});
+  assert.deepEqual(await write("hot 1"), {});
+});
+
+test("a targeted fault keeps its count when the list of faults is sent again, and restarts it when it begins anew", async () => {
+  const { nodes, faults } = affectedBy();
+  const fault = { kind: "answers", disturbance: "InternalServerError", operation: "PutItem", nth: 2 } as const;
+  const statusesAfter = async (since: number, count: number): Promise<readonly number[]> => {
+    faults.set([{ id: "second put", since, fault, restMs: null }]);
+    const statuses = [];
+    for (let call = 0; call < count; call++) statuses.push((await nodes.call("PutItem", put("a"))).status);
+    return statuses;
+  };
+  assert.deepEqual([await statusesAfter(1, 1), await statusesAfter(1, 2), await statusesAfter(2, 2)], [[200], [500, 200], [200, 500]]);
+});

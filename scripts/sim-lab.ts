@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { between } from "@azimuth/lab/recording/recording.ts";
 import { parseLesson } from "@azimuth/lab/lessons/lesson.ts";
 import type { Session } from "@azimuth/lab/player/session.ts";
-import { Finding } from "@azimuth/lab/run/experiment.ts";
+import { ExperimentError } from "@azimuth/lab/run/experiment.ts";
 import { differentRun, parseLink } from "@azimuth/lab/run/link.ts";
 import { judge } from "@azimuth/lab/verdict/judge.ts";
 import { answerLabel, messageLabel, requestLabel, seconds } from "@azimuth/lab/view/words.ts";
@@ -28,7 +28,7 @@ try {
   if (isAstray) print(`The lesson fails. ${cause}`);
   process.exitCode = verdict === "violated" || isAstray ? 1 : 0;
 } catch (error) {
-  if (!(error instanceof Finding)) throw error;
+  if (!(error instanceof ExperimentError)) throw error;
   process.stderr.write(`npm run sim: ${error.message}\n`);
   process.exitCode = 2;
 }
@@ -47,7 +47,7 @@ async function runLesson(file: string): Promise<Session> {
   try {
     text = readFileSync(file, "utf8");
   } catch (error) {
-    throw new Finding(`The lesson cannot be read: ${(error as Error).message}.`);
+    throw new ExperimentError(`The lesson cannot be read: ${(error as Error).message}.`);
   }
   const { settings } = parseLesson(text);
   return (await import("@azimuth/lab/player/play-lesson.ts")).playLesson(settings);

@@ -1,6 +1,6 @@
 // Writes to one partition faster than it may take it, on a cluster that enforces capacity, and plots what is let in:
 // with many keys the partition is split and throughput doubles, again and again; with a single key it stays throttled.
-// The ceiling is scaled down, so that any machine reaches it. Makes docs/hot-partition.svg.
+// The ceiling is scaled down, so that any machine reaches it. Makes docs/images/hot-partition.svg.
 //   node scripts/run.cjs scripts/bench/hot-partition.ts [--seconds 75] [FILE.svg]
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ const { values, positionals } = parseArgs({
 });
 const seconds = Number(values.seconds);
 assert.ok(Number.isInteger(seconds) && seconds >= 20 && seconds <= 600, "--seconds is a number from 20 to 600");
-const target = positionals[0] ?? join(import.meta.dirname, "..", "..", "docs", "hot-partition.svg");
+const target = positionals[0] ?? join(import.meta.dirname, "..", "..", "docs/images/hot-partition.svg");
 
 await using cluster =
   await startCluster({ capacity: "enforce", partitionUnits: `${3 * ceiling},${ceiling}`, heatSeconds });

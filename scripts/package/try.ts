@@ -171,11 +171,11 @@ async function putAndGet(client: DynamoDBClient): Promise<unknown> {
   return (await client.send(new GetItemCommand({ TableName, Key: item, ConsistentRead: true }))).Item;
 }
 
-/** The example of docs/package.md, and a test that dies without having stopped its cluster. */
+/** The example of docs/guides/package.md, and a test that dies without having stopped its cluster. */
 async function useLibrary({ folder, node }: Place): Promise<void> {
-  const page = readFileSync(join(root, "docs", "package.md"), "utf8");
+  const page = readFileSync(join(root, "docs/guides/package.md"), "utf8");
   const example = /^```js\n([^`]*startCluster[^`]*)^```$/m.exec(page)?.[1];
-  assert.ok(example !== undefined, "docs/package.md no longer shows startCluster");
+  assert.ok(example !== undefined, "docs/guides/package.md no longer shows startCluster");
   // Node finds what the SDK needs beside the place that the link leads to.
   symlinkSync(join(root, "node_modules", "@aws-sdk"), join(folder, "node_modules", "@aws-sdk"), "dir");
   writeFileSync(join(folder, "example.test.mjs"), example);

@@ -12,14 +12,14 @@ import { join, resolve } from "node:path";
 
 const route = [
   { file: "README.md", until: "## Stop it" },
-  { file: "docs/clients.md" },
-  { file: "docs/import-export.md" },
-  { file: "docs/vectors.md" },
-  { file: "docs/backups.md" },
-  { file: "docs/streams.md" },
-  { file: "docs/access.md" },
-  { file: "docs/encryption.md" },
-  { file: "docs/faults.md" },
+  { file: "docs/guides/clients.md" },
+  { file: "docs/guides/import-export.md" },
+  { file: "docs/guides/vectors.md" },
+  { file: "docs/guides/backups.md" },
+  { file: "docs/guides/streams.md" },
+  { file: "docs/guides/access.md" },
+  { file: "docs/guides/encryption.md" },
+  { file: "docs/guides/faults.md" },
   { file: "README.md", from: "## Stop it" },
 ];
 

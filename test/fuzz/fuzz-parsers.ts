@@ -11,7 +11,7 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import { MalformedPolicy } from "@azimuth/iam/policy/malformed-policy.ts";
 import { readPolicy } from "@azimuth/iam/policy/policy.ts";
 import { parseLesson } from "@azimuth/lab/lessons/lesson.ts";
-import { defaultSettings, Mistake } from "@azimuth/lab/run/experiment.ts";
+import { defaultSettings, ExperimentError } from "@azimuth/lab/run/experiment.ts";
 import { formatLink, parseLink } from "@azimuth/lab/run/link.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
@@ -124,9 +124,11 @@ export const parsers: readonly Parser[] = [
       return file.kind === "mistake" ? file.sentence : undefined;
     },
   },
-  { name: "lab lesson", samples: filesIn("packages/lab/lessons"), refusal: Mistake, parse: (input) => void parseLesson(String(input)) },
-  { name: "lab link", samples: [formatLink(link)], refusal: Mistake, parse: (input) => void parseLink(String(input)) },
-  { name: "content of a lab link", samples: [JSON.stringify(link)], refusal: Mistake, parse: (input) => void parseLink(linkOf(input)) },
+  { name: "lab lesson", samples: filesIn("packages/lab/lessons"), refusal: ExperimentError, parse: (input) =>
+    void parseLesson(String(input)) },
+  { name: "lab link", samples: [formatLink(link)], refusal: ExperimentError, parse: (input) => void parseLink(String(input)) },
+  { name: "content of a lab link", samples: [JSON.stringify(link)], refusal: ExperimentError, parse: (input) =>
+    void parseLink(linkOf(input)) },
 ];
 
 /** Measures the processor time of the longest turn. A reader of files gives up its turn after each piece. */

@@ -1,5 +1,5 @@
 // The fuzzer: a short seeded run, or with AZIMUTH_FUZZ_MINUTES a long one with larger inputs. AZIMUTH_SEED sets the
-// seed. See docs/testing.md.
+// seed. See docs/internals/testing.md.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";

@@ -1,4 +1,4 @@
-// Takes every resource and data source that docs/terraform.md lists through Terraform's life cycle on a new cluster:
+// Takes every resource and data source that docs/guides/terraform.md lists through Terraform's life cycle on a new cluster:
 // apply, an empty second plan, a change in place, import, destroy. The guide's example is applied and destroyed too.
 //
 //   node scripts/run.cjs test/terraform/cycle.ts --program PATH --plugins DIRECTORY [--keep]
@@ -16,7 +16,7 @@ import { importBlock, isMismatch, notImportable } from "./imports.ts";
 import { enterIsolatedNetwork } from "./isolation.ts";
 import { Terraform, type Change, type Resource, type Tools } from "./terraform.ts";
 
-const guide = readFileSync(join(root, "docs/terraform.md"), "utf8");
+const guide = readFileSync(join(root, "docs/guides/terraform.md"), "utf8");
 const changed = "-var=changed=true";
 const tally = { passed: 0, failed: 0 };
 

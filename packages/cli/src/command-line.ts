@@ -126,7 +126,7 @@ export const helpText = `azimuth: runs a cluster on this machine, breaks it, and
   azimuth export TABLE FILE      writes a table to FILE: .csv, .jsonl or .json, also with .gz or .zst; - is the output
   azimuth import FILE TABLE [--key Id[:S][,Sort:N]]
                                  puts the items of FILE into a table; --key makes the table
-                                 more flags of both are in docs/import-export.md
+                                 more flags of both are in docs/guides/import-export.md
   azimuth replicate TABLE --to URL_OR_DIR [--once]
                                  keeps a copy of a table at another endpoint, or in the local cluster of DIR
 

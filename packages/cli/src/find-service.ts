@@ -31,7 +31,7 @@ export function serviceBehindConsole(environment: Environment): Service {
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (endpoint === undefined || accessKeyId === undefined || secretAccessKey === undefined) {
     throw new CommandError("Behind a console this needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID and " +
-      "AWS_SECRET_ACCESS_KEY of that cluster; docs/containers.md has the line that sets them.");
+      "AWS_SECRET_ACCESS_KEY of that cluster; docs/guides/containers.md has the line that sets them.");
   }
   return { endpoint, region, credentials: { accessKeyId, secretAccessKey } };
 }

@@ -6,7 +6,7 @@ import { Recording, latest } from "../src/recording/recording.ts";
 import { parseLesson } from "../src/lessons/lesson.ts";
 import { Session } from "../src/player/session.ts";
 import { gapEventsMin } from "../src/player/spares.ts";
-import { defaultSettings as settings, loadNames, Finding, parseAction, type Request } from "../src/run/experiment.ts";
+import { defaultSettings as settings, loadNames, ExperimentError, parseAction, type Request } from "../src/run/experiment.ts";
 import { LabRun } from "../src/run/lab-run.ts";
 import { formatLink, parseLink } from "../src/run/link.ts";
 import { get, put } from "../src/run/requests.ts";
@@ -160,5 +160,5 @@ test("a link or a lesson that makes no sense is refused in one sentence", () => 
     [lesson("send: get a strongly, until: Anne succeeds"), /^Step 2: No step before it is sent by Anne/],
     [lesson("ask: Well?"), /"choices"/],
   ];
-  for (const [make, sentence] of mistakes) assert.throws(make, (error) => error instanceof Finding && sentence.test(error.message));
+  for (const [make, sentence] of mistakes) assert.throws(make, (error) => error instanceof ExperimentError && sentence.test(error.message));
 });

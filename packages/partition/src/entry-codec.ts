@@ -1,5 +1,5 @@
 // Encodes the log entries of a partition. They carry effects, not commands, so a replica applies an entry by writing
-// its effects (docs/decisions/0008-the-log-carries-effects.md). Layout, in order:
+// its effects (docs/internals/decisions/0008-the-log-carries-effects.md). Layout, in order:
 //
 //   version u8 | epoch varint | flags u8 | [extensions varint, when flags & hasExtensions]
 //   generation varint | item-count delta + 2^31 u32 | byte delta + 2^40 u64

@@ -1,4 +1,4 @@
-// The real storage engine: RocksDB through rocksdb-native (docs/decisions/0001-storage-binding.md).
+// The real storage engine: RocksDB through rocksdb-native (docs/internals/decisions/0001-storage-binding.md).
 //
 // A native call costs tens of microseconds whatever it carries, so calls are gathered: all `get`s of one turn
 // of the event loop become one native read batch, all `write`s that wait become one native write batch.

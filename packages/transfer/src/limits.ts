@@ -1,4 +1,4 @@
-// The limits of the files that are imported (docs/limits.md). Lengths are in characters unless stated.
+// The limits of the files that are imported (docs/reference/limits.md). Lengths are in characters unless stated.
 
 /** Bytes of a row of CSV. The largest item has 400 KB. */
 export const rowLengthMax = 4 * 1024 * 1024;

@@ -19,7 +19,10 @@ const refusalsOfChanges = new Set(["ResourceInUseException", "LimitExceededExcep
 const measuredUnits = 2;
 const settleMs = 5000;
 const measuredMs = 40_000;
-/** What the routers together may be off by (docs/capacity.md), and what was saved up or is under way on top of it. */
+/**
+ * What the routers together may be off by (docs/guides/capacity.md), and what was saved up or is under way on top of
+ * it.
+ */
 const shareOver = 1.05;
 const secondsOver = 3;
 /** Writes that were refused are tried again after a while, so a part of the capacity may find no taker. */

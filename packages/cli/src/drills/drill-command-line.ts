@@ -51,7 +51,7 @@ export function parseDrillCommand(
       }
       return runCommand(name, values, where);
     default:
-      return "Say what to do: drill list, drill run FILE or drill new NAME (docs/drills.md)";
+      return "Say what to do: drill list, drill run FILE or drill new NAME (docs/guides/drills.md)";
   }
 }
 

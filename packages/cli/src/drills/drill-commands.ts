@@ -52,7 +52,7 @@ export async function runDrillCommand(outside: DrillInvocation, command: DrillCo
     case "new-drill": {
       const file = writeNewDrill(invocation.folder, command.name);
       print(`Wrote ${file}. Run it with \`${invocation.line(`drill run ${file}`, invocation.defaultData)}\`; ` +
-        "docs/drills.md explains its words.\n");
+        "docs/guides/drills.md explains its words.\n");
       return 0;
     }
     case "run-drill": {

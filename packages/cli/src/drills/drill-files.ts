@@ -40,11 +40,11 @@ function parseAt(path: string, shown: string): Drill {
   const read = readDrillFile(readFileSync(path, "utf8"));
   if (read.kind === "drill") return read.drill;
   const { line, sentence } = read;
-  throw new CommandError(`${shown}, line ${line}: ${sentence}. docs/drills.md explains every word.`);
+  throw new CommandError(`${shown}, line ${line}: ${sentence}. docs/guides/drills.md explains every word.`);
 }
 
 const template = `# A drill: what runs, what breaks meanwhile, and what must hold. This one runs as it is.
-# docs/drills.md explains every word.
+# docs/guides/drills.md explains every word.
 name: NAME
 description: One of three zones loses its power, and customers notice next to nothing.
 

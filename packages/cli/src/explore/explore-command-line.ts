@@ -16,7 +16,7 @@ export type ExploreCommand =
 export const exploreHelp = `azimuth explore [FLAGS] -- COMMAND…
 
 Runs COMMAND many times on a temporary cluster, each time with one fault at one DynamoDB call, and reports the runs
-whose outcome differs from that of clean runs. docs/explore.md has the details.
+whose outcome differs from that of clean runs. docs/guides/explore.md has the details.
 
   --setup COMMAND       creates the tables and their first items; it runs once
   --check COMMAND       exits with 0 if the data is correct; it runs after each run

@@ -1,5 +1,6 @@
 // Carries out the commands by which nodes come and go. A drain works on any cluster. Nodes are added and their
-// processes ended only on the local cluster, because elsewhere the processes belong to others (docs/containers.md).
+// processes ended only on the local cluster, because elsewhere the processes belong to others
+// (docs/guides/containers.md).
 import { resolve } from "node:path";
 import { encryptCluster } from "../encryption/encrypt-cluster.ts";
 import { CommandError, findCluster, type CommandDeps } from "../run-command.ts";
@@ -43,4 +44,4 @@ export async function runNodeCommand(deps: NodeDeps, command: NodeCommand): Prom
   }
 }
 
-const notOurs = "A node is added where its process is started; for containers docs/containers.md tells how.";
+const notOurs = "A node is added where its process is started; for containers docs/guides/containers.md tells how.";

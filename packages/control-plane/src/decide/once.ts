@@ -1,6 +1,6 @@
 // Makes repeated table commands take effect only once. A router that got no answer (the leader died, the machine was
-// too busy) sends the command again with the same token, like the retry of a write (docs/decisions/0009). The entry
-// that carries a command's effects carries its answer as well, and a retry gets that instead of "Table already
+// too busy) sends the command again with the same token, like the retry of a write (docs/internals/decisions/0009). The
+// entry that carries a command's effects carries its answer as well, and a retry gets that instead of "Table already
 // exists".
 //
 // A refusal changes nothing and leaves no answer, but that of a retry does: its first attempt may still be on its

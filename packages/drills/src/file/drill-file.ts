@@ -1,5 +1,5 @@
-// Reads a drill file (YAML) into a Drill, or says in one sentence, with its line, what is wrong with it. docs/drills.md
-// describes the form; the fields of a fault are those of packages/faults.
+// Reads a drill file (YAML) into a Drill, or says in one sentence, with its line, what is wrong with it.
+// docs/guides/drills.md describes the form; the fields of a fault are those of packages/faults.
 import { isSeed, parseFault, seedMax } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";

@@ -1,5 +1,6 @@
 // Writes X.509 certificates (RFC 5280) for P-256 keys, which Node can read and verify but not make. Only the layout is
-// here: signing, parsing and all checks are OpenSSL's. docs/decisions/0019-tls.md says why this is no library.
+// here: signing, parsing and all checks are OpenSSL's. docs/internals/decisions/0019-tls.md says why this is no
+// library.
 import { createHash, createPublicKey, type KeyObject, sign, X509Certificate } from "node:crypto";
 
 export interface CertificateOrder {

@@ -1,7 +1,7 @@
 // The conditions that a lesson can wait for or expect, as short sentences. They are about a client's last call, or
 // about the replicas of the lesson's partition. A lesson that goes by them holds for any seed.
 import type { GroupStatus } from "@azimuth/replication/host-api.ts";
-import { Finding } from "../run/experiment.ts";
+import { ExperimentError } from "../run/experiment.ts";
 import type { Answer } from "../run/send-call.ts";
 import { resultOf } from "../view/words.ts";
 
@@ -68,7 +68,7 @@ export function parseCondition(text: string): Condition {
     const match = matchOf(form, text);
     if (match !== null) return (scene) => test(scene, match[1] ?? "", match[2] ?? "");
   }
-  throw new Finding(`"${text}" is none of the conditions: ${Object.keys(testsByForm).join(", ")}.`);
+  throw new ExperimentError(`"${text}" is none of the conditions: ${Object.keys(testsByForm).join(", ")}.`);
 }
 
 function matchOf(form: string, text: string): RegExpExecArray | null {

@@ -1,10 +1,11 @@
 // Reads a lesson file: YAML with a title, a question, and steps that act on the cluster, wait for conditions and speak.
-// docs/lab.md has the format. A step may name processes by their parts ($A leads at first), which are known only in the
-// run. So steps are kept as written, and `parseStep` reads each twice: here with stand-ins, to find mistakes early.
+// docs/guides/lab.md has the format. A step may name processes by their parts ($A leads at first), which are known only
+// in the run. So steps are kept as written, and `parseStep` reads each twice: here with stand-ins, to find mistakes
+// early.
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { parse } from "yaml";
 import {
-  choiceOf, listOf, Finding, objectOf, parseAction, parseSettings, runMsMax, textOf, wholeOf,
+  choiceOf, listOf, ExperimentError, objectOf, parseAction, parseSettings, runMsMax, textOf, wholeOf,
   type Action, type Request, type Settings,
 } from "../run/experiment.ts";
 import { add, findByColour, get, put, putTogether } from "../run/requests.ts";
@@ -37,12 +38,14 @@ const extrasByVerb = {
   load: ["perSecond"], split: [],
 } as const;
 
-/** Throws a Mistake. */
+/** Throws an ExperimentError. */
 export function parseLesson(text: string): Lesson {
-  if (text.length > lessonLengthMax) throw new Finding(`A lesson must have at most ${lessonLengthMax} characters.`);
+  if (text.length > lessonLengthMax) {
+    throw new ExperimentError(`A lesson must have at most ${lessonLengthMax} characters.`);
+  }
   const { title, settings = {}, choices = [], answer, steps, ...others } = objectOf("A lesson", parseYaml(text));
   const [other] = Object.keys(others);
-  if (other !== undefined) throw new Finding(`A lesson has no "${other}".`);
+  if (other !== undefined) throw new ExperimentError(`A lesson has no "${other}".`);
   const written = listOf("A lesson's steps", steps);
   const senders = new Set<string | undefined>();
   const kinds = written.map((one, position) => {
@@ -50,16 +53,18 @@ export function parseLesson(text: string): Lesson {
       const step = parseStep(one, standIns);
       if (step.kind === "act") senders.add(step.client);
       const client = "holds" in step ? clientOf(step.text) : undefined;
-      if (client !== undefined && !senders.has(client)) throw new Finding(`No step before it is sent by ${client}.`);
+      if (client !== undefined && !senders.has(client)) {
+        throw new ExperimentError(`No step before it is sent by ${client}.`);
+      }
       return step.kind;
     } catch (error) {
-      throw new Finding(`Step ${position + 1}: ${(error as Error).message}`);
+      throw new ExperimentError(`Step ${position + 1}: ${(error as Error).message}`);
     }
   });
-  if (kinds.at(-1) !== "say") throw new Finding('A lesson must end with a step "say".');
+  if (kinds.at(-1) !== "say") throw new ExperimentError('A lesson must end with a step "say".');
   const answers = listOf("A lesson's choices", choices).map(String);
   if (kinds.filter((kind) => kind === "ask").length !== Math.min(1, answers.length)) {
-    throw new Finding('A lesson must have "choices" and one step "ask", or neither.');
+    throw new ExperimentError('A lesson must have "choices" and one step "ask", or neither.');
   }
   return {
     title: textOf("A lesson's title", title),
@@ -72,11 +77,11 @@ export function parseLesson(text: string): Lesson {
 
 function parseYaml(text: string): unknown {
   const excess = excessOfYaml(text);
-  if (excess !== undefined) throw new Finding(`The lesson cannot be read: ${excess}.`);
+  if (excess !== undefined) throw new ExperimentError(`The lesson cannot be read: ${excess}.`);
   try {
     return parse(text);
   } catch (error) {
-    throw new Finding(`The lesson is not YAML: ${(error as Error).message.split(/:?\n/)[0]}.`);
+    throw new ExperimentError(`The lesson is not YAML: ${(error as Error).message.split(/:?\n/)[0]}.`);
   }
 }
 
@@ -85,9 +90,11 @@ export function parseStep(written: unknown, cast: Cast): Step {
   const [first, ...extras] = Object.keys(step);
   const verb = choiceOf("Its first word", first, Object.keys(extrasByVerb) as (keyof typeof extrasByVerb)[]);
   const other = extras.find((extra) => !(extrasByVerb[verb] as readonly string[]).includes(extra));
-  if (other !== undefined) throw new Finding(`"${verb}" has no "${other}".`);
+  if (other !== undefined) throw new ExperimentError(`"${verb}" has no "${other}".`);
   const [unknownPart] = /\$[A-Za-z]\w*/.exec(JSON.stringify({ ...step, input: undefined })) ?? [];
-  if (unknownPart !== undefined) throw new Finding(`${unknownPart} is none of $A, $B, $C, $leader and $partition.`);
+  if (unknownPart !== undefined) {
+    throw new ExperimentError(`${unknownPart} is none of $A, $B, $C, $leader and $partition.`);
+  }
   const text = (): string => textOf(`"${verb}"`, step[verb]);
   const act = (action: object) => ({ kind: "act", action: parseAction({ kind: verb, ...action }) }) as const;
   switch (verb) {
@@ -125,5 +132,5 @@ function parseRequest(text: string): Request {
     const match = form.exec(text);
     if (match !== null) return make(match.slice(1));
   }
-  throw new Finding(`"${text}" is no request like "put cart = 1" or "get cart strongly", and has no "input".`);
+  throw new ExperimentError(`"${text}" is no request like "put cart = 1" or "get cart strongly", and has no "input".`);
 }

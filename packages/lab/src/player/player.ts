@@ -76,7 +76,7 @@ export class Player {
     return this.#isPlaying || this.#heading !== undefined;
   }
 
-  /** Throws a Mistake, and then has changed nothing. */
+  /** Throws an ExperimentError, and then has changed nothing. */
   async obey(command: Command): Promise<void> {
     if (command.kind === "start") {
       await this.#open({ settings: parseSettings(command.settings), actions: [], at: 0 });

@@ -1,7 +1,9 @@
 // An experiment with time that runs both ways. `at` is the moment shown. Up to the newest moment it only moves over the
 // film; beyond, the cluster runs. An action at an earlier moment drops all that came after it, and a spare run goes on.
 import { countUntil, Recording, latest } from "../recording/recording.ts";
-import { Finding, runMsMax, type Action, type Experiment, type Settings, type TimedAction } from "../run/experiment.ts";
+import {
+  ExperimentError, runMsMax, type Action, type Experiment, type Settings, type TimedAction,
+} from "../run/experiment.ts";
 import { LabRun } from "../run/lab-run.ts";
 import type { Link } from "../run/link.ts";
 import { describeFailure } from "../view/failures.ts";
@@ -72,7 +74,7 @@ export class Session {
   /** `passing` is told of the moments that a spare run passes on its way to the one shown. */
   async act(action: Action, passing: (moment: number) => void = () => {}): Promise<void> {
     const { at, ending } = this;
-    if (ending !== undefined) throw new Finding(ending);
+    if (ending !== undefined) throw new ExperimentError(ending);
     this.#actions.length = countUntil(this.#actions, at);
     if (at < this.newest) {
       this.#run = await this.#spares.takeAt(at, passing);

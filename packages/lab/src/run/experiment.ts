@@ -49,15 +49,17 @@ export const partitionsMax = 8;
 const seedLengthMax = 64;
 
 /** Something that a person gave makes no sense; the message is one sentence for that person. */
-export class Finding extends Error {}
+export class ExperimentError extends Error {}
 
 export function parseSettings(value: unknown): Settings {
   const given: Record<string, unknown> = { ...defaultSettings, ...objectOf("The settings", value) };
   const { seed, nodes, partitions, writeUnits, bug, isSecret, lesson, ...others } = given;
   const [other] = Object.keys(others);
-  if (other !== undefined) throw new Finding(`There is no setting "${other}".`);
+  if (other !== undefined) throw new ExperimentError(`There is no setting "${other}".`);
   const seedText = textOf("The seed", typeof seed === "number" ? String(seed) : seed);
-  if (seedText.length > seedLengthMax) throw new Finding(`The seed must have at most ${seedLengthMax} characters.`);
+  if (seedText.length > seedLengthMax) {
+    throw new ExperimentError(`The seed must have at most ${seedLengthMax} characters.`);
+  }
   return {
     seed: seedText,
     nodes: choiceOf("The number of nodes", nodes, [3, 6]),
@@ -85,7 +87,7 @@ export function parseAction(value: unknown): Action {
       };
     case "fault": {
       const parsed = parseFault(given["fault"]);
-      if (parsed.kind === "mistake") throw new Finding(parsed.sentence);
+      if (parsed.kind === "mistake") throw new ExperimentError(parsed.sentence);
       return { kind, fault: parsed.wish };
     }
     case "heal": return { kind, name: textOf("The fault to heal", given["name"]) };
@@ -95,25 +97,25 @@ export function parseAction(value: unknown): Action {
 
 export function objectOf(what: string, value: unknown): Record<string, unknown> {
   if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-  throw new Finding(`${what} must be an object.`);
+  throw new ExperimentError(`${what} must be an object.`);
 }
 
 export function listOf(what: string, value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  throw new Finding(`${what} must be a list.`);
+  throw new ExperimentError(`${what} must be a list.`);
 }
 
 export function textOf(what: string, value: unknown): string {
   if (typeof value === "string" && value !== "") return value;
-  throw new Finding(`${what} must be a text that is not empty.`);
+  throw new ExperimentError(`${what} must be a text that is not empty.`);
 }
 
 export function choiceOf<Choice>(what: string, value: unknown, choices: readonly Choice[]): Choice {
   if (choices.includes(value as Choice)) return value as Choice;
-  throw new Finding(`${what} must be one of: ${choices.join(", ")}.`);
+  throw new ExperimentError(`${what} must be one of: ${choices.join(", ")}.`);
 }
 
 export function wholeOf(what: string, value: unknown, least: number, most: number): number {
   if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
-  throw new Finding(`${what} must be a whole number from ${least} to ${most}.`);
+  throw new ExperimentError(`${what} must be a whole number from ${least} to ${most}.`);
 }

@@ -2,7 +2,9 @@
 // Azimuth notices that it runs differently. It is JSON, deflated, in base64url behind "#run=", so no server sees it.
 import { scanBrackets } from "@azimuth/transfer/json/brackets.ts";
 import { deflateSync, inflateSync } from "fflate";
-import { listOf, Finding, objectOf, parseAction, parseSettings, runMsMax, type Experiment } from "./experiment.ts";
+import {
+  listOf, ExperimentError, objectOf, parseAction, parseSettings, runMsMax, type Experiment,
+} from "./experiment.ts";
 
 export interface Link extends Experiment {
   readonly at: number;
@@ -16,11 +18,13 @@ export const differentRun = "This link was made by another version of Azimuth: t
 /** The part of an address from "#" on. */
 export function formatLink(link: Link): string {
   const json = Buffer.from(JSON.stringify(link));
-  if (json.length > jsonBytesMax) throw new Finding("The requests of this run exceed the 1 MB that a link holds.");
+  if (json.length > jsonBytesMax) {
+    throw new ExperimentError("The requests of this run exceed the 1 MB that a link holds.");
+  }
   return `#run=${Buffer.from(deflateSync(json)).toString("base64url")}`;
 }
 
-/** Takes a whole address or its end. Throws a Mistake. */
+/** Takes a whole address or its end. Throws an ExperimentError. */
 export function parseLink(address: string): Link {
   const { settings, actions, at, fingerprint } = objectOf("A link's content", unpack(address));
   let before = 0;
@@ -37,20 +41,20 @@ export function parseLink(address: string): Link {
 
 function unpack(address: string): unknown {
   const [, packed] = /(?:^|#)run=([\w-]+)/.exec(address) ?? [];
-  if (packed === undefined) throw new Finding('This is no link to a run of the lab: it has no "#run=".');
+  if (packed === undefined) throw new ExperimentError('This is no link to a run of the lab: it has no "#run=".');
   try {
     const json = inflateSync(Buffer.from(packed, "base64url"), { out: new Uint8Array(jsonBytesMax + 1) });
-    if (json.length > jsonBytesMax) throw new Finding("This link exceeds the limit of 1 MB.");
+    if (json.length > jsonBytesMax) throw new ExperimentError("This link exceeds the limit of 1 MB.");
     const text = Buffer.from(json).toString();
     if (scanBrackets(text).depthMax <= depthMax) return JSON.parse(text);
-    throw new Finding(`This link is nested deeper than the limit of ${depthMax} levels.`);
+    throw new ExperimentError(`This link is nested deeper than the limit of ${depthMax} levels.`);
   } catch (error) {
-    if (error instanceof Finding) throw error;
-    throw new Finding("This link cannot be read; perhaps its end was cut off.");
+    if (error instanceof ExperimentError) throw error;
+    throw new ExperimentError("This link cannot be read; perhaps its end was cut off.");
   }
 }
 
 function momentOf(value: unknown, least: number): number {
   if (typeof value === "number" && value >= least && value <= runMsMax) return value;
-  throw new Finding(`A link's moments must be in order and within ${runMsMax / 60_000} minutes.`);
+  throw new ExperimentError(`A link's moments must be in order and within ${runMsMax / 60_000} minutes.`);
 }

@@ -1,4 +1,5 @@
-// Carries out one TransactWriteItems, on the process that got the request (docs/decisions/0007-transactions.md):
+// Carries out one TransactWriteItems, on the process that got the request
+// (docs/internals/decisions/0007-transactions.md):
 //
 //   begin in the ledger → prepare every item → commit in the ledger → commit every item → answer → finish in the ledger
 //

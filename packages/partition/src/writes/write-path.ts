@@ -2,7 +2,7 @@
 // then each is decided in order against overlay and engine, and proposed at once, so that writes to one item
 // pipeline without a lock.
 //
-// The rules (docs/decisions/0008-the-log-carries-effects.md):
+// The rules (docs/internals/decisions/0008-the-log-carries-effects.md):
 // - decide only as a ready leader, in the term in which the keys were read;
 // - a success is answered after its entry is applied;
 // - a refusal is answered only when what it saw is applied and leadership at the time of the decision is confirmed

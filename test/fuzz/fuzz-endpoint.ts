@@ -92,8 +92,8 @@ class EndpointFuzzer {
     await this.#watch.look();
     for (let round = 1; round === 1 || goesOn?.() === true; round++) {
       const examples: Example[] = [];
-      await runScenario((id, input) => this.#callValid(operationOf(id), input, examples), `round${round}`);
-      const user = credentialsIn(await createUser((id, input) => this.#callValid(operationOf(id), input), `caller${round}`));
+      await runScenario((id, input) => this.#callValid(operationOf(id), input, examples), `round${round}x`);
+      const user = credentialsIn(await createUser((id, input) => this.#callValid(operationOf(id), input), `caller${round}x`));
       if (round === 1) await this.#callAll(operations.filter((operation) => !destroys(operation)));
       for (let count = 0; count < requestsPerRound && goesOn?.() !== false; count++) {
         this.#client.credentials = this.#random.chance(0.3) ? user : this.#root;

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deflateRawSync } from "node:zlib";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
+import { compileCondition } from "@azimuth/expression/condition.ts";
+import { compileUpdate } from "@azimuth/expression/update.ts";
 import { parseLesson } from "@azimuth/lab/lessons/lesson.ts";
 import { parseLink } from "@azimuth/lab/run/link.ts";
 import { SmallCluster } from "../simulation/small-cluster.ts";
@@ -39,6 +41,14 @@ test("requests that once ended in a 500 or a stall are refused", async (t) => {
       assert.equal(status, 400);
       assert.match(String(body), error);
     });
+  }
+});
+
+test("deeply nested functions and NOT give DynamoDB's error, not a stack overflow", () => {
+  const nested = `${"f(".repeat(10_000)}a${")".repeat(10_000)}`;
+  assert.throws(() => compileUpdate(`SET a = ${nested}`), /too many operators/);
+  for (const text of [nested, `${"NOT ".repeat(8000)}a = b`, `${"(NOT ".repeat(590)}${"f(".repeat(2000)}`]) {
+    assert.throws(() => compileCondition(text, "ConditionExpression"), /too many operators/);
   }
 });
 

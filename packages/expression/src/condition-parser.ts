@@ -53,8 +53,7 @@ export class ConditionParser extends OperandParser {
 
   #parseNot(): Parsed {
     if (!this.maybeTakeKeyword("NOT")) return this.#parseComparison();
-    this.operatorCount++;
-    const condition = this.#asCondition(this.#parseNot());
+    const condition = this.#asCondition(this.parseNested(() => this.#parseNot()));
     return { condition: { kind: "not", condition }, parenthesized: false };
   }
 

@@ -18,6 +18,10 @@ export function operandCountMessage(name: string, count: number): string {
     `operator or function: ${name}, number of operands: ${count}`;
 }
 
+export function operatorCountMessage(count: number): string {
+  return `The expression contains too many operators; operator count: ${count}`;
+}
+
 export function documentPathRequiredMessage(name: string): string {
   return `Operator or function requires a document path; operator or function: ${name}`;
 }

@@ -3,7 +3,7 @@
 // word, and limits on depth and counts are kept. DynamoDB checks the whole text for one of these before the
 // next, so the order of the calls below is the order of its errors.
 import type { ExpressionKind } from "./bindings.ts";
-import { expressionError } from "./expression-error.ts";
+import { expressionError, operatorCountMessage } from "./expression-error.ts";
 import { listIndexMax, operatorsMax, pathElementsMax, translatedBytesMax } from "./limits.ts";
 import { isNamePlaceholder } from "./operand-parser.ts";
 import { isReservedWord } from "./reserved-words.ts";
@@ -77,8 +77,7 @@ export function checkPaths(kind: ExpressionKind, operands: readonly Operand[]): 
 /** Once its operands have been checked. */
 export function checkOperatorCount(kind: ExpressionKind, count: number): void {
   if (count <= operatorsMax) return;
-  const detail = `operator count: ${count}`;
-  throw expressionError(kind, `The expression contains too many operators; ${detail}`);
+  throw expressionError(kind, operatorCountMessage(count));
 }
 
 export function pathsIn(operands: readonly Operand[]): readonly PathOperand[] {

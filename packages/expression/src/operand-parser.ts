@@ -9,14 +9,18 @@
 // wrong with names, functions and sizes is reported by expression-rules.ts once the whole text has parsed.
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ExpressionKind, Placeholders } from "./bindings.ts";
-import { expressionError } from "./expression-error.ts";
-import { operatorsMax } from "./limits.ts";
+import { expressionError, operatorCountMessage } from "./expression-error.ts";
+import { expressionBytesMax, operatorsMax } from "./limits.ts";
 import type { FunctionCall, Operand, PathOperand } from "./syntax-tree.ts";
 import { textNear, tokenize } from "./tokens.ts";
 import type { Token } from "./tokens.ts";
 
 /** No valid expression nests deeper: each level holds an operator of its own or is redundant. */
 const parenthesesDepthMax = 2 * operatorsMax;
+/**
+ * The nesting limit of functions and NOT, which protects the stack. Below it, the error has the exact operator count.
+ */
+const operatorDepthMax = expressionBytesMax / "NOT ".length;
 
 export interface ParsedOperand {
   readonly operand: Operand;
@@ -29,6 +33,7 @@ export class OperandParser {
   readonly #tokens: readonly Token[];
   #position = 0;
   #parenthesesDepth = 0;
+  #operatorDepth = 0;
   readonly #names = new Set<string>();
   readonly #values = new Set<string>();
   /** Comparisons, AND, OR, NOT, BETWEEN, IN, functions, + and -. */
@@ -108,6 +113,17 @@ export class OperandParser {
     return { ...inner, parenthesized: true };
   }
 
+  /** Counts an operator that can nest, and parses its operands. */
+  parseNested<Inner>(parse: () => Inner): Inner {
+    this.operatorCount++;
+    if (++this.#operatorDepth > operatorDepthMax) {
+      throw expressionError(this.kind, operatorCountMessage(this.operatorCount));
+    }
+    const inner = parse();
+    this.#operatorDepth--;
+    return inner;
+  }
+
   parseOperand(): ParsedOperand {
     if (this.isSymbol("(")) return this.parseParenthesized(() => this.parseOperand());
     return { operand: this.parseBareOperand(), parenthesized: false };
@@ -116,7 +132,7 @@ export class OperandParser {
   /** An operand that does not begin with a parenthesis. */
   parseBareOperand(): Operand {
     if (this.current.kind === "value-placeholder") return this.parseValue();
-    if (this.current.kind === "name" && this.#isCallAhead()) return this.#parseFunction();
+    if (this.current.kind === "name" && this.#isCallAhead()) return this.parseNested(() => this.#parseFunction());
     return this.parsePath();
   }
 
@@ -144,7 +160,6 @@ export class OperandParser {
 
   #parseFunction(): FunctionCall {
     const name = this.advance().value;
-    this.operatorCount++;
     this.takeSymbol("(");
     const operands = [this.parseOperand().operand];
     while (this.maybeTakeSymbol(",")) operands.push(this.parseOperand().operand);

@@ -24,7 +24,7 @@ export function readDrillFile(text: string): DrillFile {
   const excess = excessOfYaml(text);
   if (excess !== undefined) return { kind: "mistake", line: 1, sentence: excess };
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: "error" });
   const [error] = document.errors;
   if (error !== undefined) {
     const sentence = `this is no YAML: ${error.message.split(/ at line |\n/)[0]}`;

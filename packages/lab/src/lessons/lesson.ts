@@ -79,7 +79,7 @@ function parseYaml(text: string): unknown {
   const excess = excessOfYaml(text);
   if (excess !== undefined) throw new ExperimentError(`The lesson cannot be read: ${excess}.`);
   try {
-    return parse(text);
+    return parse(text, { logLevel: "error" });
   } catch (error) {
     throw new ExperimentError(`The lesson is not YAML: ${(error as Error).message.split(/:?\n/)[0]}.`);
   }

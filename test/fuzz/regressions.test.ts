@@ -47,7 +47,7 @@ test("requests that once ended in a 500 or a stall are refused", async (t) => {
 test("deeply nested functions and NOT give DynamoDB's error, not a stack overflow", () => {
   const nested = `${"f(".repeat(10_000)}a${")".repeat(10_000)}`;
   assert.throws(() => compileUpdate(`SET a = ${nested}`), /too many operators/);
-  for (const text of [nested, `${"NOT ".repeat(8000)}a = b`, `${"(NOT ".repeat(590)}${"f(".repeat(2000)}`]) {
+  for (const text of [nested, `${"NOT ".repeat(8000)}a = b`, `${"(".repeat(599)}${"f(".repeat(2000)}`]) {
     assert.throws(() => compileCondition(text, "ConditionExpression"), /too many operators/);
   }
 });

@@ -10,17 +10,15 @@
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ExpressionKind, Placeholders } from "./bindings.ts";
 import { expressionError, operatorCountMessage } from "./expression-error.ts";
-import { expressionBytesMax, operatorsMax } from "./limits.ts";
+import { operatorsMax } from "./limits.ts";
 import type { FunctionCall, Operand, PathOperand } from "./syntax-tree.ts";
 import { textNear, tokenize } from "./tokens.ts";
 import type { Token } from "./tokens.ts";
 
 /** No valid expression nests deeper: each level holds an operator of its own or is redundant. */
 const parenthesesDepthMax = 2 * operatorsMax;
-/**
- * The nesting limit of functions and NOT, which protects the stack. Below it, the error has the exact operator count.
- */
-const operatorDepthMax = expressionBytesMax / "NOT ".length;
+/** The nesting limit of parentheses, functions and NOT together, which protects the stack. */
+const depthMax = 700;
 
 export interface ParsedOperand {
   readonly operand: Operand;
@@ -113,10 +111,10 @@ export class OperandParser {
     return { ...inner, parenthesized: true };
   }
 
-  /** Counts an operator that can nest, and parses its operands. */
+  /** Counts a function or NOT and parses its operands. Excessive nesting fails here, before it overflows the stack. */
   parseNested<Inner>(parse: () => Inner): Inner {
     this.operatorCount++;
-    if (++this.#operatorDepth > operatorDepthMax) {
+    if (++this.#operatorDepth + this.#parenthesesDepth > depthMax) {
       throw expressionError(this.kind, operatorCountMessage(this.operatorCount));
     }
     const inner = parse();

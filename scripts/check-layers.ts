@@ -8,14 +8,14 @@ import { sourceFiles, type SourceFile } from "./source-files.ts";
 
 const layerOf: Readonly<Record<string, number>> = {
   foundation: 0,
-  model: 1, raft: 1, faults: 1,
+  model: 1, raft: 1, faults: 1, http: 1,
   storage: 2, rpc: 2, expression: 2, auth: 2, iam: 2, placement: 2, history: 2, partiql: 2, capacity: 2,
   streams: 2,
   transfer: 2,
   operations: 3, replication: 3, workloads: 3, archive: 3,
   consumers: 3,
-  cluster: 4, operator: 4,
-  partition: 5, "control-plane": 5, drills: 5,
+  "aws-protocol": 4, cluster: 4, operator: 4,
+  partition: 5, "control-plane": 5, drills: 5, access: 5, "aws-services": 5,
   "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6, explore: 6,
   simulation: 7, cli: 7,
   lab: 8,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
-import { createRouterMetrics } from "@azimuth/request-router/router-metrics.ts";
+import { createRouterMetrics } from "@azimuth/request-router/metrics/router-metrics.ts";
 import { root } from "./compose-file.ts";
 
 /** Names of metrics in a PromQL expression: no functions, and no labels after `by`. */

@@ -5,10 +5,10 @@ import type { CpuProfile, ProfileNode } from "./profiler.ts";
 
 const areas: readonly (readonly [pattern: RegExp, area: string])[] = [
   [/rpc\/src\/(grpc-|http2-|piece-)/, "gRPC and HTTP/2"],
-  [/node:_http|node:http|request-router\/src\/http-/, "HTTP"],
+  [/node:_http|node:http|packages\/http\/|request-router\/src\/http-/, "HTTP"],
   [/packages\/auth|authenticate\.ts/, "SigV4"],
   [/request-router\/src\/dispatch|packages\/control-plane/, "dispatch and map"],
-  [/request-router\/src/, "router's pipeline"],
+  [/request-router\/src|packages\/(access|aws-)/, "router's pipeline"],
   [/packages\/(operations|expression|model)/, "parse, decide, reply"],
   [/packages\/rpc/, "message codec and queues"],
   [/packages\/partition|storage-node\/src/, "partition: overlay, entries, reads"],

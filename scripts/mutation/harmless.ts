@@ -33,7 +33,7 @@ const harmlessPlaces: readonly { readonly text: RegExp; readonly reason: string 
 
 export const harmlessMutations: readonly HarmlessMutation[] = [
   {
-    file: "services/request-router/src/companions/auto-scaling.ts",
+    file: "packages/aws-services/src/auto-scaling/auto-scaling.ts",
     from: "return this.#deps.follower.map().tables.toSorted((left, right) => (left.name < right.name ? -1 : 1))",
     to: "return this.#deps.follower.map().tables.toSorted((left, right) => (left.name <= right.name ? -1 : 1))",
     reason: "No two tables have the same name.",
@@ -428,7 +428,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
       + "equal.",
   },
   {
-    file: "services/request-router/src/http-limits.ts",
+    file: "packages/http/src/http-limits.ts",
     from: "headersTimeoutMs: 10_000,",
     to: "headersTimeoutMs: 10001,",
     reason: "Whether a client that says nothing is cut off after 10 s or a millisecond later nobody can tell.",
@@ -680,7 +680,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Whether a clock is set that is wrong by exactly half a second nobody can tell.",
   },
   {
-    file: "services/request-router/src/table-catalog.ts",
+    file: "packages/cluster/src/client/table-catalog.ts",
     from: "if (clock.now() >= waitUntil) return table.status === \"CREATING\" ? undefined : follow(table, "
       + "indexName);",
     to: "if (clock.now() > waitUntil) return table.status === \"CREATING\" ? undefined : follow(table, indexName);",

@@ -30,8 +30,8 @@ interface Verdict {
 }
 
 const judged = new RegExp(
-  "^(packages/(raft|replication|storage|partition|operations|expression|control-plane|cluster|auth)"
-    + "|services/request-router)/src/.*(?<!\\.d)\\.ts$",
+  "^(packages/(raft|replication|storage|partition|operations|expression|control-plane|cluster|auth"
+    + "|http|aws-protocol|access|aws-services)|services/request-router)/src/.*(?<!\\.d)\\.ts$",
 );
 /** More than the half of what is drawn compiles. */
 const drawnForEach = 2;

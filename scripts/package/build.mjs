@@ -23,7 +23,7 @@ const programs = {
   "host-agent": "services/host-agent/src/main.ts",
   "storage-node": "services/storage-node/src/main.ts",
   "request-router": "services/request-router/src/main.ts",
-  "function-thread": "services/request-router/src/functions/real-function-thread.ts",
+  "function-thread": "packages/aws-services/src/lambda/functions/real-function-thread.ts",
   console: "services/console/src/main.ts",
   "keep-cluster": "packages/cli/src/keep-cluster.ts",
 };

@@ -11,8 +11,8 @@ import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts
 import { authorizationOf, sha256 } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { parseTarget } from "@azimuth/request-router/http-answer.ts";
-import type { RouterRequest } from "@azimuth/request-router/router-request.ts";
+import { parseTarget } from "@azimuth/aws-protocol/http-response.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 
 export interface Key {

@@ -7,7 +7,7 @@ import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createHttpServer } from "@azimuth/request-router/http-server.ts";
-import { routerRequest } from "@azimuth/request-router/router-request.ts";
+import { routerRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 
 const stepMs = 1;

@@ -15,9 +15,9 @@ import { defaultSettings, ExperimentError } from "@azimuth/lab/run/experiment.ts
 import { formatLink, parseLink } from "@azimuth/lab/run/link.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
-import { queryCall } from "@azimuth/request-router/companions/query-call.ts";
-import { decodeCbor, decodeJson } from "@azimuth/request-router/companions/wire-values.ts";
-import { RequestParser } from "@azimuth/request-router/http/request-parser.ts";
+import { queryCall } from "@azimuth/aws-protocol/query-call.ts";
+import { decodeCbor, decodeJson } from "@azimuth/aws-protocol/wire-values.ts";
+import { RequestParser } from "@azimuth/http/request-parser.ts";
 import { csvItems, surveyCsv } from "@azimuth/transfer/csv/read-csv.ts";
 import { decodeText } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";

@@ -2,7 +2,7 @@
 // writes before it, concurrent changes of one resource all hold, and what Terraform sets is returned.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { HttpAnswer } from "@azimuth/request-router/http-answer.ts";
+import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const cluster = new SmallCluster("management", { routers: 2, partitionsPerTable: 1 });
@@ -19,7 +19,7 @@ async function send(router: number, method: string, url: string, input?: object,
   const [path = "", query = ""] = url.split("?");
   const headers = target === undefined ? {} : { "x-amz-target": target };
   const request = { id: "request", method, path, query, headers, body: Buffer.from(input ? JSON.stringify(input) : "") };
-  const { status, body } = await new Promise<HttpAnswer>((resolve) =>
+  const { status, body } = await new Promise<HttpResponse>((resolve) =>
     routerOf(router).clock.run(() => resolve(routerOf(router).router.handleOther(request)!)));
   if (status >= 300) throw new Error(`${status} ${String(body)}`);
   return JSON.parse(String(body) || "{}");

@@ -2,7 +2,7 @@
 // fails for a while, and a Kinesis destination.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { nameOfSeries } from "@azimuth/request-router/metrics/series.ts";
+import { nameOfSeries } from "@azimuth/aws-services/metrics/series.ts";
 import { SmallCluster } from "./small-cluster.ts";
 import { creation } from "./transfer-cluster.ts";
 

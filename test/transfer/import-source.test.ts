@@ -7,7 +7,7 @@ import iconv from "iconv-lite";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { ImportSource } from "@azimuth/request-router/transfers/import-source.ts";
+import { ImportSource } from "@azimuth/aws-services/transfers/import-source.ts";
 
 const attributes = [{ name: "Artist", type: "S" }, { name: "Year", type: "N" }] as const;
 const table = { key: { partition: attributes[0], sort: attributes[1] }, attributes } as unknown as TableDefinition;

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { ImportSource } from "@azimuth/request-router/transfers/import-source.ts";
+import { ImportSource } from "@azimuth/aws-services/transfers/import-source.ts";
 import { parseCommandLine } from "../src/command-line.ts";
 import { importTable } from "../src/transfer/import-table.ts";
 import { Refusal, type TableClient } from "../src/transfer/table-client.ts";

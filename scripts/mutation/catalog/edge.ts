@@ -9,7 +9,7 @@ const outOfSight = "the simulated clients hand their requests to the router with
 export const mutationsOfTheEdge: readonly Mutation[] = [
   {
     name: "call a key invalid that was made a moment ago",
-    file: `${router}/authenticate.ts`,
+    file: "packages/access/src/authentication/authenticate.ts",
     from: `    if (verdict.kind === "refused" && verdict.exception.type === "UnrecognizedClientException") {`,
     to: `    if (verdict.kind === "refused" && verdict.exception.type === "") {`,
     outOfSight,
@@ -30,7 +30,7 @@ export const mutationsOfTheEdge: readonly Mutation[] = [
   },
   {
     name: "take a header that comes twice by its first value",
-    file: `${router}/http/header-fields.ts`,
+    file: "packages/http/src/header-fields.ts",
     from: "return { headers, repeated: isRepeated ? valuesByName(fields) : undefined };",
     to: "return { headers, repeated: isRepeated ? undefined : undefined };",
     outOfSight,
@@ -44,28 +44,28 @@ export const mutationsOfTheEdge: readonly Mutation[] = [
   },
   {
     name: "believe one of two lengths of a body",
-    file: `${router}/http/request-head.ts`,
+    file: "packages/http/src/request-head.ts",
     from: "if (length !== undefined && coding !== undefined) return",
     to: "if (length === \"\" && coding !== undefined) return",
     outOfSight,
   },
   {
     name: "send an answer before those to earlier requests",
-    file: `${router}/http/connection.ts`,
+    file: "packages/http/src/connection.ts",
     from: "for (let first = this.#exchanges[0]; first?.ready !== undefined; first = this.#exchanges[0]) {",
     to: "for (let first = this.#exchanges.find((each) => each.ready); first !== undefined; first = undefined) {",
     outOfSight,
   },
   {
     name: "label metrics with whatever a stranger names",
-    file: `${router}/router-metrics.ts`,
+    file: `${router}/metrics/router-metrics.ts`,
     from: "(known.has(operation) ? operation : unknownOperation)",
     to: "(known.has(operation) ? operation : `${unknownOperation}${operation}`)",
     outOfSight,
   },
   {
     name: "store replacement characters for bytes that are no text",
-    file: `${router}/http-answer.ts`,
+    file: "packages/aws-protocol/src/http-response.ts",
     from: "  if (!isUtf8(body)) return undefined;",
     to: "  if (!isUtf8(body.subarray(0, 0))) return undefined;",
     outOfSight,

@@ -405,7 +405,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "deny a table that nobody could be asked about",
-    file: `${router}/table-catalog.ts`,
+    file: "packages/cluster/src/client/table-catalog.ts",
     from: "    if (isNeeded || find(name) === undefined) {",
     to: `    if (name === "") {`,
   },

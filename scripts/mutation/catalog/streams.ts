@@ -3,7 +3,7 @@
 import type { Mutation } from "../mutation.ts";
 
 const streams = "packages/partition/src/streams";
-const kinesis = "services/request-router/src/companions/kinesis";
+const kinesis = "packages/aws-services/src/kinesis";
 const consumers = "packages/consumers/src";
 
 const some: readonly Mutation[] = [

@@ -1,7 +1,7 @@
 // The mutations of exports and imports: what would lose items, or keep quiet about it. See mutations.ts.
 import type { Mutation } from "../mutation.ts";
 
-const transfers = "services/request-router/src/transfers";
+const transfers = "packages/aws-services/src/transfers";
 
 const some: readonly Mutation[] = [
   {

@@ -20,13 +20,13 @@ import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
 import { networkRoute } from "@azimuth/rpc/network-route.ts";
 import { seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
-import { ownHostsOf } from "./access/strict-signatures.ts";
+import { ownHostsOf } from "@azimuth/access/authentication/strict-signatures.ts";
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
-import { createRealFunctions } from "./functions/real-functions.ts";
+import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
 import { createHttpServer, type HttpServer } from "./http-server.ts";
 import { recordRoutes } from "./record/record-routes.ts";
 import { createRequestRouter, type RequestRouter } from "./request-router.ts";
-import { routerRequest, withoutUrl } from "./router-request.ts";
+import { routerRequest, withoutUrl } from "@azimuth/aws-protocol/router-request.ts";
 
 function main(): void {
   const told = parseRouterArguments(process.argv.slice(2), process.env);

@@ -9,12 +9,12 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
-import type { Gate } from "./access/gate.ts";
-import type { Authenticate } from "./authenticate.ts";
+import type { Gate } from "@azimuth/access/authorization/gate.ts";
+import type { Authenticate } from "@azimuth/access/authentication/authenticate.ts";
 import type { ResponseFaultInjector } from "./response-faults.ts";
 import type { Recorder } from "./record/recorder.ts";
-import type { RouterMetrics } from "./router-metrics.ts";
-import type { TableCatalog } from "./table-catalog.ts";
+import type { RouterMetrics } from "./metrics/router-metrics.ts";
+import type { TableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
 import type { LoadShedder } from "./load-shedding/load-shedder.ts";
 
 export interface PipelineDeps {

@@ -3,6 +3,8 @@
 //   admit (document, operation, SigV4) → authorize → parse (validate, expressions, keys) → locate and dispatch → reply
 //
 // Every way out is a response: the operation's JSON, or a DynamoDbException as DynamoDB words it.
+import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
+import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { AnsweringReplica, DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { optionalSyncMs } from "@azimuth/cluster/map/map-sync.ts";
@@ -11,15 +13,18 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from "@azimuth/operations/plan.ts";
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
-import { admitRequest, type AdmittedRequest } from "./admission.ts";
+import { admitRequest } from "./admission.ts";
+import { nameReplicas } from "./replica-header.ts";
 import { withoutAnswer } from "./response-faults.ts";
-import { errorAnswer, nameReplicas, type HttpAnswer } from "./http-answer.ts";
-import { clientErrorOf } from "./http/unexpected.ts";
-import { failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure } from "./outcomes.ts";
+import { errorResponse, type HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
+import { clientErrorOf } from "@azimuth/aws-protocol/client-error.ts";
+import {
+  failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure,
+} from "@azimuth/cluster/client/outcomes.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
 import { createRequestState, type RequestState } from "./record/request-state.ts";
-import { attemptsPerClientAttempt, hasClientToken, newIdentity, requestIdentity } from "./request-token.ts";
-import type { RouterRequest } from "./router-request.ts";
+import { attemptsPerClientAttempt, hasClientToken, requestIdentity } from "./request-token.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { executeControl, needsCurrentMap } from "./table-requests.ts";
 import { executeTransactGet, executeTransactWrite } from "./transactions.ts";
 import { executeSearch } from "./vector-search.ts";
@@ -38,12 +43,12 @@ const bytesPerTimeLimit = 2 << 20;
 const attemptsPerPlan = 500;
 assert(2 * attemptsPerPlan <= attemptsPerClientAttempt, "two plans fit into one attempt of a client");
 
-export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => Promise<HttpAnswer> {
+export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => Promise<HttpResponse> {
   return async (request) => {
     const requestState = createRequestState(deps.stopwatch.now());
     const operationName = request.target.operation;
     const answeredBy: AnsweringReplica[] = [];
-    const recorded = (answer: HttpAnswer, ended: number): HttpAnswer => {
+    const recorded = (answer: HttpResponse, ended: number): HttpResponse => {
       const sent = withoutAnswer(answer, requestState);
       deps.recorder?.keep(request, requestState, sent, ended);
       if (requestState.admitted !== undefined) deps.gate?.answered(request, requestState.admitted, answer);
@@ -66,7 +71,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
       const fields = { requestId: request.id, operation: operationName, error: error.type };
       if (error.status >= 500) deps.log.warn("request failed", { ...fields, reason: error.message });
       else if (deps.log.isDebugging) deps.log.debug("refused", fields);
-      return recorded({ ...errorAnswer(error), replicas: nameReplicas(answeredBy) }, deps.stopwatch.now());
+      return recorded({ ...errorResponse(error), replicas: nameReplicas(answeredBy) }, deps.stopwatch.now());
     }
   };
 }

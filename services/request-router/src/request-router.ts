@@ -23,28 +23,28 @@ import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
-import { createAccess } from "./access/access.ts";
-import type { OwnHosts } from "./access/strict-signatures.ts";
-import { createAuthenticator } from "./authenticate.ts";
+import { createAccess } from "@azimuth/access/access.ts";
+import type { OwnHosts } from "@azimuth/access/authentication/strict-signatures.ts";
+import { createAuthenticator } from "@azimuth/access/authentication/authenticate.ts";
 import { TableAdmission } from "./capacity/table-admission.ts";
-import type { ServiceRequest } from "./companions/companion.ts";
-import { createAwsServices } from "./companions/companions.ts";
-import { FunctionMappings } from "./consumers/function-mappings.ts";
-import { KinesisDelivery } from "./consumers/kinesis-delivery.ts";
-import { createStreamReaders, type StreamReaders } from "./consumers/stream-readers.ts";
-import { openKinesis } from "./companions/kinesis/open-kinesis.ts";
+import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
+import { createAwsServices } from "./services.ts";
+import { FunctionMappings } from "@azimuth/aws-services/lambda/function-mappings.ts";
+import { KinesisDelivery } from "@azimuth/aws-services/kinesis/kinesis-delivery.ts";
+import { createStreamReaders, type StreamReaders } from "@azimuth/aws-services/stream-readers/stream-readers.ts";
+import { openKinesis } from "@azimuth/aws-services/kinesis/open-kinesis.ts";
 import { createResponseFaultInjector } from "./response-faults.ts";
-import type { HttpAnswer } from "./http-answer.ts";
-import { MinuteSeries } from "./metrics/minute-series.ts";
+import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
+import { MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
 import { RequestMeter } from "./metrics/request-meter.ts";
 import { createPipeline } from "./pipeline.ts";
 import { createReachability, type KnownNode } from "./reachability.ts";
 import { createEventualReads } from "./eventual-reads.ts";
 import { Recorder } from "./record/recorder.ts";
-import { createRouterMetrics } from "./router-metrics.ts";
-import { createTableCatalog } from "./table-catalog.ts";
-import type { RouterRequest } from "./router-request.ts";
-import { Transfers } from "./transfers/transfers.ts";
+import { createRouterMetrics } from "./metrics/router-metrics.ts";
+import { createTableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
+import { Transfers } from "@azimuth/aws-services/transfers/transfers.ts";
 import { createLoadShedder } from "./load-shedding/load-shedder.ts";
 
 export interface RequestRouterDeps {
@@ -96,9 +96,9 @@ export interface RequestRouter {
   start(): void;
   /** True while it has a map of a cluster that has been set up and reaches nodes of a majority of its zones. */
   isReady(): boolean;
-  handle(request: RouterRequest): Promise<HttpAnswer>;
+  handle(request: RouterRequest): Promise<HttpResponse>;
   /** Of another service than DynamoDB; undefined when none here takes it. */
-  handleOther(request: ServiceRequest): Promise<HttpAnswer> | undefined;
+  handleOther(request: ServiceRequest): Promise<HttpResponse> | undefined;
   map(): ClusterMap;
   readonly recorder: Recorder;
   readonly readers: StreamReaders;

@@ -10,32 +10,20 @@
 // unclear whether an attempt is the first, it counts as a retry. That costs only a look for its record, while a
 // retry that counted as a first attempt could be carried out twice.
 import { hash } from "node:crypto";
-import type { HttpRequest } from "./http-server.ts";
+import { type HttpRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
+import { newIdentity, tokenBytes, type RequestIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 
 /** The SDKs add a ClientRequestToken to these by themselves, the same to all attempts of a call. */
 const withClientToken: ReadonlySet<string> = new Set(["TransactWriteItems", "ExecuteTransaction"]);
 
-export interface RequestIdentity {
-  /** 16 bytes. */
-  readonly token: Uint8Array;
-  /** 0 for the client's first attempt. */
-  readonly attempt: number;
-}
-
 /** The router's own attempts within one of the client's have numbers below this: two plans' (pipeline.ts). */
 export const attemptsPerClientAttempt = 1000;
-const tokenBytes = 16;
 
 /** Whether the client itself says which requests are one and the same. */
 export function hasClientToken(operation: string, input: unknown): boolean {
   const { ClientRequestToken: token } = (input ?? {}) as { readonly ClientRequestToken?: unknown };
   return withClientToken.has(operation) && typeof token === "string";
-}
-
-/** Of a request that is a write of its own. */
-export function newIdentity(random: Random): RequestIdentity {
-  return { token: random.bytes(tokenBytes), attempt: 0 };
 }
 
 /** The same for all attempts of an SDK's call. */
@@ -54,11 +42,6 @@ export function requestIdentity(
     tokenBytes,
   );
   return { token, attempt: earlierAttempts(headers) * attemptsPerClientAttempt };
-}
-
-/** Returns the id that an SDK gives to all attempts of one call. */
-export function invocationOf(headers: HttpRequest["headers"]): string | undefined {
-  return headers["amz-sdk-invocation-id"] ?? headers["aws-sdk-invocation-id"];
 }
 
 /** How many there may have been, as far as the client tells. */

@@ -13,11 +13,10 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import type { BatchPlan, PartResult, Plan } from "@azimuth/operations/plan.ts";
-import type { HttpAnswer } from "./http-answer.ts";
+import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { keysOf, partitionKeyText, type KeptKey } from "./record/item-keys.ts";
 import { tablesOf, type RequestState } from "./record/request-state.ts";
-import { invocationOf } from "./request-token.ts";
-import type { RouterRequest } from "./router-request.ts";
+import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
 
 type AnswersFault = ToldFault<"answers">["fault"];
 
@@ -77,7 +76,7 @@ export function createResponseFaultInjector(
 }
 
 /** The answer never arrives: the connection breaks. */
-export function withoutAnswer(answer: HttpAnswer, { disturbance }: RequestState): HttpAnswer {
+export function withoutAnswer(answer: HttpResponse, { disturbance }: RequestState): HttpResponse {
   return disturbance === "lost" ? { ...answer, status: 0, body: "" } : answer;
 }
 

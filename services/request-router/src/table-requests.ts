@@ -1,13 +1,11 @@
 // Sends table operations to the control plane, which carries each out once, however often the client or the router
-// repeats it. They wait a moment for a table that is about to be ready (packages/control-plane, wait-queue.ts). The
-// cluster's own tables, which no client sees, are made here on first use.
+// repeats it. They wait a moment for a table that is about to be ready (packages/control-plane, wait-queue.ts).
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
-import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { CreateTableCommand, TableCommand } from "@azimuth/model/table-commands.ts";
+import type { TableCommand } from "@azimuth/model/table-commands.ts";
 import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
-import { failureOf, pause, promised } from "./outcomes.ts";
+import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
 
 /** Operations that change nothing. */
@@ -60,30 +58,4 @@ function send(
     identity: isRead ? undefined : { requestToken, firstAttempt },
   };
   return promised<ControlResult>((done) => controlClient.send({ ...command, patienceMs, region }, options, done));
-}
-
-export type HiddenTableDeps = Pick<PipelineDeps, "catalog" | "clock" | "controlClient">;
-
-const lookAgainMs = 20;
-
-/** A table of the cluster's own; makes it if there is none. */
-export async function hiddenTable(
-  { catalog, clock, controlClient }: HiddenTableDeps,
-  wanted: Omit<CreateTableCommand, "operation">,
-  { trace, deadline }: Pick<DispatchContext, "trace" | "deadline">,
-): Promise<TableDefinition> {
-  const { name } = wanted.definition;
-  const known = catalog.find(name);
-  if (known !== undefined) return known;
-  await promised((done) => {
-    const command = { operation: "CreateTable", ...wanted } as const;
-    controlClient.send(command, { trace, deadlineMs: deadline - clock.now(), repeatable: true }, done);
-  });
-  while (clock.now() < deadline) {
-    await catalog.prepare([name], { trace, deadline });
-    const table = catalog.find(name);
-    if (table !== undefined) return table;
-    await pause(clock, lookAgainMs);
-  }
-  throw failureOf({ kind: "unavailable", reason: `the table ${name} is not ready` });
 }

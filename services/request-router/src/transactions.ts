@@ -2,6 +2,7 @@
 // packages/partition (transaction-coordinator.ts, transaction-reader.ts); this file connects them to the router's way
 // of sending commands. The ledger, the hidden table that decides transactions, is created when the first one comes.
 import { hash } from "node:crypto";
+import { ensureSystemTable } from "@azimuth/cluster/client/ensure-table.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import type { DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -9,9 +10,8 @@ import type { TransactGetPlan, TransactWritePlan } from "@azimuth/operations/tra
 import { ledgerKey, ledgerTableName } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { runTransaction, type DeliveryResult } from "@azimuth/partition/transactions/transaction-coordinator.ts";
 import { readTransaction } from "@azimuth/partition/transactions/transaction-reader.ts";
-import { failureOf, promised } from "./outcomes.ts";
+import { failureOf, promised } from "@azimuth/cluster/client/outcomes.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
-import { hiddenTable } from "./table-requests.ts";
 
 const idBytes = 16;
 const noToken = new Uint8Array(0);
@@ -34,7 +34,7 @@ export async function executeTransactWrite(
 ): Promise<string> {
   const { clock, random } = deps;
   const { trace, deadline } = context;
-  const { tableId: ledger } = await hiddenTable(deps, { definition: ledgerDefinition }, { trace, deadline });
+  const { tableId: ledger } = await ensureSystemTable(deps, { definition: ledgerDefinition }, { trace, deadline });
   const deliver = (command: Parameters<typeof deps.dispatcher.write>[0], until: number): Promise<DeliveryResult> =>
     promised<DispatchResult>((done) =>
       deps.dispatcher.write(command, { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 }, done));

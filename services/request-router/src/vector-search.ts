@@ -6,7 +6,7 @@ import { fromHex } from "@azimuth/foundation/bytes.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { SearchPlan } from "@azimuth/operations/plan.ts";
 import { firstToken, lastToken, nextToken } from "@azimuth/placement/token.ts";
-import { outcomeOf, promised } from "./outcomes.ts";
+import { outcomeOf, promised } from "@azimuth/cluster/client/outcomes.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
 
 type Range = Pick<PartitionRecord, "firstToken" | "lastToken">;

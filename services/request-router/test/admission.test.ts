@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { admitRequest } from "../src/admission.ts";
-import type { Authenticate } from "../src/authenticate.ts";
-import type { RouterRequest } from "../src/router-request.ts";
+import type { Authenticate } from "@azimuth/access/authentication/authenticate.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
 const letIn: Authenticate = () => ({ accessKeyId: "key" });
 const unsigned: Authenticate = () => {

@@ -1,10 +1,10 @@
 // Tests valid keys that the router does not know yet, with requests that the AWS SDK signed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Caller } from "@azimuth/aws-protocol/sender.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { createAuthenticator } from "../src/authenticate.ts";
-import type { Caller } from "../src/authenticate.ts";
+import { createAuthenticator } from "@azimuth/access/authentication/authenticate.ts";
 import { signedRequest } from "./signed-request.ts";
 
 /** A router whose map comes when the test says so. Timers run at `tick`, in the order of their times. */

@@ -4,13 +4,14 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
+import type { HttpRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { build } from "esbuild";
 import { chromium } from "playwright-core";
 import type * as Sdk from "@aws-sdk/client-dynamodb";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest } from "@azimuth/auth/verify-request.ts";
-import { errorAnswer } from "../src/http-answer.ts";
-import type { HttpRequest, Respond } from "../src/http-server.ts";
+import { errorResponse } from "@azimuth/aws-protocol/http-response.ts";
+import type { Respond } from "../src/http-server.ts";
 import { withServer } from "./http-client.ts";
 
 const browserPath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find(existsSync);
@@ -22,7 +23,7 @@ const names = Array.from({ length: 1000 }, (_, each) => `table-${each}`);
 function handle(request: HttpRequest, respond: Respond): void {
   const findSecret = (id: string): string | undefined => (id === "known" ? "secret" : undefined);
   const verdict = verifyRequest({ ...request, path: "/", query: "" }, { now: Date.now(), keys, findSecret });
-  if (verdict.kind === "refused") respond(errorAnswer(verdict.exception));
+  if (verdict.kind === "refused") respond(errorResponse(verdict.exception));
   else respond({ status: 200, body: JSON.stringify({ TableNames: names }) });
 }
 

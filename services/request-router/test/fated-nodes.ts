@@ -16,7 +16,7 @@ import {
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { createPipeline } from "../src/pipeline.ts";
 import type { PipelineDeps } from "../src/pipeline-deps.ts";
-import type { RouterRequest } from "../src/router-request.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
 /** What becomes of a command. A lost write may have been done or not. */
 export type Fate = "done" | "throttled" | "conflict" | "unavailable" | "lost" | "done but lost";

@@ -5,7 +5,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { positionOf } from "@azimuth/operations/request/position.ts";
 import { keyOfJsonKey } from "@azimuth/model/key.ts";
 import { hotKeysIn } from "../src/record/hot-keys.ts";
-import type { KeptRequest } from "../src/record/kept-request.ts";
+import type { KeptRequest } from "../src/record/recorded-request.ts";
 
 const key = { partition: { name: "Id", type: "S" }, sort: undefined } as const;
 const table = { tableId: 7, name: "Orders", key } as unknown as TableDefinition;

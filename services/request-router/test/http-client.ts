@@ -1,12 +1,13 @@
 // A client of bare sockets, for what well-behaved HTTP clients never send, and a server to send it to.
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import type { HttpRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { defaultHttpLimits, type HttpLimits } from "@azimuth/request-router/http-limits.ts";
+import { defaultHttpLimits, type HttpLimits } from "@azimuth/http/http-limits.ts";
 import {
-  createHttpServer, type HttpRequest, type HttpServer, type HttpServerConfig, type Respond,
+  createHttpServer, type HttpServer, type HttpServerConfig, type Respond,
 } from "@azimuth/request-router/http-server.ts";
 
 export interface TestServer {

@@ -4,10 +4,11 @@ import { test } from "node:test";
 import { DescribeTableCommand, DynamoDBClient, ListTablesCommand } from "@aws-sdk/client-dynamodb";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest } from "@azimuth/auth/verify-request.ts";
+import type { HttpRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { errorAnswer } from "@azimuth/request-router/http-answer.ts";
-import type { HttpRequest, Respond } from "@azimuth/request-router/http-server.ts";
+import { errorResponse } from "@azimuth/aws-protocol/http-response.ts";
+import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { withServer } from "./http-client.ts";
 
 const clock = createRealClock();
@@ -17,9 +18,9 @@ function handle(request: HttpRequest, respond: Respond): void {
   const [path = "", query = ""] = request.url.split("?");
   const findSecret = (id: string): string | undefined => (id === "known" ? "secret" : undefined);
   const result = verifyRequest({ ...request, path, query }, { now: clock.wallNow(), keys, findSecret });
-  if (result.kind === "refused") respond(errorAnswer(result.exception));
+  if (result.kind === "refused") respond(errorResponse(result.exception));
   else if (request.target.operation === "ListTables") respond({ status: 200, body: '{"TableNames":["Musik"]}' });
-  else respond(errorAnswer(new DynamoDbException("ResourceNotFoundException", "Requested resource not found")));
+  else respond(errorResponse(new DynamoDbException("ResourceNotFoundException", "Requested resource not found")));
 }
 
 async function withClient(

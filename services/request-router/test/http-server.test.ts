@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from "node:net";
 import { networkInterfaces } from "node:os";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
-import { measureBody } from "@azimuth/request-router/crc32.ts";
+import { measureBody } from "@azimuth/aws-protocol/crc32.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, withServer } from "./http-client.ts";
 

@@ -6,10 +6,10 @@ import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { minuteAt, MinuteSeries } from "../src/metrics/minute-series.ts";
+import { minuteAt, MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
 import { RequestMeter } from "../src/metrics/request-meter.ts";
-import { addSamples, statisticOf, Tally } from "../src/metrics/samples.ts";
-import { createRouterMetrics } from "../src/router-metrics.ts";
+import { addSamples, statisticOf, Tally } from "@azimuth/aws-services/metrics/samples.ts";
+import { createRouterMetrics } from "../src/metrics/router-metrics.ts";
 
 const orders = {
   tableId: 7, name: "Orders", billingMode: "PROVISIONED", throughput: { readUnits: 10, writeUnits: 400 },

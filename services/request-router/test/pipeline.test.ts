@@ -8,7 +8,7 @@ import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
 import { decideLedger, type LedgerCommand, type LedgerRecord } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { createPipeline } from "../src/pipeline.ts";
 import type { PipelineDeps } from "../src/pipeline-deps.ts";
-import type { RouterRequest } from "../src/router-request.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
 const answeredBy = { node: "node-1", partition: 7, replica: 4097, leads: true };
 

@@ -1,7 +1,7 @@
 // The ring gives back each request as it was, whatever it shares with others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { KeptRequest } from "../src/record/kept-request.ts";
+import type { KeptRequest } from "../src/record/recorded-request.ts";
 import { RequestRing } from "../src/record/request-ring.ts";
 
 const key = { tableId: 1, bytes: "\x00\xffkey", isRange: false };

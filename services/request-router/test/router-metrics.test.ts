@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { createRouterMetrics } from "../src/router-metrics.ts";
+import { createRouterMetrics } from "../src/metrics/router-metrics.ts";
 
 test("failures are counted by their kind, and invented operations under one label", async () => {
   const metrics = createPrometheusMetrics({ labels: {}, processMetrics: false });

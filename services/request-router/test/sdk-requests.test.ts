@@ -3,12 +3,13 @@
 import assert from "node:assert/strict";
 import { createHash, createHmac } from "node:crypto";
 import { test } from "node:test";
+import type { RequestIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { SignatureV4 } from "@smithy/signature-v4";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest, type VerifyResult } from "@azimuth/auth/verify-request.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { routerRequest } from "../src/router-request.ts";
-import { requestIdentity, type RequestIdentity } from "../src/request-token.ts";
+import { routerRequest } from "@azimuth/aws-protocol/router-request.ts";
+import { requestIdentity } from "../src/request-token.ts";
 import { withServer } from "./http-client.ts";
 import { sdkRequests, withoutInvocation } from "./sdk-requests.ts";
 

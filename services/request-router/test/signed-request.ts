@@ -1,7 +1,7 @@
 // A request as the AWS SDK signs it, without sending it anywhere.
 import assert from "node:assert/strict";
 import { DescribeLimitsCommand, DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { RouterRequest } from "../src/router-request.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
 interface SdkRequest {
   readonly headers: Record<string, string>;

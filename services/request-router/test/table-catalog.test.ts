@@ -2,14 +2,15 @@
 // not say that they do not exist.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ensureSystemTable } from "@azimuth/cluster/client/ensure-table.ts";
 import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ControlPlan } from "@azimuth/operations/plan.ts";
 import type { PipelineDeps } from "../src/pipeline-deps.ts";
-import { createTableCatalog, type TableCatalog } from "../src/table-catalog.ts";
-import { executeControl, hiddenTable } from "../src/table-requests.ts";
+import { createTableCatalog, type TableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
+import { executeControl } from "../src/table-requests.ts";
 
 const context = { trace: "trace", deadline: 5000 };
 
@@ -115,7 +116,7 @@ test("a table whose map does not come is not denied, and one whose index does no
 test("a table of the cluster's own that does not come up in time is an error", async () => {
   const { time, deps, catalog } = catalogWithOldMap(users, { ...users, name: "$own", status: "CREATING" });
   const wanted = { definition: { ...users, name: "$own" } };
-  await assert.rejects(hiddenTable({ ...deps, catalog }, wanted, context), { status: 500, message: /\$own is not ready/ });
+  await assert.rejects(ensureSystemTable({ ...deps, catalog }, wanted, context), { status: 500, message: /\$own is not ready/ });
   assert.equal(time.now, context.deadline);
 });
 

@@ -5,10 +5,10 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { silentLogger, type Logger } from "@azimuth/foundation/logger.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { answerService } from "../src/companions/companion.ts";
-import { jsonCall } from "../src/companions/json-call.ts";
-import type { TrailRecord } from "../src/trail/trail-record.ts";
-import { TrailWriter, type TrailDeps } from "../src/trail/trail-writer.ts";
+import { answerService } from "@azimuth/aws-protocol/aws-service.ts";
+import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
+import type { TrailRecord } from "@azimuth/access/trail/trail-record.ts";
+import { TrailWriter, type TrailDeps } from "@azimuth/access/trail/trail-writer.ts";
 import { post, withServer } from "./http-client.ts";
 
 function bug(): never {

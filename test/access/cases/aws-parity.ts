@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readPolicy } from "@azimuth/iam/policy/policy.ts";
-import { timeOf } from "@azimuth/request-router/trail/trail-record.ts";
+import { timeOf } from "@azimuth/access/trail/trail-record.ts";
 import { callJson, denied, jump, kms, newTable, newUser, policy, root, trust, wallNow } from "../access-cluster.ts";
 
 /** Writes a statement's Effect twice. */

@@ -2,8 +2,8 @@
 // answer. `azimuth certificate` needs only the local cluster's authority.
 import { issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
-import type { Denial } from "@azimuth/request-router/access/authorizer.ts";
-import type { TrailRecord } from "@azimuth/request-router/trail/trail-record.ts";
+import type { Denial } from "@azimuth/access/authorization/authorizer.ts";
+import type { TrailRecord } from "@azimuth/access/trail/trail-record.ts";
 import { consoleOf, findService } from "../find-service.ts";
 import { tlsFolder, writeCredentials } from "../local-files.ts";
 import { CommandError } from "../run-command.ts";

@@ -1,6 +1,6 @@
 // Sends one request to a router and says what became of it. Unlike an SDK it never tries again, so that every attempt
 // is a bar of its own on the page, and a throttled request or a lost answer is seen as that.
-import { nothingChanged } from "@azimuth/request-router/outcomes.ts";
+import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Request } from "./experiment.ts";
 import { textAt } from "./requests.ts";

@@ -5,7 +5,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
-import { parseBounded } from "@azimuth/request-router/outcomes.ts";
+import { parseBounded } from "@azimuth/cluster/client/outcomes.ts";
 import { decodeItemKey } from "@azimuth/storage/keys/item-key.ts";
 import { between, endOf, type Recording } from "../recording/recording.ts";
 import type { Request } from "../run/experiment.ts";

@@ -1,5 +1,5 @@
 // What the operations on exports and imports ask of the router: to begin one, or for those that there are. The router
-// keeps them in a hidden table and carries them out in the background (services/request-router/src/transfers).
+// keeps them in a hidden table and carries them out in the background (packages/aws-services/src/transfers).
 import type { ExportJob, ExportSpec } from "./export-job.ts";
 import type { ImportJob, ImportSpec } from "./import-job.ts";
 

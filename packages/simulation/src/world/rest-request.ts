@@ -1,7 +1,7 @@
 // Simulated clients call every operation by its name, also those of Lambda's REST API. This turns such a call into the
 // request that an SDK would send, and the answer into the form that the others have.
-import type { ServiceRequest } from "@azimuth/request-router/companions/companion.ts";
-import type { HttpAnswer } from "@azimuth/request-router/http-answer.ts";
+import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
+import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 
 const methods: Readonly<Record<string, string>> = {
   Create: "POST", Get: "GET", List: "GET", Update: "PUT", Delete: "DELETE",
@@ -22,7 +22,7 @@ export function restRequest(id: string, target: string, input: unknown): Service
   return { id, method, path, query: "", headers: {}, body: Buffer.from(body) };
 }
 
-export function fromRest({ status, body, headers = [] }: HttpAnswer): HttpAnswer {
+export function fromRest({ status, body, headers = [] }: HttpResponse): HttpResponse {
   if (status < 300) return { status: 200, body };
   const { Message, message = Message } = JSON.parse(String(body)) as Refusal;
   return { status: status < 500 ? 400 : 500, body: JSON.stringify({ __type: headers[1], message }) };

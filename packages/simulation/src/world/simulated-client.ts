@@ -6,7 +6,7 @@
 // the history, with an unknown outcome, and the workloads count it as one. That is so for all writes but transactions
 // with a ClientRequestToken, as on DynamoDB. With the router's flag --recognise-retries it is so for none.
 import type { Random } from "@azimuth/foundation/random.ts";
-import { nothingChanged } from "@azimuth/request-router/outcomes.ts";
+import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import { conditionRefusals, type CallResult, type Client, type Dialect } from "@azimuth/workloads/client.ts";
 import type { World } from "./world.ts";
 

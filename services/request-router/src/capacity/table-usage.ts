@@ -3,7 +3,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { addUsage, noUsage, type Usage, type UsageOfOne } from "@azimuth/operator/capacity-report.ts";
-import { minuteAt, minuteMs } from "../metrics/minute-series.ts";
+import { minuteAt, minuteMs } from "@azimuth/aws-services/metrics/minute-series.ts";
 import type { UnitsMeter } from "../metrics/request-meter.ts";
 
 const minutesKept = 60;

@@ -7,9 +7,9 @@ import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { accountUnitsMax, type TableDefinition } from "@azimuth/model/table.ts";
 import type { StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import { wholeBytesOfRecord } from "@azimuth/streams/stream-record.ts";
-import type { MinuteSeries } from "./minute-series.ts";
-import type { Tally } from "./samples.ts";
-import { nameOfSeries, throttleMetrics, type Dimensions } from "./series.ts";
+import type { MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
+import type { Tally } from "@azimuth/aws-services/metrics/samples.ts";
+import { nameOfSeries, throttleMetrics, type Dimensions } from "@azimuth/aws-services/metrics/series.ts";
 
 export interface UnitsMeter {
   /** `index`: a global one; without it, the table itself. */

@@ -3,7 +3,7 @@
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { keyText, type KeptKey } from "./item-keys.ts";
-import type { KeptRequest } from "./kept-request.ts";
+import type { KeptRequest } from "./recorded-request.ts";
 
 const throttles = /^(ProvisionedThroughputExceededException|ThrottlingException|RequestLimitExceeded)$/;
 /** Of each kind. */

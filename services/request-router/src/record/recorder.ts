@@ -4,15 +4,16 @@
 //
 // Times are taken from the stopwatch, which never jumps, so that the order of two requests is never turned round.
 // They are told as wall-clock times, by one difference that is only corrected when somebody has set the clock.
+import type { KeyUse } from "@azimuth/aws-services/cloudwatch/insight-rules.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { HttpAnswer } from "../http-answer.ts";
-import type { RouterRequest } from "../router-request.ts";
+import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
 import { keyText } from "./item-keys.ts";
-import { describeRequest, keepRequest, type KeptRequest } from "./kept-request.ts";
+import { describeRequest, keepRequest, type KeptRequest } from "./recorded-request.ts";
 import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
 
@@ -34,15 +35,6 @@ export interface RecordLimits {
 const defaultLimits: RecordLimits = { requestsMax: 20_000, bytesMax: 64 << 20, readBytesMax: 8 << 20 };
 /** The wall clock and the stopwatch may differ by so much before the clock counts as set. */
 const clockErrorMsMax = 500;
-
-/** A request for an item. */
-export interface KeyUse {
-  /** As JSON. */
-  readonly key: string;
-  /** Milliseconds since 1970. */
-  readonly at: number;
-  readonly isThrottled: boolean;
-}
 
 export class Recorder {
   readonly #options: RecorderOptions;
@@ -74,7 +66,7 @@ export class Recorder {
   }
 
   /** `ended`: by the stopwatch. */
-  keep(request: RouterRequest, requestState: RequestState, answer: HttpAnswer, ended: number): void {
+  keep(request: RouterRequest, requestState: RequestState, answer: HttpResponse, ended: number): void {
     const { detail } = this;
     if (detail === "off") return;
     const kept = keepRequest(request, requestState, answer, ended, detail === "full");

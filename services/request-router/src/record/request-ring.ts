@@ -3,7 +3,7 @@
 // the usual request leaves no object here: its times, ids and key go into memory that is used again, and the rest it
 // shares with an earlier request that was alike. Requests with several keys or with their documents are kept whole.
 import type { KeptKey } from "./item-keys.ts";
-import type { KeptRequest } from "./kept-request.ts";
+import type { KeptRequest } from "./recorded-request.ts";
 
 /** For the texts of one request, one byte for each character: its id, the SDK's id of the call, and its key. */
 const textBytesMax = 192;

@@ -1,11 +1,11 @@
 // What the router's pipeline notes of a request while it handles it: the tables, the plan, the error. The record of
 // requests (recorder.ts) and the faults that people ask for use it. It is filled in step by step, so for a request
 // that is refused early most of it stays empty.
+import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import type { ToldFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { AdmittedRequest } from "../admission.ts";
 
 export interface RequestState {
   /** By the stopwatch. */

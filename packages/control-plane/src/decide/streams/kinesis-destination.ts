@@ -1,6 +1,6 @@
 // Decides on the streams of Kinesis to which a table sends its changes. A change of a destination takes a moment: its
 // state says what is under way, and the routers, which read the table's changes and deliver them, say when it is done
-// (services/request-router/src/consumers).
+// (packages/aws-services/src/stream-readers).
 //
 //   ENABLING → ACTIVE or ENABLE_FAILED;  ACTIVE → UPDATING → ACTIVE;  ACTIVE → DISABLING → DISABLED
 import type { KinesisDestination, TableDefinition } from "@azimuth/model/table.ts";

@@ -1,0 +1,91 @@
+// Puts a router's access control together: the keys of users and sessions for authentication, the gates of DynamoDB's
+// pipeline and of the other services, the trail behind both, and the services by which all this is managed.
+import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import type { AuthenticatorDeps } from "./authentication/authenticate.ts";
+import type { AwsService, ServiceGate } from "@azimuth/aws-protocol/aws-service.ts";
+import { createKms } from "./kms/kms-service.ts";
+import { withTableKeys } from "./kms/table-keys.ts";
+import { createCloudTrail } from "./trail/cloudtrail.ts";
+import { TrailWriter } from "./trail/trail-writer.ts";
+import { AccountStore, type AccountStoreDeps } from "./account/account-store.ts";
+import { createIamAndSts } from "./iam/account-services.ts";
+import { Authorizer } from "./authorization/authorizer.ts";
+import { servicePermissions } from "./authorization/service-permissions.ts";
+import { createExplainer } from "./explainer/explainer.ts";
+import type { Gate } from "./authorization/gate.ts";
+import { createKeyUsage } from "./account/key-usage.ts";
+import { createStrictCheck, type OwnHosts, type StrictDeps } from "./authentication/strict-signatures.ts";
+import { createTableGate, type TableGateDeps } from "./authorization/table-gate.ts";
+
+export interface AccessDeps extends AccountStoreDeps, StrictDeps {
+  readonly log: Logger;
+  readonly region: string;
+  /** False: every request is the root's, and no policy holds. */
+  readonly isEnforced: boolean;
+  /** Undefined: signatures are not strict. */
+  readonly ownHosts: OwnHosts | undefined;
+  /** Where trails deliver their files. */
+  readonly buckets: Buckets | undefined;
+  /** Where all routers keep the history of events; undefined: each keeps its own, in memory. */
+  readonly history?: ObjectStore | undefined;
+  readonly envelopes?: Envelopes;
+}
+
+export interface Access {
+  readonly authentication: Pick<AuthenticatorDeps, "findKey" | "strictCheck">;
+  readonly gate: Gate;
+  readonly serviceGate: ServiceGate;
+  readonly services: readonly AwsService[];
+  /** Writes what the trail still holds. */
+  stop(done: () => void): void;
+}
+
+export function createAccess(deps: AccessDeps): Access {
+  const { clock, follower, region, accountId, isEnforced } = deps;
+  const random = deps.random.split("access");
+  const accountStore = new AccountStore({ ...deps, random });
+  const authorizer = new Authorizer(region);
+  const tables: ParseContext = {
+    region, accountId, findTable: (name) => follower.tableByName(name), tables: () => [...follower.tables()],
+  };
+  const senderOf: TableGateDeps["senderOf"] = (request, { accessKeyId, identity }, now = clock.wallNow()) =>
+    ({ request, accessKeyId, identity: identity ?? accountStore.copy.root, now });
+  const parts = { ...deps, random, accountStore, authorizer, tables, senderOf };
+  const trail = new TrailWriter(parts);
+  const noteKeyUse = createKeyUsage(parts);
+  return {
+    authentication: {
+      findKey(accessKeyId, token) {
+        const { keys } = accountStore.copy;
+        if (!accessKeyId.startsWith("ASIA")) return token === "" ? keys.ofUser(accessKeyId) : undefined;
+        return keys.ofSession({ accessKeyId, token }, clock.wallNow());
+      },
+      strictCheck: deps.ownHosts && createStrictCheck(deps, deps.ownHosts),
+    },
+    gate: {
+      ...withTableKeys(createTableGate(parts), parts),
+      answered(request, { caller, operation: { name: operation }, input }, answer) {
+        noteKeyUse(caller, "dynamodb");
+        if (!trail.takes(operation)) return;
+        trail.noteOfTables(senderOf(request, caller), { service: "dynamodb", operation, input }, answer);
+      },
+    },
+    serviceGate: {
+      senderOf,
+      authorize(sender, call) {
+        if (isEnforced) for (const need of servicePermissions(call, tables)) authorizer.require(sender, need);
+      },
+      answered(sender, call, result) {
+        noteKeyUse(sender, call.service);
+        trail.noteOfService(sender, call, result);
+      },
+    },
+    services: [
+      ...createIamAndSts(parts), createExplainer(parts), createCloudTrail({ ...parts, trail }), createKms(parts),
+    ],
+    stop: (done) => trail.stop(done),
+  };
+}

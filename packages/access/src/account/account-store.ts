@@ -1,0 +1,137 @@
+// This router's copy of the account, which comes with the cluster map, and the way to change it. Requests are
+// authorized by the copy, also while the control plane is away. A change is answered once the copy shows it, so it
+// holds for the next request to this router; other routers have it as soon as the map reaches them.
+import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
+import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
+import { accountVersionId, accountVersionOf, type AccountEntry } from "@azimuth/cluster/map/cluster-map.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import { Account } from "@azimuth/iam/account/account.ts";
+import { identityOf, type Identity } from "@azimuth/iam/account/identity.ts";
+import { KeyRing } from "@azimuth/iam/account/key-ring.ts";
+import { recordId, type AccountRecord, type Trail } from "@azimuth/iam/account/records.ts";
+import { refusal, type Call } from "@azimuth/iam/api/call.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
+
+export interface AccountStoreDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly follower: MapFollower;
+  readonly controlClient: ControlClient;
+  readonly accountId: string;
+  refreshMap(done: () => void): void;
+}
+
+export interface AccountCopy {
+  readonly version: number;
+  readonly account: Account;
+  readonly keys: KeyRing;
+  readonly root: Identity;
+  readonly hasKmsKeys: boolean;
+  /** Those that are logging. */
+  readonly trails: readonly Trail[];
+}
+
+type Work<Output> = (call: Pick<Call, "account" | "put" | "remove">) => Output;
+
+const deadlineMs = 10_000;
+const pauseMs = 5;
+
+export class AccountStore {
+  readonly #deps: AccountStoreDeps;
+  readonly #recordByEntry = new WeakMap<AccountEntry, AccountRecord>();
+  #copy: AccountCopy | undefined;
+  /** Changes of one router wait for each other, because all but one would have to be repeated. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: AccountStoreDeps) {
+    this.#deps = deps;
+    deps.follower.onChange(() => {
+      if (this.#copy?.version !== accountVersionOf(deps.follower.account)) this.#copy = undefined;
+    });
+  }
+
+  get copy(): AccountCopy {
+    return (this.#copy ??= this.#read());
+  }
+
+  /**
+   * Runs the work on the newest account and stores its changes, or throws what it throws. `mayBeOld`: work that
+   * succeeds on the copy and changes nothing is not confirmed with the control plane.
+   */
+  async run<Output>(work: Work<Output>, { mayBeOld }: { readonly mayBeOld: boolean }): Promise<Output> {
+    const deadline = this.#deps.clock.now() + deadlineMs;
+    if (mayBeOld) {
+      const { changes, result } = this.#attempt(work);
+      if (changes.length === 0 && !(result instanceof DynamoDbException)) return result;
+    }
+    const done = this.#last.then(() => this.#runInTurn(work, deadline));
+    this.#last = done.catch(() => undefined);
+    return done;
+  }
+
+  /** Asks for the map until it shows something, or until the deadline. */
+  async follow(isShown: () => boolean, deadline: number): Promise<void> {
+    const { clock, refreshMap } = this.#deps;
+    while (!isShown() && clock.now() < deadline) {
+      await promised<void>(refreshMap);
+      if (!isShown()) await pause(clock, pauseMs);
+    }
+  }
+
+  async #runInTurn<Output>(work: Work<Output>, deadline: number): Promise<Output> {
+    const { clock, random, controlClient } = this.#deps;
+    while (clock.now() < deadline) {
+      const { version, changes, result } = this.#attempt(work);
+      const isRead = changes.length === 0;
+      const answer = await promised<ControlResult>((done) => controlClient.send(
+        { operation: "ChangeAccount", version, changes },
+        {
+          trace: "account", deadlineMs: Math.max(1, deadline - clock.now()), repeatable: isRead,
+          identity: isRead ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 },
+        }, done));
+      if (answer.status !== "ok") {
+        throw failureOf({ kind: answer.mayHaveHappened && !isRead ? "unknown" : "unavailable", reason: answer.reason });
+      }
+      const { refused, ignored, accountVersion = 0 } = answer.outcome;
+      if (refused !== undefined) throw refusal(refused.type, refused.message);
+      await this.follow(() => this.copy.version >= accountVersion, deadline);
+      if (ignored === true) continue;
+      if (result instanceof DynamoDbException) throw result;
+      return result;
+    }
+    throw failureOf({ kind: "unavailable", reason: "other changes of the account took all its time" });
+  }
+
+  #attempt<Output>(work: Work<Output>) {
+    const { version, account } = this.copy;
+    const textById = new Map<string, string>();
+    try {
+      const result = work({
+        account,
+        put: (record) => void textById.set(recordId(record), JSON.stringify(record)),
+        remove: (record) => void textById.set(recordId(record), ""),
+      });
+      return { version, result, changes: Array.from(textById, ([id, text]) => ({ id, text })) };
+    } catch (error) {
+      if (!(error instanceof DynamoDbException)) throw error;
+      return { version, result: error, changes: [] };
+    }
+  }
+
+  #read(): AccountCopy {
+    const { follower: { account: entryById }, accountId } = this.#deps;
+    const records = [...entryById.values()].filter(({ id }) => id !== accountVersionId).map((entry) => {
+      if (!this.#recordByEntry.has(entry)) this.#recordByEntry.set(entry, JSON.parse(entry.text) as AccountRecord);
+      return this.#recordByEntry.get(entry)!;
+    });
+    const account = new Account(accountId, records);
+    return {
+      version: accountVersionOf(entryById), account, keys: new KeyRing(account), root: identityOf(account),
+      hasKmsKeys: account.all("key").length > 0,
+      trails: account.all("trail").filter(({ isLogging }) => isLogging),
+    };
+  }
+}

@@ -1,0 +1,88 @@
+// What --strict-signatures asks of a request whose signature is right, and DynamoDB does not: that it was signed for
+// this router's address, covers its session token, and comes for the first time (used-signatures.ts of packages/auth).
+// The address keeps a captured request from other routers and from copies of the cluster, which have other memories.
+import type { Claim } from "@azimuth/auth/credentials.ts";
+import { formatBasicTime, parseBasicTime } from "@azimuth/auth/signature-time.ts";
+import { UsedSignatures } from "@azimuth/auth/used-signatures.ts";
+import { isSigned, unsignedHeader } from "@azimuth/auth/verify-request.ts";
+import { formatAddress } from "@azimuth/foundation/address.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { pause } from "@azimuth/cluster/client/outcomes.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
+
+/** What a request may name as its host, in lower case, by the VPC endpoint at which it arrives, if at one. */
+export type OwnHosts = ReadonlyMap<string | undefined, ReadonlySet<string>>;
+
+/**
+ * Throws the DynamoDbException that refuses the request. A promise is rejected with it, or is fulfilled when the
+ * request is to be verified again.
+ */
+export type StrictCheck = (request: Omit<RouterRequest, "target">, claim: Claim) => Promise<void> | undefined;
+
+export interface StrictDeps {
+  readonly clock: Clock;
+  /** Goes on while the process stands still. */
+  readonly steadyClock: Clock;
+}
+
+/** A refusal that may meet an honest client waits so long, so that its next attempt is signed in another second. */
+const signAgainMs = 1000;
+
+export function createStrictCheck({ clock, steadyClock }: StrictDeps, ownHosts: OwnHosts): StrictCheck {
+  const used = new UsedSignatures();
+  const began = steadyClock.now();
+  return ({ headers, vpcEndpoint }, claim) => {
+    const host = (isSigned("host", claim) ? headers["host"] : headers[":authority"]) ?? "";
+    if (ownHosts.get(vpcEndpoint)?.has(host.toLowerCase()) !== true) {
+      throw invalid(`The request is signed for the host '${host}', which is not an address of this endpoint. ` +
+        "AZIMUTH_ENDPOINT gives a router another one.");
+    }
+    if (headers["x-amz-security-token"] !== undefined && !isSigned("x-amz-security-token", claim)) {
+      throw invalid(unsignedHeader("X-Amz-Security-Token"));
+    }
+    const { signature, time } = claim;
+    const now = clock.wallNow();
+    const verdict = used.use(signature, parseBasicTime(time)!, { now, startedAt: now - (steadyClock.now() - began) });
+    switch (verdict.kind) {
+      case "new":
+        return undefined;
+      case "early":
+        return pause(clock, verdict.waitMs);
+      case "sign-again":
+        return pause(clock, signAgainMs).then(() => {
+          throw new DynamoDbException("ThrottlingException", "Rate exceeded: this router lets a signature in once, " +
+            "and this one may have been used. Equal calls of one second need a signed header that tells them apart.");
+        });
+      case "expired":
+        throw invalid(`Signature expired: ${time} is now earlier than ${formatBasicTime(verdict.limit)} ` +
+          "(this router does not know which older signatures have been used)");
+      case "not-yet-current":
+        throw invalid(`Signature not yet current: ${time} is still later than ${formatBasicTime(verdict.limit)} ` +
+          "(with strict signatures a client's clock may be only so far ahead)");
+    }
+  };
+}
+
+interface Ports {
+  /** What clients call this machine. */
+  readonly names: readonly string[];
+  readonly port: number;
+  /** The URL by which clients reach that port, perhaps through a proxy. */
+  readonly endpoint: string;
+  readonly vpcEndpoints: ReadonlyMap<string, string>;
+}
+
+export function ownHostsOf({ names, port, endpoint, vpcEndpoints }: Ports): OwnHosts {
+  // Clients leave out the usual port of a scheme.
+  const at = (each: number): readonly string[] => names.map((host) => formatAddress({ host, port: each }).toLowerCase())
+    .flatMap((address) => [address, address.replace(/:(80|443)$/, "")]);
+  return new Map<string | undefined, ReadonlySet<string>>([
+    [undefined, new Set([...at(port), new URL(endpoint).host])],
+    ...Array.from(vpcEndpoints, ([id, each]) => [id, new Set(at(Number(each)))] as const),
+  ]);
+}
+
+function invalid(message: string): DynamoDbException {
+  return new DynamoDbException("InvalidSignatureException", message);
+}

@@ -1,0 +1,73 @@
+// Puts the need of a request to the policies of its sender and of its resource. It remembers the latest denials with
+// their explanations, in memory only, for `azimuth explain-access` and the console.
+import { denialMessage, evaluate, type Guard } from "@azimuth/iam/policy/evaluate.ts";
+import { explain, type Explanation } from "@azimuth/iam/policy/explain.ts";
+import { readPolicy } from "@azimuth/iam/policy/policy.ts";
+import { tagKey, type Question } from "@azimuth/iam/policy/question.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { ResourcePolicy } from "@azimuth/model/table.ts";
+import type { Need } from "@azimuth/operations/permissions/need.ts";
+import { originKey, type Sender } from "@azimuth/aws-protocol/sender.ts";
+
+export interface Denial extends Explanation {
+  readonly time: string;
+  readonly requestId: string;
+}
+
+const denialsKept = 20;
+
+export class Authorizer {
+  /** The newest first. */
+  readonly denials: Denial[] = [];
+  readonly #region: string;
+  readonly #guardByPolicy = new WeakMap<ResourcePolicy, Guard>();
+
+  constructor(region: string) {
+    this.#region = region;
+  }
+
+  /** Throws the AccessDeniedException. `guard`: instead of the policy of the need's resource. */
+  require(sender: Sender, need: Need, guard = this.#guardOf(sender, need)): void {
+    const { identity, now, request } = sender;
+    if (identity.isRoot && guard === undefined) return;
+    const denial = this.denialOf(sender, need, guard);
+    if (denial === undefined) return;
+    const question = this.#question(sender, need);
+    const time = new Date(now).toISOString();
+    this.denials.unshift({ time, requestId: request.id, ...explain(identity, question, guard) });
+    this.denials.splice(denialsKept);
+    throw denial;
+  }
+
+  /** Decides without remembering. */
+  denialOf(sender: Sender, need: Need, guard: Guard | undefined): DynamoDbException | undefined {
+    const question = this.#question(sender, need);
+    const verdict = evaluate(sender.identity, question, guard);
+    if (verdict.decision === "allowed") return undefined;
+    return new DynamoDbException("AccessDeniedException", denialMessage(sender.identity, question, verdict));
+  }
+
+  explain(sender: Sender, need: Need, guard = this.#guardOf(sender, need)): Explanation {
+    return explain(sender.identity, this.#question(sender, need), guard);
+  }
+
+  #question(sender: Sender, { action, resource, keys, table }: Need): Question {
+    return {
+      action, resource,
+      keys: (name) => sender.identity.keys(name) ?? keys?.(name) ?? originKey(name, sender, this.#region)
+        ?? (table && tagKey(name, "aws:resourcetag/", table.tags)),
+    };
+  }
+
+  /** The root can always delete a policy, so that no table is locked for good. */
+  #guardOf({ identity }: Sender, { policy, action, resource }: Need): Guard | undefined {
+    if (policy === undefined || (identity.isRoot && action === "dynamodb:DeleteResourcePolicy")) return undefined;
+    let guard = this.#guardByPolicy.get(policy);
+    if (guard === undefined) {
+      const name = resource.replace(/^.*?:table\/|\/index\/.*$/g, "");
+      guard = { layer: "resource-based policy", policy: readPolicy(policy.document, { name, kind: "resource" }) };
+      this.#guardByPolicy.set(policy, guard);
+    }
+    return guard;
+  }
+}

@@ -1,0 +1,82 @@
+// The gate for DynamoDB's own operations: every need of a request has to be allowed before the request is validated.
+// While no table or stream has a policy, the root's requests pass without being read.
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import { objectIn, type Need } from "@azimuth/operations/permissions/need.ts";
+import { needsOf } from "@azimuth/operations/permissions/needs.ts";
+import { checkedResourcePolicy } from "@azimuth/operations/tables/resource-policy.ts";
+import type { AccountStore } from "../account/account-store.ts";
+import type { Authorizer } from "./authorizer.ts";
+import type { Gate, AdmittedRequest } from "./gate.ts";
+import type { Sender, Caller } from "@azimuth/aws-protocol/sender.ts";
+
+export interface TableGateDeps {
+  readonly clock: Clock;
+  readonly follower: MapFollower;
+  readonly accountStore: AccountStore;
+  readonly authorizer: Authorizer;
+  /** Finds tables in every state. */
+  readonly tables: ParseContext;
+  /** False: every request is let in. */
+  readonly isEnforced: boolean;
+  senderOf(request: Sender["request"], caller: Caller, now?: number): Sender;
+}
+
+/** How long the answer to a change of a policy waits for this router's map to show it. */
+const followMs = 2000;
+
+export function createTableGate(deps: TableGateDeps): Omit<Gate, "answered"> {
+  const { clock, follower, accountStore, authorizer, tables, isEnforced } = deps;
+  let hasPolicies: boolean | undefined;
+  follower.onChange(() => (hasPolicies = undefined));
+
+  const check = (sender: Sender, { operation, input }: AdmittedRequest, context: ParseContext): ParseContext => {
+    let denials: DynamoDbException[] | undefined;
+    for (const need of needsOf(operation.name, input, tables)) {
+      try {
+        authorizer.require(sender, need);
+      } catch (error) {
+        if (need.place === undefined || !(error instanceof DynamoDbException)) throw error;
+        (denials ??= [])[need.place] = error;
+      }
+      if (operation.name === "PutResourcePolicy") refuseLockOut(sender, need, input);
+    }
+    return denials === undefined ? context : { ...context, denials };
+  };
+
+  const refuseLockOut = (sender: Sender, need: Need, input: unknown): void => {
+    const { Policy, ConfirmRemoveSelfResourceAccess: isConfirmed } = objectIn(input);
+    if (isConfirmed === true || typeof Policy !== "string") return;
+    const policy = { document: checkedResourcePolicy(Policy), revision: "" };
+    if (authorizer.explain(sender, { ...need, policy }).decision === "allowed") return;
+    throw new DynamoDbException("AccessDeniedException",
+      "The new resource policy will not allow you to update the resource policy in the future.");
+  };
+
+  return {
+    authorize(request, admitted, context) {
+      const { caller, operation, input } = admitted;
+      hasPolicies ??= [...follower.tables()].some((table) => revisionsOf(table) !== "");
+      const isFree = caller.identity === undefined && !hasPolicies && operation.name !== "PutResourcePolicy";
+      if (isFree || !isEnforced) return context;
+      try {
+        return check(deps.senderOf(request, caller, context.now), admitted, context);
+      } catch (error) {
+        // A request whose keys cannot be read is refused in any case; validation has DynamoDB's words for it.
+        const isDenied = error instanceof DynamoDbException && error.type === "AccessDeniedException";
+        if (!isDenied) operation.parse(input, context);
+        throw error;
+      }
+    },
+    followPolicies: (table) =>
+      accountStore.follow(() =>
+        revisionsOf(follower.table(table.tableId)) === revisionsOf(table), clock.now() + followMs),
+  };
+}
+
+function revisionsOf(table: TableDefinition | undefined): string {
+  return [table, ...table?.streams ?? []].flatMap((owner) => owner?.policy?.revision ?? []).join();
+}

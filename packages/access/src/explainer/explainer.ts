@@ -1,0 +1,97 @@
+// Azimuth's own small API on the endpoint, for `azimuth explain-access` and the console. Its actions are `azimuth:…`.
+//   ExplainAccess { Principal, Operation, Request?, Context? }   what that request would get, without carrying it out
+//   DescribeAccess {}                                            the principals, and this router's latest denials
+//   ReplaceRootKey {}                                            see root-key.ts
+import type { Account } from "@azimuth/iam/account/account.ts";
+import { identityOf, type Identity } from "@azimuth/iam/account/identity.ts";
+import { Input } from "@azimuth/iam/api/input.ts";
+import type { Explanation } from "@azimuth/iam/policy/explain.ts";
+import { rootArn } from "@azimuth/iam/policy/principals.ts";
+import { keysOf } from "@azimuth/iam/policy/question.ts";
+import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import { nameIn, objectIn } from "@azimuth/operations/permissions/need.ts";
+import { needsOf } from "@azimuth/operations/permissions/needs.ts";
+import { routerOperations, streamOperations } from "@azimuth/operations/registry.ts";
+import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
+import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
+import type { AdmittedRequest } from "../authorization/gate.ts";
+import { keysOfRequest } from "../kms/table-keys.ts";
+import { parseBounded } from "@azimuth/cluster/client/outcomes.ts";
+import { unsupported } from "../iam/account-services.ts";
+import { replaceRootKey, type RootKeyDeps } from "./root-key.ts";
+import type { Sender } from "@azimuth/aws-protocol/sender.ts";
+import type { TableGateDeps } from "../authorization/table-gate.ts";
+import { operationByAction, typicalRequest } from "./typical-request.ts";
+
+type ExplainerDeps = RootKeyDeps & TableGateDeps;
+
+export function createExplainer(deps: ExplainerDeps): AwsService {
+  return {
+    signedFor: "azimuth",
+    read: (request) => jsonCall(request, "Azimuth"),
+    answer(operation, input, sender) {
+      if (operation === "ExplainAccess") return parseBounded(() => explainAccess(deps, new Input(input), sender!));
+      if (operation === "ReplaceRootKey") return replaceRootKey(deps, sender!);
+      if (operation !== "DescribeAccess") throw unsupported(operation);
+      const holders = deps.accountStore.copy.account.all("user", "role").map(({ kind, name }) => `${kind}/${name}`);
+      return { Principals: [...holders.sort(), "root"], Denials: deps.authorizer.denials };
+    },
+  };
+}
+
+/** The request is taken to come from where the question does, unless its Context says otherwise. */
+function explainAccess(deps: ExplainerDeps, input: Input, asker: Sender): object {
+  const { accountStore, authorizer, tables } = deps;
+  const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), asker.now);
+  const { name, operation } = namedOperation(input.text("Operation"));
+  const { Request: written = {}, Context } = input.members;
+  const given = keysOf(Object.entries(objectIn(Context)).map(([key, value]) => [key, nameIn(value)]));
+  const sender: Sender = {
+    ...asker,
+    request: { ...asker.request, vpcEndpoint: nameIn(given("aws:sourcevpce")) || asker.request.vpcEndpoint },
+    identity: { ...identity, keys: (key) => given(key) ?? identity.keys(key) },
+  };
+  const { TableName, ...more } = objectIn(written);
+  const isShort = typeof TableName === "string" && Object.keys(more).length === 0;
+  const typical = isShort ? typicalRequest(name, nameIn(TableName), tables) : undefined;
+  const request = typical ?? written;
+  const ofKeys: Explanation[] = [];
+  const keys = accountStore.copy.hasKmsKeys && keysOfRequest(deps, sender, { operation, input: request },
+    (need, guard) => ofKeys.push(authorizer.explain(sender, need, guard)));
+  if (typical === undefined) validate(operation, request, { ...tables, now: asker.now, ...(keys && { keys }) });
+  const own = needsOf(operation.name, request, tables).map((need) => authorizer.explain(sender, need));
+  if (own.length === 0) throw validationException(`${name} would carry out nothing: no statement is well formed`);
+  return { Explanations: [...own, ...ofKeys] };
+}
+
+function validate(operation: AdmittedRequest["operation"], request: unknown, context: ParseContext): void {
+  try {
+    operation.parse(request, context);
+  } catch (error) {
+    if (!(error instanceof DynamoDbException)) throw error;
+    const advice = error.type === "ValidationException" ? "Give the whole request as JSON." : "The table has to exist.";
+    throw new DynamoDbException(error.type, `${advice} ${operation.name} refuses this one: ${error.message}`);
+  }
+}
+
+/** As the API, a policy or the AWS CLI writes it: `GetItem`, `dynamodb:PartiQLSelect`, `get-item`. */
+function namedOperation(written: string) {
+  const wanted = written.toLowerCase().replace(/^dynamodb:|-/g, "");
+  const operations = new Map([...routerOperations, ...streamOperations]);
+  const name = [...operations.keys(), ...Object.keys(operationByAction)].find((each) => each.toLowerCase() === wanted);
+  if (name === undefined) throw validationException(`DynamoDB has no operation ${written}`);
+  return { name, operation: operations.get(operationByAction[name] ?? name)! };
+}
+
+/** `root`, `user/NAME`, `role/NAME`, `assumed-role/NAME/SESSION`, the ARN of any of them, or a bare name. */
+function namedIdentity(account: Account, principal: string, now: number): Identity {
+  if (principal === "root" || principal === rootArn(account.id)) return identityOf(account);
+  const [, role, name] = /^(?:arn:aws:sts::\d+:)?assumed-role\/([^/]+)\/([^/]+)$/.exec(principal) ?? [];
+  const holder = role !== undefined ? account.find("role", role)
+    : account.holderAt(principal) ?? account.find("user", principal.replace(/^user\//, ""))
+      ?? account.find("role", principal.replace(/^role\//, ""));
+  if (holder === undefined) throw validationException(`There is no user or role ${principal}`);
+  const session = name === undefined ? undefined : { name, accessKeyId: "", issuedAt: now, expiresAt: now };
+  return identityOf(account, holder, session);
+}

@@ -1,0 +1,141 @@
+// Ties tables to their keys of KMS, after their own policies have let a request in. A request that needs a table's key
+// is refused while the key is not enabled, or if its caller may not decrypt with it. The table's state is computed from
+// the key and never stored, so the two cannot disagree. In an account without keys, only a key of another
+// account is rejected here.
+import { findKey, keyArn, notFound, problemOf, type KeyScope } from "@azimuth/iam/kms/find-key.ts";
+import { contextKeysOf, guardOf } from "@azimuth/iam/kms/key-guard.ts";
+import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
+import type { Guard } from "@azimuth/iam/policy/evaluate.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableKeys } from "@azimuth/operations/operation.ts";
+import { nameIn, objectIn, tableTarget, type Need } from "@azimuth/operations/permissions/need.ts";
+import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
+import type { Gate, AdmittedRequest } from "../authorization/gate.ts";
+import type { Sender } from "@azimuth/aws-protocol/sender.ts";
+import type { TableGateDeps } from "../authorization/table-gate.ts";
+import { categoryOf } from "../trail/audited-calls.ts";
+
+/** Beside the calls on items. The service lets every other change of a table through. */
+const needingKey = /^(UpdateTimeToLive|UpdateContributorInsights|CreateBackup|(Export|Restore)TableToPointInTime)$/;
+
+export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner, deps: TableGateDeps): Inner {
+  const authorize: Gate["authorize"] = (request, admitted, given) => {
+    const context = gate.authorize(request, admitted, given);
+    if (!deps.accountStore.copy.hasKmsKeys && !isForeign(chosenKeyIn(admitted.input), deps.tables)) return context;
+    const sender = deps.senderOf(request, admitted.caller, context.now);
+    const keys = keysOfRequest(deps, sender, admitted, (need, guard) => {
+      if (deps.isEnforced) deps.authorizer.require(sender, need, guard);
+    });
+    return { ...context, keys };
+  };
+  return { ...gate, authorize };
+}
+
+/** Whether it is the ARN of a key or an alias in another account. */
+function isForeign(named: unknown, { accountId }: TableGateDeps["tables"]): boolean {
+  return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;
+}
+
+/** Is given each permission on a key that the request needs; it may throw the denial. */
+type Ask = (need: Need, guard: Guard) => void;
+type Call = Pick<AdmittedRequest, "operation" | "input">;
+
+/** Asks for the keys of the request's tables at once, and for one that it chooses when it is parsed with the result. */
+export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, ask: Ask): TableKeys {
+  const keys = new RequestKeys(deps, sender, ask);
+  for (const name of tablesToDecrypt(call)) keys.requireOf(name);
+  return keys;
+}
+
+/** Names, or ARNs of tables and streams. */
+function tablesToDecrypt({ operation, input }: Call): readonly unknown[] {
+  // A stray StreamArn beside the iterator must not stand in for it.
+  if (operation.name === "GetRecords") return operation.tableNames({ ...objectIn(input), StreamArn: undefined });
+  if (categoryOf(operation.name) === "Data") return operation.tableNames(input);
+  const { TableName, TableArn, SourceTableName, SourceTableArn, SSESpecification } = objectIn(input);
+  const isNeeded = needingKey.test(operation.name) || (operation.name === "UpdateTable" && Boolean(SSESpecification));
+  return isNeeded ? [TableName, TableArn, SourceTableName, SourceTableArn] : [];
+}
+
+class RequestKeys implements TableKeys {
+  readonly #deps: TableGateDeps;
+  readonly #sender: Sender;
+  readonly #scope: KeyScope;
+  readonly #ask: Ask;
+
+  constructor(deps: TableGateDeps, sender: Sender, ask: Ask) {
+    this.#ask = ask;
+    this.#deps = deps;
+    this.#sender = sender;
+    this.#scope = { account: deps.accountStore.copy.account, region: deps.tables.region, now: sender.now };
+  }
+
+  requireOf(nameOrArn: unknown): void {
+    const { tables } = this.#deps;
+    // A stream outlives its table, whose name another may have by now.
+    const [, name, label] = /:table\/([^/]+)\/stream\/(.+)$/.exec(nameIn(nameOrArn)) ?? [];
+    const table = label === undefined ? tableTarget(nameOrArn, tables).table : tables.tables?.().find((each) =>
+      (each.formerName ?? each.name) === name && each.streams?.some((stream) => stream.label === label));
+    const key = this.#keyAt(table?.encryptionKey);
+    if (key !== undefined) this.#require(key, "kms:Decrypt", name ?? table?.name);
+  }
+
+  choose(named: string): string {
+    if (isForeign(named, this.#deps.tables)) {
+      throw asOfDynamoDb(new DynamoDbException("AccessDeniedException", `User: ${this.#sender.identity.arn} is not `
+        + "authorized to perform: kms:DescribeKey on this resource because the resource does not exist in this Region, "
+        + "no resource-based policies allow access, or a resource-based policy explicitly denies access"));
+    }
+    const key = findKey(this.#scope, named);
+    if (key === undefined) throw asOfDynamoDb(notFound(this.#scope, named));
+    if (key.isOfAws !== true) for (const action of ["kms:DescribeKey", "kms:CreateGrant"]) this.#require(key, action);
+    return keyArn(this.#scope, key);
+  }
+
+  inaccessibleSince(arn: string | undefined): number | undefined {
+    return this.#keyAt(arn)?.disabledAt;
+  }
+
+  refusalByKey(): ReturnType<TableKeys["refusalByKey"]> {
+    const { authorizer, isEnforced } = this.#deps;
+    return Object.fromEntries(this.#scope.account.all("key").flatMap((key) => {
+      const problem = problemOf(this.#scope, key)
+        ?? (isEnforced ? authorizer.denialOf(this.#sender, this.#need(key, "kms:Decrypt"), guardOf(key)) : undefined);
+      if (problem === undefined) return [];
+      const { type, message } = asOfDynamoDb(problem);
+      return [[keyArn(this.#scope, key), { type, message }]];
+    }));
+  }
+
+  #keyAt(arn: string | undefined): KmsKey | undefined {
+    return arn === undefined ? undefined : this.#scope.account.find("key", arn.slice(arn.indexOf("/") + 1));
+  }
+
+  #require(key: KmsKey, action: string, table?: string): void {
+    const problem = problemOf(this.#scope, key);
+    if (problem !== undefined) throw asOfDynamoDb(problem);
+    try {
+      this.#ask(this.#need(key, action, table), guardOf(key));
+    } catch (error) {
+      throw error instanceof DynamoDbException ? asOfDynamoDb(error) : error;
+    }
+  }
+
+  #need(key: KmsKey, action: string, table?: string) {
+    const { account, region } = this.#scope;
+    const ofKey = contextKeysOf(this.#scope, key,
+      { "aws:dynamodb:subscriberId": account.id, ...(table === undefined ? {} : { "aws:dynamodb:tableName": table }) });
+    const keys = (name: string) => name === "kms:viaservice" ? `dynamodb.${region}.amazonaws.com`
+      : name === "kms:grantisforawsresource" && action === "kms:CreateGrant" ? "true" : ofKey(name);
+    return { action, resource: keyArn(this.#scope, key), keys };
+  }
+}
+
+/** DynamoDB quotes what KMS told it. */
+function asOfDynamoDb({ type, message }: DynamoDbException): DynamoDbException {
+  const isDenied = type === "AccessDeniedException";
+  const kind = isDenied ? "key access denied" : type === "DisabledException" ? "key disabled" : "validation";
+  return new DynamoDbException(isDenied ? type : "ValidationException",
+    `KMS ${kind} error: com.amazonaws.services.kms.model.${isDenied ? "AWSKMSException" : type}: ${message} ` +
+    `(Service: AWSKMS; Status Code: 400; Error Code: ${type})`);
+}

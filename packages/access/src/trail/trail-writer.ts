@@ -1,0 +1,150 @@
+// Writes the trail. Every management call goes into the history, which LookupEvents reads; a call on items only when a
+// trail selects it. Each trail also gets what it selects in its own bucket. No request waits for any of this: records
+// are flushed a second later, so a router that loses power loses its last second.
+import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
+import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { Trail } from "@azimuth/iam/account/records.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import type { AccountStore } from "../account/account-store.ts";
+import type { Sender } from "@azimuth/aws-protocol/sender.ts";
+import type { NamedCall } from "@azimuth/aws-protocol/aws-service.ts";
+import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
+import { categoryOf, serviceCall, tableCall } from "./audited-calls.ts";
+import { LogFiles, logLimits } from "./log-files.ts";
+import { maySelectData, selects } from "./selectors.ts";
+import { trailRecord, type AnsweredCall, type Category } from "./trail-record.ts";
+
+export interface TrailDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly accountStore: AccountStore;
+  readonly tables: ParseContext;
+  readonly buckets: Buckets | undefined;
+  readonly history?: ObjectStore | undefined;
+}
+
+const flushAfterMs = 1000;
+/** How long a router that stops waits for its last flush. */
+const lastFlushMs = 2000;
+/** Of each category, where the history is kept in memory. */
+const memoryBytesMax = 4 << 20;
+
+export class TrailWriter {
+  /** Apart, so that many calls on items do not push management calls out. */
+  readonly history: Readonly<Record<Category, LogFiles>>;
+  readonly #deps: TrailDeps;
+  readonly #filesByPlace = new Map<string, LogFiles>();
+  readonly #problemByFiles = new WeakMap<LogFiles, string>();
+  readonly #backoff = new Backoff();
+  /** The files whose flush last met an unexpected exception. */
+  #backingOff: LogFiles | undefined;
+  #timer: Timer | undefined;
+  #flushed: Promise<void> = Promise.resolve();
+  #isStopped = false;
+
+  constructor(deps: TrailDeps) {
+    this.#deps = deps;
+    const store = deps.history ?? createMemoryObjectStore();
+    const limits = deps.history === undefined ? { ...logLimits, bytes: memoryBytesMax } : logLimits;
+    this.history = {
+      Management: new LogFiles(store, "trail/management/", limits), Data: new LogFiles(store, "trail/data/", limits),
+    };
+  }
+
+  /** Whether a call may leave a record. */
+  takes(operation: string): boolean {
+    return categoryOf(operation) === "Management" || this.#deps.accountStore.copy.trails.some(maySelectData);
+  }
+
+  noteOfTables(sender: Sender, call: NamedCall, answer: HttpResponse): void {
+    this.#note(sender, tableCall(call, answer, this.#deps.tables));
+  }
+
+  /** The console asks for explanations again and again, so of those only denials are noted. */
+  noteOfService(sender: Sender, call: NamedCall, result: object): void {
+    const isQuestion = call.operation === "ExplainAccess" || call.operation === "DescribeAccess";
+    const isDenied = result instanceof DynamoDbException && result.type === "AccessDeniedException";
+    if (!this.takes(call.operation) || (isQuestion && !isDenied)) return;
+    this.#note(sender, serviceCall(call, result, this.#deps.tables, this.#deps.accountStore.copy.account));
+  }
+
+  /** Why this router's last delivery to the trail's bucket failed. */
+  problemOf(trail: Trail): string | undefined {
+    const files = this.#filesOf(trail);
+    return files === undefined ? "NoSuchBucket" : this.#problemByFiles.get(files);
+  }
+
+  flush(): Promise<void> {
+    return (this.#flushed = this.#flushed.then(async () => {
+      this.#timer?.cancel();
+      this.#timer = undefined;
+      const wanted = new Set(this.#deps.accountStore.copy.trails.map((trail) => this.#filesOf(trail)));
+      const all = [...Object.values(this.history), ...this.#filesByPlace.values()];
+      for (const [place, files] of this.#filesByPlace) if (!wanted.has(files)) this.#filesByPlace.delete(place);
+      await Promise.all(all.map((files) => this.#flushOne(files)));
+    }));
+  }
+
+  stop(done: () => void): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    if (this.#deps.history === undefined && this.#filesByPlace.size === 0) return done();
+    void new Promise<void>((resolve) => {
+      const limit = this.#deps.clock.after(lastFlushMs, () => resolve());
+      void this.flush().then(() => resolve(limit.cancel()));
+    }).then(done);
+  }
+
+  #note(sender: Sender, call: AnsweredCall): void {
+    const { clock, accountStore, random, tables: { region } } = this.#deps;
+    const record = trailRecord({ ...sender, now: clock.wallNow() }, call, { region, eventID: newUuid(random) });
+    const trails = accountStore.copy.trails.filter((trail) => selects(trail, record));
+    if (trails.length === 0 && call.category === "Data") return;
+    const text = JSON.stringify(record);
+    for (const files of new Set([this.history[call.category], ...trails.map((trail) => this.#filesOf(trail))])) {
+      files?.add(record, text);
+    }
+    this.#flushSoon();
+  }
+
+  #flushSoon(afterMs = flushAfterMs): void {
+    if (!this.#isStopped) this.#timer ??= this.#deps.clock.after(afterMs, () => void this.flush());
+  }
+
+  async #flushOne(files: LogFiles): Promise<void> {
+    const { clock, log } = this.#deps;
+    if (files.lost > 0) log.warn("records of the trail were given up", { records: files.lost });
+    files.lost = 0;
+    try {
+      await files.flush(clock.wallNow());
+      this.#problemByFiles.delete(files);
+      if (files === this.#backingOff) this.#backoff.reset();
+    } catch (problem) {
+      if (!(problem instanceof StoreProblem)) {
+        log.unexpected("trail", problem);
+        this.#problemByFiles.set(files, "InternalError");
+        this.#backingOff = files;
+        return this.#flushSoon(this.#backoff.next());
+      }
+      if (!this.#problemByFiles.has(files)) log.warn("the trail cannot be written", { reason: problem.message });
+      this.#problemByFiles.set(files, problem.code);
+      this.#flushSoon();
+    }
+  }
+
+  #filesOf({ bucket, prefix }: Trail): LogFiles | undefined {
+    const { buckets, tables: { region, accountId } } = this.#deps;
+    const folder = `${prefix === undefined ? "" : `${prefix}/`}AWSLogs/${accountId}/CloudTrail/${region}/`;
+    const place = `${bucket}/${folder}`;
+    const store = this.#filesByPlace.has(place) ? undefined : buckets?.open(bucket);
+    if (store !== undefined) this.#filesByPlace.set(place, new LogFiles(store, folder));
+    return this.#filesByPlace.get(place);
+  }
+}

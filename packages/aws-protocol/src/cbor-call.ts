@@ -1,0 +1,22 @@
+// The protocol that the SDKs for Java speak with Kinesis: CBOR, with the operation in X-Amz-Target as in JSON, and with
+// times in milliseconds.
+import type { HttpResponse } from "./http-response.ts";
+import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
+import { jsonCall } from "./json-call.ts";
+import { decodeCbor, encodeCbor } from "./wire-values.ts";
+
+const contentType = "application/x-amz-cbor-1.1";
+
+/** Undefined when the request is for another service, or in another protocol. */
+export function cborCall(request: ServiceRequest, prefix: string): ServiceCall | undefined {
+  if (request.headers["content-type"] !== contentType) return undefined;
+  const call = jsonCall({ ...request, body: Buffer.alloc(0) }, prefix);
+  const answer = async (status: number, output: object): Promise<HttpResponse> =>
+    ({ status, body: await encodeCbor(output, 1000), contentType });
+  return call && {
+    operation: call.operation,
+    input: decodeCbor(request.body, 1000),
+    reply: (output) => answer(200, output),
+    refuse: ({ type, message, status }) => answer(status, { __type: type, message }),
+  };
+}

@@ -1,0 +1,21 @@
+// The JSON protocol of AWS (awsJson1_1, awsJson1_0), for companions that speak it: the operation is in X-Amz-Target,
+// and errors name their type without a namespace.
+import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
+import { converted, decodeJson, jsonForm } from "./wire-values.ts";
+
+const usualType = "application/x-amz-json-1.1";
+
+/** `prefix`: what stands before the dot in the header; undefined when something else does. */
+export function jsonCall({ headers, body }: ServiceRequest, prefix: string): ServiceCall | undefined {
+  const target = headers["x-amz-target"];
+  if (target?.startsWith(`${prefix}.`) !== true) return undefined;
+  const operation = target.slice(prefix.length + 1);
+  if (operation.includes(".")) return undefined;
+  const contentType = headers["content-type"] ?? usualType;
+  return {
+    operation,
+    input: decodeJson(body),
+    reply: (output) => ({ status: 200, contentType, body: JSON.stringify(converted(output, jsonForm)) }),
+    refuse: ({ type, message, status }) => ({ status, contentType, body: JSON.stringify({ __type: type, message }) }),
+  };
+}

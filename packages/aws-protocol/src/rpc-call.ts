@@ -1,0 +1,22 @@
+// Smithy's RPC v2 with CBOR, for companions that speak it: the service and the operation are in the path.
+import type { HttpResponse } from "./http-response.ts";
+import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
+import { decodeCbor, encodeCbor } from "./wire-values.ts";
+
+const pathForm = /^\/service\/([A-Za-z0-9_]+)\/operation\/([A-Za-z]+)$/;
+
+/** Undefined when the request is for another service, or in another protocol. */
+export function rpcCall({ path, body }: ServiceRequest, service: string): ServiceCall | undefined {
+  const [, named, operation] = pathForm.exec(path) ?? [];
+  if (named !== service || operation === undefined) return undefined;
+  const answer = async (status: number, output: object): Promise<HttpResponse> => ({
+    status, body: await encodeCbor(output), contentType: "application/cbor",
+    headers: ["smithy-protocol", "rpc-v2-cbor"],
+  });
+  return {
+    operation,
+    input: decodeCbor(body),
+    reply: (output) => answer(200, output),
+    refuse: ({ type, message, status }) => answer(status, { __type: type, message }),
+  };
+}

@@ -1,0 +1,150 @@
+// What PutMetricAlarm sets, checked, and how DescribeAlarms tells it. Alarms watch one metric with a statistic, or the
+// one query among several that returns data. Their actions are kept and told, but not carried out: there is nobody here
+// to notify.
+import { minuteMs } from "../metrics/minute-series.ts";
+import { readTags, type TagError, type Tags } from "@azimuth/aws-protocol/resource-tags.ts";
+import { flagIn, needed, numberIn, structureIn, structuresIn, textIn, textsIn, type Members } from "./input.ts";
+import { checkQueries } from "./metric-data.ts";
+import { checkedStatistic, periodOf } from "./points.ts";
+import { refusal, unsupported } from "./errors.ts";
+
+export const alarmStates = ["OK", "ALARM", "INSUFFICIENT_DATA"] as const;
+
+export type AlarmState = (typeof alarmStates)[number];
+
+const comparisons = {
+  GreaterThanThreshold: (value: number, threshold: number) => value > threshold,
+  GreaterThanOrEqualToThreshold: (value: number, threshold: number) => value >= threshold,
+  LessThanThreshold: (value: number, threshold: number) => value < threshold,
+  LessThanOrEqualToThreshold: (value: number, threshold: number) => value <= threshold,
+};
+
+const missingTreatments = ["missing", "notBreaching", "breaching", "ignore"] as const;
+
+/** Plain data, to be stored. */
+export interface AlarmSettings {
+  readonly name: string;
+  /** The members of the request as DescribeAlarms gives them back. */
+  readonly told: Members;
+  /** As of GetMetricData. */
+  readonly queries: readonly Members[];
+  /** The one to be compared. */
+  readonly watched: string;
+  readonly periodMs: number;
+  readonly periods: number;
+  /** So many of them must be beyond the threshold. */
+  readonly periodsToAlarm: number;
+  readonly threshold: number;
+  readonly comparison: keyof typeof comparisons;
+  readonly missing: (typeof missingTreatments)[number];
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+const evaluatedSecondsMax = 7 * 86_400;
+const ownId = "m";
+
+export function isBeyond({ comparison, threshold }: AlarmSettings, value: number): boolean {
+  return comparisons[comparison](value, threshold);
+}
+
+export function parseAlarm(input: Members): AlarmSettings {
+  const name = needed(textIn(input, "AlarmName"), "AlarmName");
+  if (name.length > 255) throw refusal("ValidationError", "AlarmName must have at most 255 characters.");
+  for (const member of ["ThresholdMetricId", "EvaluationCriteria", "EvaluationInterval"]) {
+    if (input[member] !== undefined) throw unsupported(member);
+  }
+  const periods = wholeNumber(needed(numberIn(input, "EvaluationPeriods"), "EvaluationPeriods"), "EvaluationPeriods");
+  const periodsToAlarm = wholeNumber(numberIn(input, "DatapointsToAlarm") ?? periods, "DatapointsToAlarm");
+  if (periodsToAlarm > periods) {
+    throw refusal("ValidationError", "DatapointsToAlarm must be less than or equal to EvaluationPeriods.");
+  }
+  const comparison = needed(textIn(input, "ComparisonOperator"), "ComparisonOperator");
+  if (!Object.hasOwn(comparisons, comparison)) throw unsupported(`The comparison ${comparison}`);
+  const missing = textIn(input, "TreatMissingData") ?? "missing";
+  if (!(missingTreatments as readonly string[]).includes(missing)) {
+    throw refusal("ValidationError", `TreatMissingData must be one of ${missingTreatments.join(", ")}.`);
+  }
+  const given = structuresIn(input, "Metrics").map(typedQuery);
+  checkQueries(given);
+  const own = given.length > 0 ? undefined : ownMetric(input);
+  const queries = own === undefined ? given : [own.query];
+  const watched = own === undefined ? watchedOf(given) : ownId;
+  const periodMs = queries.reduce((longest, query) => Math.max(longest, periodOfQuery(query)), minuteMs);
+  if (periods * periodMs > evaluatedSecondsMax * 1000) {
+    throw refusal("ValidationError", "EvaluationPeriods times Period must be seven days or less.");
+  }
+  const threshold = needed(numberIn(input, "Threshold"), "Threshold");
+  const told = {
+    ...described(input), ...(own === undefined ? { Metrics: given } : own.told),
+    EvaluationPeriods: periods, DatapointsToAlarm: numberIn(input, "DatapointsToAlarm"), Threshold: threshold,
+    ComparisonOperator: comparison, TreatMissingData: textIn(input, "TreatMissingData"),
+    EvaluateLowSampleCountPercentile: lowSampleCountIn(input),
+  };
+  const tags = tagsIn(input);
+  return {
+    name, told, queries, watched, periodMs, periods, periodsToAlarm, threshold, tags,
+    comparison: comparison as AlarmSettings["comparison"], missing: missing as AlarmSettings["missing"],
+  };
+}
+
+export const tagError: TagError = (message) => refusal("InvalidParameterValue", message);
+
+export function tagsIn(input: Members): Tags {
+  return readTags(Object.fromEntries(structuresIn(input, "Tags").map((tag) =>
+    [needed(textIn(tag, "Key"), "Key"), textIn(tag, "Value") ?? ""])), tagError);
+}
+
+function lowSampleCountIn(input: Members): string | undefined {
+  const given = textIn(input, "EvaluateLowSampleCountPercentile");
+  if (given === undefined || given === "evaluate" || given === "ignore") return given;
+  throw refusal("ValidationError", "EvaluateLowSampleCountPercentile must be one of evaluate, ignore.");
+}
+
+function described(input: Members): Members {
+  return {
+    AlarmName: textIn(input, "AlarmName"), AlarmDescription: textIn(input, "AlarmDescription"),
+    ActionsEnabled: flagIn(input, "ActionsEnabled") ?? true, OKActions: textsIn(input, "OKActions"),
+    AlarmActions: textsIn(input, "AlarmActions"), InsufficientDataActions: textsIn(input, "InsufficientDataActions"),
+  };
+}
+
+/** Of an alarm that names its metric without a query. */
+function ownMetric(input: Members): { readonly query: Members; readonly told: Members } {
+  const [Statistic, ExtendedStatistic] = [textIn(input, "Statistic"), textIn(input, "ExtendedStatistic")];
+  const Stat = checkedStatistic(needed(Statistic ?? ExtendedStatistic, "Statistic"));
+  const Period = needed(numberIn(input, "Period"), "Period");
+  const Metric = {
+    Namespace: needed(textIn(input, "Namespace"), "Namespace"),
+    MetricName: needed(textIn(input, "MetricName"), "MetricName"),
+    Dimensions: structuresIn(input, "Dimensions"),
+  };
+  return {
+    query: { Id: ownId, MetricStat: { Metric, Stat, Period } },
+    told: { ...Metric, Period, Statistic, ExtendedStatistic, Unit: textIn(input, "Unit") },
+  };
+}
+
+/** One protocol sends everything as text, and another may ask for it. */
+function typedQuery(query: Members): Members {
+  const stat = structureIn(query, "MetricStat");
+  return {
+    ...query, Period: numberIn(query, "Period"), ReturnData: flagIn(query, "ReturnData"),
+    MetricStat: stat && { ...stat, Period: numberIn(stat, "Period") },
+  };
+}
+
+function watchedOf(queries: readonly Members[]): string {
+  const returned = queries.filter((query) => flagIn(query, "ReturnData") !== false);
+  if (returned.length === 1) return needed(textIn(returned[0]!, "Id"), "Id");
+  throw refusal("ValidationError", "Exactly one element of the metrics list should return data.");
+}
+
+function periodOfQuery(query: Members): number {
+  const stat = structureIn(query, "MetricStat");
+  return stat === undefined ? 0 : periodOf(needed(numberIn(stat, "Period"), "Period"));
+}
+
+function wholeNumber(value: number, name: string): number {
+  if (Number.isSafeInteger(value) && value >= 1) return value;
+  throw refusal("ValidationError", `${name} must be a whole number of 1 or more.`);
+}

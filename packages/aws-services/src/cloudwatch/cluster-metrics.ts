@@ -1,0 +1,26 @@
+// Connects this router's metrics with what all routers keep, and with the alarms on them.
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { StoredSeries } from "./stored-series.ts";
+import type { SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
+import { MetricsTable } from "./metrics-table.ts";
+import type { InsightDeps } from "./insight-rules.ts";
+import type { MinuteSeries } from "../metrics/minute-series.ts";
+import { Alarms } from "./alarms.ts";
+import type { CloudWatchDeps } from "./cloudwatch.ts";
+
+export interface ClusterMetricsDeps extends Omit<SystemTableDeps, "parseContext">, InsightDeps {
+  readonly log: Logger;
+  readonly series: MinuteSeries;
+  readonly router: string;
+  readonly region: string;
+  readonly accountId: string;
+}
+
+export function openClusterMetrics(deps: ClusterMetricsDeps): CloudWatchDeps {
+  const { clock, region, accountId, series } = deps;
+  const table = new MetricsTable({ ...deps, parseContext: { region, accountId } });
+  const metrics = new StoredSeries({ ...deps, table });
+  const alarms = new Alarms({ ...deps, metrics, table });
+  series.onClose(() => alarms.minuteClosed());
+  return { clock, metrics, alarms, insights: deps };
+}

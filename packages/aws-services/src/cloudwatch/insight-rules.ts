@@ -1,0 +1,80 @@
+// The reports of contributor insights, as CloudWatch gives them for the rules that DynamoDB makes: which keys were
+// asked for most in a time, or throttled most. They come from the requests that this router remembers, the last 20,000;
+// requests to indexes are remembered without their keys.
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import { insightRules, type InsightRule } from "@azimuth/operations/tables/contributor-insights.ts";
+import { numberIn, textIn, timeIn, type Members } from "./input.ts";
+
+/** A request for an item. */
+export interface KeyUse {
+  /** As JSON. */
+  readonly key: string;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  readonly isThrottled: boolean;
+}
+
+export interface InsightDeps {
+  readonly follower: Pick<MapFollower, "map">;
+  readonly syncMap?: SyncMap;
+  readonly recorder: { keyUses(table: TableDefinition, of: InsightRule["of"]): Iterable<KeyUse> };
+}
+
+const contributorsUsual = 10;
+const contributorsMax = 100;
+
+interface Rule {
+  readonly table: TableDefinition;
+  readonly rule: InsightRule;
+}
+
+export async function describeInsightRules(deps: InsightDeps): Promise<object> {
+  const schema = '{"Name":"CloudWatchLogRule","Version":1}';
+  return {
+    InsightRules: (await rulesOf(deps)).map(({ rule }) =>
+      ({ Name: rule.name, State: "ENABLED", Schema: schema, Definition: "{}", ManagedRule: true })),
+  };
+}
+
+export async function getInsightRuleReport(deps: InsightDeps, input: Members): Promise<object> {
+  const name = textIn(input, "RuleName");
+  const found = (await rulesOf(deps)).find(({ rule }) => rule.name === name);
+  if (found === undefined) throw new DynamoDbException("ResourceNotFoundException", `There is no rule ${name}`, 404);
+  const { table, rule } = found;
+  const [from = 0, to = Infinity] = [timeIn(input, "StartTime"), timeIn(input, "EndTime")];
+  const periodMs = Math.max(60, numberIn(input, "Period") ?? 60) * 1000;
+  const most = Math.min(contributorsMax, numberIn(input, "MaxContributorCount") ?? contributorsUsual);
+  const byKey = new Map<string, KeyUse[]>();
+  for (const use of deps.recorder.keyUses(table, rule.of)) {
+    if (use.at < from || use.at >= to || (rule.counts === "throttled" && !use.isThrottled)) continue;
+    const uses = byKey.get(use.key);
+    if (uses === undefined) byKey.set(use.key, [use]);
+    else uses.push(use);
+  }
+  const contributors = [...byKey].toSorted(([, left], [, right]) => right.length - left.length);
+  const { partition, sort } = table.key;
+  return {
+    KeyLabels: [partition.name, ...(rule.of === "item" && sort ? [sort.name] : [])],
+    AggregationStatistic: "Sum",
+    AggregateValue: contributors.reduce((sum, [, uses]) => sum + uses.length, 0),
+    ApproximateUniqueCount: contributors.length,
+    Contributors: contributors.slice(0, most).map(([key, uses]) => ({
+      Keys: [key], ApproximateAggregateValue: uses.length, Datapoints: pointsOf(uses, periodMs),
+    })),
+  };
+}
+
+function pointsOf(uses: readonly KeyUse[], periodMs: number): readonly object[] {
+  const byPeriod = Map.groupBy(uses, ({ at }) => Math.floor(at / periodMs) * periodMs);
+  return [...byPeriod].toSorted(([left], [right]) => left - right)
+    .map(([at, { length }]) => ({ Timestamp: new Date(at), ApproximateValue: length }));
+}
+
+async function rulesOf({ follower, syncMap }: InsightDeps): Promise<readonly Rule[]> {
+  await syncMap?.(optionalSyncMs);
+  return follower.map().tables.flatMap((table) =>
+    (table.insights ?? []).flatMap((insights) => insightRules(table, insights).map((rule) => ({ table, rule }))));
+}

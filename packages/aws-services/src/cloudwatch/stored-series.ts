@@ -1,0 +1,130 @@
+// The metrics of the whole cluster: those of this router, from memory, with those that all routers have kept in the
+// table $metrics. Once that table exists, each router writes there every minute that is over, first the last three
+// hours. They expire after fifteen days, when CloudWatch drops its minutes. What happened in the last minute before a
+// router ended is not kept.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { textOf } from "@azimuth/consumers/kept-items.ts";
+import type { MetricsTable } from "./metrics-table.ts";
+import { minuteMs, type Minute, type MinuteSeries } from "../metrics/minute-series.ts";
+import { addSamples, type Sample } from "../metrics/samples.ts";
+import { isState, seriesNamed } from "../metrics/series.ts";
+
+export interface StoredSeriesDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly series: MinuteSeries;
+  readonly table: Pick<MetricsTable, "table" | "make" | "put" | "read">;
+  readonly router: string;
+}
+
+const minutesPerHour = 60;
+const keptForSeconds = 15 * 86_400;
+/** Characters of one item's samples; an item has 400 KB. */
+const charactersMax = 300_000;
+const hoursAtOnce = 8;
+
+type Packed = readonly [sum: number, count: number, minimum: number, maximum: number, spread?: readonly number[]];
+
+export class StoredSeries {
+  readonly #deps: StoredSeriesDeps;
+  /** Tells this process' minutes from those of earlier ones of the same name. */
+  readonly #process: string;
+  #keptUntil = 0;
+  #isKeeping = false;
+
+  constructor(deps: StoredSeriesDeps) {
+    this.#deps = deps;
+    this.#process = `${deps.router}/${deps.clock.wallNow().toString(36)}`;
+    deps.series.onClose(() => void this.keep());
+  }
+
+  /** Writes what is over and not written yet, if there is the table. What fails is tried again a minute later. */
+  async keep(): Promise<void> {
+    const { series, table, log } = this.#deps;
+    if (this.#isKeeping || table.table === undefined) return;
+    this.#isKeeping = true;
+    try {
+      const minutes = series.minutes(this.#keptUntil + 1, series.present - 1);
+      for (const [minute, samples] of [...minutes].toSorted(([left], [right]) => left - right)) {
+        await this.#write(minute, samples);
+        this.#keptUntil = minute;
+      }
+    } catch (error) {
+      logJobFailure(log, error, { source: "metrics", warning: "metrics are not kept yet" });
+    } finally {
+      this.#isKeeping = false;
+    }
+  }
+
+  async #write(minute: number, samples: Minute): Promise<void> {
+    const { table } = this.#deps;
+    const expires = { N: String(Math.floor((minute * minuteMs) / 1000) + keptForSeconds) };
+    for (const [part, text] of partsOf(samples).entries()) {
+      await table.put(hourOf(minute), `${minute}/${this.#process}/${part}`, { samples: { S: text }, expires });
+    }
+  }
+
+  /** Of all routers. The first call makes the table. */
+  async minutes(first: number, last: number): Promise<ReadonlyMap<number, Minute>> {
+    const { series, table } = this.#deps;
+    if (table.table === undefined) {
+      await table.make();
+      void this.keep();
+    }
+    const found = new Map<number, Map<string, Sample>>();
+    const own = series.minutes(first, last);
+    for (const [minute, samples] of own) found.set(minute, new Map(samples));
+    // Metrics begin no earlier than they are kept.
+    const from = Math.max(first, series.present - keptForSeconds / 60);
+    const until = Math.min(last, series.present);
+    const hours: string[] = [];
+    for (let minute = from - (from % minutesPerHour); minute <= until; minute += minutesPerHour) {
+      hours.push(hourOf(minute));
+    }
+    for (let at = 0; at < hours.length; at += hoursAtOnce) {
+      const items = await Promise.all(hours.slice(at, at + hoursAtOnce).map((hour) => table.read(hour)));
+      for (const item of items.flat()) {
+        const [name = "", ...process] = textOf(item, "at").split("/");
+        const minute = Number(name);
+        const isOwn = process.slice(0, 2).join("/") === this.#process && own.has(minute);
+        if (minute >= first && minute <= last && !isOwn) add(found, minute, textOf(item, "samples"));
+      }
+    }
+    return found;
+  }
+}
+
+function hourOf(minute: number): string {
+  return `hour/${Math.floor(minute / minutesPerHour)}`;
+}
+
+function partsOf(samples: Minute): readonly string[] {
+  const parts: string[][] = [];
+  let room = 0;
+  for (const [name, { sum, count, minimum, maximum, spread }] of samples) {
+    const plain = [sum, count, minimum, maximum] as const;
+    const packed: Packed = spread === undefined ? plain : [...plain, spread];
+    const text = `${JSON.stringify(name)}:${JSON.stringify(packed)}`;
+    if (text.length > room) {
+      parts.push([]);
+      room = charactersMax;
+    }
+    parts.at(-1)!.push(text);
+    room -= text.length + 1;
+  }
+  return parts.map((texts) => `{${texts.join(",")}}`);
+}
+
+function add(found: Map<number, Map<string, Sample>>, minute: number, text: string): void {
+  let samples = found.get(minute);
+  if (samples === undefined) found.set(minute, (samples = new Map()));
+  for (const [name, packed] of Object.entries(JSON.parse(text) as Record<string, Packed>)) {
+    const [sum, count, minimum, maximum, spread] = packed;
+    const sample = { sum, count, minimum, maximum, ...(spread === undefined ? {} : { spread }) };
+    const before = samples.get(name);
+    if (before === undefined) samples.set(name, sample);
+    else if (!isState(seriesNamed(name).metric)) samples.set(name, addSamples([before, sample]));
+  }
+}

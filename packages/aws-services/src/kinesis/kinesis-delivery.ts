@@ -1,0 +1,217 @@
+// Sends the changes of tables to their Kinesis destinations. The routers share the shards of each table's changes
+// (packages/consumers), so a change comes at least once, whichever router or node dies. Changes of different items can
+// come in another order than they were made in, and some come twice, as on the service.
+//
+// The map says what is asked of a destination, and this file tells the control plane when it is done:
+//
+//   ENABLING    every partition records whole changes, and it is noted from where each is delivered
+//   DISABLING   what was changed before has been delivered, or the stream is gone
+import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Consumer, ShardHandler } from "@azimuth/consumers/consumer.ts";
+import { Leases } from "@azimuth/consumers/leases.ts";
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { itemSize } from "@azimuth/model/item-size.ts";
+import type { KinesisDestination, TableDefinition } from "@azimuth/model/table.ts";
+import type { SetKinesisDestinationCommand } from "@azimuth/model/table-commands.ts";
+import { tokenOfShard } from "@azimuth/streams/shard-id.ts";
+import { nameInArn } from "./requests.ts";
+import { streamArn, type KinesisService } from "./service.ts";
+import type { MinuteSeries } from "../metrics/minute-series.ts";
+import { promised } from "@azimuth/cluster/client/outcomes.ts";
+import { changeRecord } from "../stream-readers/change-record.ts";
+import type { StreamReaders } from "../stream-readers/stream-readers.ts";
+
+export interface KinesisDeliveryDeps {
+  /** Unlike the routers' other clock, it goes on while this process stands still. */
+  readonly steadyClock: Clock;
+  readonly log: Logger;
+  readonly follower: MapFollower;
+  readonly controlClient: ControlClient;
+  readonly readers: StreamReaders;
+  readonly kinesis: KinesisService;
+  readonly series: MinuteSeries;
+}
+
+type Settled = Pick<
+  Extract<SetKinesisDestinationCommand["change"], { readonly kind: "settle" }>, "status" | "problem"
+>;
+
+const recordsPerPut = 500;
+const lookAgainMs = 300;
+const settleWithinMs = 5000;
+/** By then no router delivers for it any more. */
+const forgottenAfterMs = 60_000;
+const complaintPauseMs = 60_000;
+
+export class KinesisDelivery {
+  readonly #deps: KinesisDeliveryDeps;
+  /** Consumers, by their ids. */
+  readonly #served = new Set<string>();
+  readonly #forgotten = new Set<string>();
+  #timer: Timer | undefined;
+  #isSettling = false;
+  #complainedAt = -Infinity;
+
+  constructor(deps: KinesisDeliveryDeps) {
+    this.#deps = deps;
+    deps.follower.onChange(() => this.#look());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** Follows the map; without destinations there is nothing to do. */
+  #look(): void {
+    const { follower, readers: { worker } } = this.#deps;
+    const isWanted = new Set<string>();
+    const unsettled: (readonly [TableDefinition, KinesisDestination])[] = [];
+    for (const table of follower.tables()) {
+      for (const destination of table.kinesis ?? []) {
+        const { status } = destination;
+        const id = consumerId(table, destination);
+        if (status === "DISABLED") this.#forget(id);
+        if (status === "ACTIVE" || status === "UPDATING" || status === "DISABLING") isWanted.add(id);
+        if (isWanted.has(id) && !this.#served.has(id)) this.#serve(table, destination);
+        const isAwaited = status === "ENABLING" || status === "UPDATING" || status === "DISABLING";
+        if (isAwaited && table.formerName === undefined) unsettled.push([table, destination]);
+      }
+    }
+    for (const id of this.#served) {
+      if (isWanted.has(id)) continue;
+      this.#served.delete(id);
+      worker.remove(id);
+      this.#forget(id);
+    }
+    if (unsettled.length > 0 && !this.#isSettling) void this.#settleAll(unsettled);
+  }
+
+  #serve(table: TableDefinition, destination: KinesisDestination): void {
+    const { worker } = this.#deps.readers;
+    const id = consumerId(table, destination);
+    this.#served.add(id);
+    const handler: ShardHandler = {
+      wanted: recordsPerPut,
+      take: async (entries) => {
+        const { follower, kinesis, series, steadyClock } = this.#deps;
+        const dimensions = { TableName: table.formerName ?? table.name, DelegatedOperation: "PutRecords" };
+        const ageMs = steadyClock.wallNow() - entries[0]!.record.dynamodb.ApproximateCreationDateTime * 1000;
+        series.add(dimensions, { AgeOfOldestUnreplicatedRecord: Math.max(0, Math.round(ageMs)) });
+        // The precision may have changed.
+        const { precision } = follower.table(table.tableId)?.kinesis
+          ?.find(({ number }) => number === destination.number) ?? destination;
+        const records = entries.slice(0, recordsPerPut)
+          .map(({ record }) => changeRecord(record, dimensions.TableName, precision));
+        try {
+          const results = await kinesis.writers.put(nameInArn(destination.streamArn), records);
+          const failed = results.findIndex((result) => "error" in result);
+          const delivered = entries.slice(0, failed < 0 ? results.length : failed);
+          for (const { record: { dynamodb: { NewImage, OldImage } } } of delivered) {
+            series.add(dimensions, { ConsumedChangeDataCaptureUnits: captureUnits([NewImage, OldImage]) });
+          }
+          return delivered.length;
+        } catch (error) {
+          if (!(error instanceof DynamoDbException)) throw error;
+          this.#complain(table, error);
+          return 0;
+        }
+      },
+    };
+    worker.add({ id, source: this.#deps.readers.changesOf(table.tableId), open: () => handler } satisfies Consumer);
+  }
+
+  /** The stream may be deleted; the changes wait for another one of its name until they are a day old. */
+  #complain({ name }: TableDefinition, { message: error }: Error): void {
+    const { steadyClock, log } = this.#deps;
+    if (steadyClock.now() - this.#complainedAt < complaintPauseMs) return;
+    this.#complainedAt = steadyClock.now();
+    log.warn("changes are not delivered to Kinesis", { table: name, error });
+  }
+
+  async #settleAll(unsettled: readonly (readonly [TableDefinition, KinesisDestination])[]): Promise<void> {
+    this.#isSettling = true;
+    for (const [table, destination] of unsettled) {
+      try {
+        const settled = await this.#settled(table, destination);
+        if (settled !== undefined) await this.#tell(table, destination, settled);
+      } catch (error) {
+        if (error instanceof DynamoDbException) this.#complain(table, error);
+        else this.#deps.log.unexpected("kinesis", error, { table: table.name });
+      }
+    }
+    this.#isSettling = false;
+    this.#timer?.cancel();
+    this.#timer = this.#deps.steadyClock.after(lookAgainMs, () => this.#look());
+  }
+
+  /** Undefined: it takes longer. */
+  async #settled(table: TableDefinition, destination: KinesisDestination): Promise<Settled | undefined> {
+    const { kinesis, readers, follower } = this.#deps;
+    const source = readers.changesOf(table.tableId);
+    const name = nameInArn(destination.streamArn);
+    const isThere = destination.streamArn === streamArn(kinesis, name)
+      && (await kinesis.streams.all()).some((stream) => stream.name === name);
+    switch (destination.status) {
+      case "ENABLING": {
+        // DynamoDB gives this reason for a missing stream too.
+        const problem = "User does not have a permission to use kinesis stream";
+        if (!isThere) return { status: "ENABLE_FAILED", problem };
+        const open = (await source.shards() ?? []).filter(({ isClosed }) => !isClosed);
+        const isWhole = (token: string): boolean =>
+          open.some(({ id, view }) => tokenOfShard(id) === token && view === "NEW_AND_OLD_IMAGES");
+        if (!follower.partitionsOf(table.tableId).every(({ firstToken }) => isWhole(firstToken))) return undefined;
+        await this.#leasesOf(table, destination).beginNewest(source);
+        return { status: "ACTIVE" };
+      }
+      case "UPDATING":
+        return { status: "ACTIVE" };
+      default: {
+        if (!isThere) return { status: "DISABLED" };
+        for (const { shard, position } of await this.#leasesOf(table, destination).all()) {
+          const page = position === undefined ? undefined : await source.read(shard, position, 1);
+          const [next] = page?.kind === "records" ? page.entries : [];
+          const isOlder = next !== undefined
+            && next.record.dynamodb.ApproximateCreationDateTime * 1000 <= destination.changedAt;
+          if (isOlder) return undefined;
+        }
+        return { status: "DISABLED" };
+      }
+    }
+  }
+
+  async #tell({ name }: TableDefinition, destination: KinesisDestination, settled: Settled): Promise<void> {
+    const { number, changedAt } = destination;
+    const change = { kind: "settle", number, changedAt, ...settled } as const;
+    const options = { trace: name, deadlineMs: settleWithinMs, repeatable: true };
+    await promised((done) =>
+      this.#deps.controlClient.send({ operation: "SetKinesisDestination", name, change }, options, done));
+  }
+
+  #leasesOf(table: TableDefinition, destination: KinesisDestination): Leases {
+    return new Leases(this.#deps.readers.table, consumerId(table, destination));
+  }
+
+  /** Drops what was noted for a consumer that is no more. */
+  #forget(id: string): void {
+    if (this.#forgotten.has(id)) return;
+    this.#forgotten.add(id);
+    const { steadyClock, readers } = this.#deps;
+    steadyClock.after(forgottenAfterMs, () => void new Leases(readers.table, id).dropAll().catch((error: unknown) => {
+      if (!(error instanceof DynamoDbException)) this.#deps.log.unexpected("kinesis", error);
+      this.#forgotten.delete(id);
+    }));
+  }
+}
+
+/** One for each KB of the larger image. */
+function captureUnits(images: readonly unknown[]): number {
+  return Math.ceil(Math.max(...images.map((image) => itemSize(parseItem((image ?? {}) as JsonObject)))) / 1024);
+}
+
+function consumerId({ tableId }: TableDefinition, { number }: KinesisDestination): string {
+  return `kinesis/${tableId}/${number}`;
+}

@@ -1,0 +1,97 @@
+// The hidden table in which the cluster keeps the streams of Kinesis and their records:
+//
+//   streams   | name                     the stream, as JSON (packages/streams, kinesis-stream.ts)
+//   deleted   | id of a stream           the same, until its records are gone
+//   id/shard  | number, 12 digits        a batch of the shard's records (record-batch.ts)
+//
+// A batch may be longer than a client's item.
+import { prefixEnd } from "@azimuth/foundation/bytes.ts";
+import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
+import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";
+import type { PutItemCommand } from "@azimuth/operations/items/put-item.ts";
+import type { PageCommand, PageOutcome } from "@azimuth/operations/queries/range-read.ts";
+import { partitionPrefix, positionOf, sortKeyBytes } from "@azimuth/operations/request/position.ts";
+import { throwIfRefused } from "@azimuth/operations/request/reply-text.ts";
+import { decodeBatch, encodeBatch, type RecordBatch } from "@azimuth/streams/kinesis/record-batch.ts";
+import { hasHeld } from "@azimuth/consumers/kept-items.ts";
+import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
+
+/** A batch and its number in the shard. */
+export interface NumberedBatch extends RecordBatch {
+  readonly number: number;
+}
+
+/** Which batches to read: those from this number on, at most so many, and about so many bytes. */
+export interface BatchRange {
+  readonly from: number;
+  readonly batchesMax: number;
+  readonly bytesMax: number;
+}
+
+const numberDigits = 12;
+
+export class KinesisTable extends SystemTable {
+  constructor(deps: SystemTableDeps) {
+    super(deps, { name: "$kinesis" });
+  }
+
+  /** False when the shard has a batch of this number already. */
+  async addBatch(shard: string, { number, ...batch }: NumberedBatch): Promise<boolean> {
+    const { of, at } = keyOf(shard, number);
+    const command: PutItemCommand = {
+      kind: "write", operation: "PutItem", tableId: this.#tableId, position: positionOf({ partition: of, sort: at }),
+      item: encodeItem(new Map<string, AttributeValue>([
+        ["of", of], ["at", at], ["batch", { type: "B", value: encodeBatch(batch) }],
+      ])),
+      names: { "#batch": "batch" }, values: undefined, condition: "attribute_not_exists(#batch)", returnOld: false,
+      returnItemOnFailure: false,
+    };
+    return hasHeld(this.write(command).then(throwIfRefused));
+  }
+
+  async removeBatch(shard: string, number: number): Promise<void> {
+    await this.delete(shard, sortKeyOf(number));
+  }
+
+  async lastBatch(shard: string): Promise<NumberedBatch | undefined> {
+    return (await this.#batches(shard, { from: 0, batchesMax: 1, bytesMax: 1 }, true))[0];
+  }
+
+  /** In the order of their numbers; fewer than there are. None: there are none from this number on. */
+  async batches(shard: string, range: BatchRange): Promise<readonly NumberedBatch[]> {
+    return this.#batches(shard, range, false);
+  }
+
+  async #batches(
+    shard: string, { from, batchesMax, bytesMax }: BatchRange, reverse: boolean,
+  ): Promise<readonly NumberedBatch[]> {
+    const { of, at } = keyOf(shard, from);
+    const { token, prefix } = partitionPrefix(of);
+    const command: PageCommand = {
+      kind: "range-read", operation: "Query", tableId: this.#tableId, token, reverse, consistent: true,
+      start: Buffer.concat([prefix, sortKeyBytes(at)]), end: prefixEnd(prefix) ?? new Uint8Array(0),
+      names: undefined, values: undefined, projection: undefined, filter: undefined, countOnly: false,
+      limit: batchesMax, bytesMax,
+    };
+    const { items } = await this.readPage(command) as PageOutcome;
+    return items.map((stored) => {
+      const item = decodeItem(stored);
+      const bytes = (item.get("batch") as { readonly value: Uint8Array }).value;
+      return { ...decodeBatch(bytes), number: Number((item.get("at") as { readonly value: string }).value) };
+    });
+  }
+
+  get #tableId(): number {
+    const { table } = this;
+    if (table === undefined) throw new Error("the table of streams is used before it is made");
+    return table.tableId;
+  }
+}
+
+function keyOf(shard: string, number: number) {
+  return { of: { type: "S", value: shard }, at: { type: "S", value: sortKeyOf(number) } } as const;
+}
+
+function sortKeyOf(number: number): string {
+  return String(number).padStart(numberDigits, "0");
+}

@@ -1,0 +1,44 @@
+// Kinesis Data Streams, to which tables can send their changes: the AWS CLI, the SDKs and the client libraries read and
+// write its streams here. Reads and writes are not limited in their number. What the cluster cannot do, such as pushing
+// records to registered consumers, is refused as for an account that may not do it.
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
+import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
+import { rpcCall } from "@azimuth/aws-protocol/rpc-call.ts";
+import { cborCall } from "@azimuth/aws-protocol/cbor-call.ts";
+import { monitoringOperations } from "./monitoring-operations.ts";
+import { recordOperations } from "./record-operations.ts";
+import type { Input } from "./requests.ts";
+import type { KinesisOperation, KinesisService } from "./service.ts";
+import { shardOperations } from "./shard-operations.ts";
+import { streamOperations } from "./stream-operations.ts";
+import { tagOperations } from "./tag-operations.ts";
+
+const target = "Kinesis_20131202";
+
+const operations: Readonly<Record<string, KinesisOperation>> = {
+  ...recordOperations, ...shardOperations, ...streamOperations, ...tagOperations, ...monitoringOperations,
+};
+
+/** The rest of the API. */
+const forbidden: ReadonlySet<string> = new Set([
+  "CreateChannel", "DeleteChannel", "DescribeChannel", "ListChannels", "UpdateChannel", "DeleteResourcePolicy",
+  "GetResourcePolicy", "PutResourcePolicy", "DeregisterStreamConsumer", "DescribeStreamConsumer", "ListStreamConsumers",
+  "RegisterStreamConsumer", "SubscribeToShard", "DescribeAccountSettings", "UpdateAccountSettings",
+  "StartStreamEncryption", "StopStreamEncryption",
+  "UpdateStreamRecordDistributionStrategy", "UpdateStreamWarmThroughput",
+]);
+
+export function createKinesis(service: KinesisService): AwsService {
+  return {
+    signedFor: "kinesis",
+    read: (request) => cborCall(request, target) ?? jsonCall(request, target) ?? rpcCall(request, target),
+    async answer(operation, input) {
+      const answer = Object.hasOwn(operations, operation) ? operations[operation] : undefined;
+      if (answer !== undefined) return answer(service, input as Input);
+      if (!forbidden.has(operation)) throw new DynamoDbException("UnknownOperationException", "");
+      throw new DynamoDbException("AccessDeniedException", `User is not authorized to perform: kinesis:${operation} `
+        + "because it is not supported by this version of Azimuth");
+    },
+  };
+}

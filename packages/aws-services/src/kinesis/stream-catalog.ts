@@ -1,0 +1,113 @@
+// The streams that there are: makes, finds, changes and deletes them. Every request looks a stream up anew, since
+// another router may have changed it; requests that come together share one look.
+//
+// A deletion has three steps, so that another router can finish it: the stream is marked, it is listed among those
+// whose records are to go (sweeper.ts), and its name is free again. Nobody sees a stream that is marked.
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { KinesisStream } from "@azimuth/streams/kinesis/kinesis-stream.ts";
+import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import type { SystemTable } from "@azimuth/cluster/client/system-table.ts";
+
+export type StreamItems = Pick<SystemTable, "table" | "make" | "put" | "delete" | "read">;
+
+export interface DeletedStream {
+  readonly id: string;
+  /** Of shards, whose records may be there. */
+  readonly shards: readonly number[];
+  /** Milliseconds since 1970. */
+  readonly deletedAt: number;
+}
+
+const [streamsKey, deletedKey] = ["streams", "deleted"];
+
+export class StreamCatalog {
+  readonly #table: StreamItems;
+  readonly #accountId: string;
+  #next: Promise<readonly KinesisStream[]> | undefined;
+
+  constructor(table: StreamItems, accountId: string) {
+    this.#table = table;
+    this.#accountId = accountId;
+  }
+
+  /** In the order of their names. */
+  async all(): Promise<readonly KinesisStream[]> {
+    return (await this.#look()).filter(({ status }) => status !== "DELETING");
+  }
+
+  /** Throws when there is none. */
+  async find(name: string): Promise<KinesisStream> {
+    const stream = (await this.all()).find((each) => each.name === name);
+    if (stream !== undefined) return stream;
+    throw new DynamoDbException("ResourceNotFoundException",
+      `Stream ${name} under account ${this.#accountId} not found.`);
+  }
+
+  async add(stream: KinesisStream): Promise<void> {
+    await this.#look();
+    const condition = {
+      ConditionExpression: "attribute_not_exists(#stream)", ExpressionAttributeNames: { "#stream": "stream" },
+    };
+    if (await this.#put(stream, condition)) return;
+    throw new DynamoDbException("ResourceInUseException",
+      `Stream ${stream.name} under account ${this.#accountId} already exists.`);
+  }
+
+  /** Looks again and repeats `change` if the stream was changed meanwhile. `change` throws what refuses it. */
+  async change(name: string, change: (stream: KinesisStream) => KinesisStream): Promise<KinesisStream> {
+    for (;;) {
+      const before = await this.find(name);
+      const after = change(before);
+      if (after === before || await this.#put(after, ifStill(before))) return after;
+    }
+  }
+
+  async delete(name: string, now: number): Promise<void> {
+    await this.#finishDeletion(await this.change(name, (stream) => ({ ...stream, status: "DELETING" })), now);
+  }
+
+  /** Those whose records are to go. Finishes what another router has begun. */
+  async deleted(now: number): Promise<readonly DeletedStream[]> {
+    for (const stream of await this.#look()) {
+      if (stream.status === "DELETING") await this.#finishDeletion(stream, now);
+    }
+    return (await this.#table.read(deletedKey)).map((item) => JSON.parse(textOf(item, "deleted")) as DeletedStream);
+  }
+
+  /** After its records are gone. */
+  async forget({ id }: DeletedStream): Promise<void> {
+    await this.#table.delete(deletedKey, id);
+  }
+
+  async #finishDeletion(stream: KinesisStream, deletedAt: number): Promise<void> {
+    const deleted: DeletedStream = { id: stream.id, shards: stream.shards.map(({ number }) => number), deletedAt };
+    await this.#table.put(deletedKey, stream.id, { deleted: { S: JSON.stringify(deleted) } });
+    await hasHeld(this.#table.delete(streamsKey, stream.name, ifStill(stream)));
+  }
+
+  #look(): Promise<readonly KinesisStream[]> {
+    // A look that has begun may miss what was changed before this call.
+    this.#next ??= Promise.resolve().then(async () => {
+      this.#next = undefined;
+      if (this.#table.table === undefined) await this.#table.make();
+      return (await this.#table.read(streamsKey)).map((item) => JSON.parse(textOf(item, "stream")) as KinesisStream);
+    });
+    return this.#next;
+  }
+
+  /** False when the condition does not hold. */
+  async #put(stream: KinesisStream, condition: object): Promise<boolean> {
+    return hasHeld(this.#table.put(streamsKey, stream.name, written(stream), condition));
+  }
+}
+
+function written(stream: KinesisStream): { readonly stream: { readonly S: string } } {
+  return { stream: { S: JSON.stringify(stream) } };
+}
+
+function ifStill(stream: KinesisStream): object {
+  return {
+    ConditionExpression: "#stream = :stream", ExpressionAttributeNames: { "#stream": "stream" },
+    ExpressionAttributeValues: { ":stream": written(stream).stream },
+  };
+}

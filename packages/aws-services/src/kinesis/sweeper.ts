@@ -1,0 +1,93 @@
+// Removes what nobody can read any more: batches older than their stream's retention, closed shards without such
+// batches, and the records of deleted streams. One router does it each minute.
+//
+// The last batch of a shard stays, whatever its age, because the next one is numbered after it.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { retentionMsOf, withoutOldShards, type KinesisStream } from "@azimuth/streams/kinesis/kinesis-stream.ts";
+import { isFirst } from "@azimuth/cluster/client/system-table.ts";
+import type { KinesisTable, NumberedBatch } from "./kinesis-table.ts";
+import { batchesKey, type ShardWriters } from "./shard-writers.ts";
+import type { DeletedStream, StreamCatalog } from "./stream-catalog.ts";
+
+export interface SweeperDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly table: Pick<KinesisTable, "table" | "put" | "batches" | "removeBatch">;
+  readonly streams: StreamCatalog;
+  readonly writers: ShardWriters;
+}
+
+const minuteMs = 60_000;
+/** A router that found a stream just before it was deleted may still be writing to it. */
+const deletedAreSweptForMs = 10 * minuteMs;
+/** Read and removed at a time. */
+const chunk = { batchesMax: 100, bytesMax: 4 << 20 };
+
+export class Sweeper {
+  readonly #deps: SweeperDeps;
+  #isSweeping = false;
+
+  constructor(deps: SweeperDeps) {
+    this.#deps = deps;
+  }
+
+  /** To be called when a minute is over. */
+  minuteClosed(): void {
+    const { table, log, writers } = this.#deps;
+    writers.forgetIdle();
+    if (table.table === undefined || this.#isSweeping) return;
+    this.#isSweeping = true;
+    void this.sweep()
+      .catch((error) => logJobFailure(log, error, { source: "kinesis", warning: "old records are not removed yet" }))
+      .finally(() => void (this.#isSweeping = false));
+  }
+
+  /** Does nothing if another router has begun to in this minute. */
+  async sweep(): Promise<void> {
+    const { clock, table, streams, writers } = this.#deps;
+    const now = clock.wallNow();
+    if (!await isFirst(table, "sweeping", Math.floor(now / minuteMs))) return;
+    for (const stream of await streams.all()) {
+      if (stream.status === "UPDATING") await writers.finish(stream.name);
+      await this.#sweepStream(stream, now);
+    }
+    for (const stream of await streams.deleted(now)) await this.#sweepDeleted(stream, now);
+  }
+
+  async #sweepStream(stream: KinesisStream, now: number): Promise<void> {
+    const since = now - retentionMsOf(stream);
+    const { shards } = withoutOldShards(stream, now);
+    for (const shard of stream.shards) {
+      const isWhole = !shards.includes(shard);
+      await this.#remove(batchesKey(stream, shard.number), ({ arrivedAt }, isLast) =>
+        isWhole || (arrivedAt <= since && !isLast));
+    }
+    if (shards.length === stream.shards.length) return;
+    await this.#deps.streams.change(stream.name, (present) =>
+      (present.id === stream.id ? withoutOldShards(present, now) : present));
+  }
+
+  async #sweepDeleted(deleted: DeletedStream, now: number): Promise<void> {
+    for (const shard of deleted.shards) await this.#remove(batchesKey(deleted, shard), () => true);
+    if (now - deleted.deletedAt > deletedAreSweptForMs) await this.#deps.streams.forget(deleted);
+  }
+
+  /** From the first batch on, as long as `isOld`. */
+  async #remove(shard: string, isOld: (batch: NumberedBatch, isLast: boolean) => boolean): Promise<void> {
+    const { table } = this.#deps;
+    for (let from = 0; ;) {
+      const batches = await table.batches(shard, { from, ...chunk });
+      for (const [place, batch] of batches.entries()) {
+        // The next one may have come since, or be in the next chunk.
+        const next = batches[place + 1]
+          ?? (await table.batches(shard, { from: batch.number + 1, batchesMax: 1, bytesMax: 1 }))[0];
+        if (!isOld(batch, next === undefined)) return;
+        await table.removeBatch(shard, batch.number);
+        from = batch.number + 1;
+      }
+      if (batches.length === 0) return;
+    }
+  }
+}

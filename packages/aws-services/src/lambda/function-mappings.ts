@@ -1,0 +1,257 @@
+// The event source mappings of the cluster: which functions get the changes of which tables. They are kept in the table
+// $consumers. Every router looks there for them, and reads the streams of those whose functions it can call; the
+// routers share the shards (packages/consumers/src/worker.ts). There each router also writes how its functions do, so
+// that all can tell.
+import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
+import type { Consumer } from "@azimuth/consumers/consumer.ts";
+import { FunctionShard } from "@azimuth/consumers/functions/function-shard.ts";
+import { noFunctions, type FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
+import type { Mapping, Place } from "@azimuth/consumers/functions/mapping.ts";
+import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
+import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import { Leases } from "@azimuth/consumers/leases.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { BoundCounter, BoundGauge, Metrics } from "@azimuth/foundation/metrics.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { MinuteSeries } from "../metrics/minute-series.ts";
+import type { StreamReaders } from "../stream-readers/stream-readers.ts";
+
+export interface FunctionMappingsDeps extends Place {
+  /** Goes on while this process stands still. */
+  readonly steadyClock: Clock;
+  readonly follower: Pick<MapFollower, "onChange">;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+  readonly series: MinuteSeries;
+  readonly readers: StreamReaders;
+  /** Undefined: there are none. */
+  readonly functions: FunctionInvoker | undefined;
+  readonly router: string;
+}
+
+/** How a function does, as one router or all have seen it last. */
+export interface Progress {
+  readonly result: string;
+  /** Milliseconds since 1970; 0: never. */
+  readonly at: number;
+  /** Since the oldest change that waits for the function; 0: none does. */
+  readonly ageMs: number;
+  /** When a router found an age other than 0. */
+  readonly agedAt?: number;
+}
+
+interface Served {
+  mapping: Mapping;
+  /** When the oldest records that wait were made, by shard. */
+  readonly oldest: Map<string, number>;
+  result: string;
+  at: number;
+  /** What was last written of it. */
+  told: string;
+}
+
+const mappingsKey = "mappings";
+const lookMs = 2000;
+/** By then every router knows that a mapping is deleted. */
+const forgetLeasesAfterMs = 20_000;
+/** A router that has not told an age anew for so long no longer reads for the function. */
+const ageKeptMs = 5 * lookMs;
+const progressKeptSeconds = 86_400;
+export const nothingYet: Progress = { result: "No records processed", at: 0, ageMs: 0 };
+
+export class FunctionMappings {
+  readonly #deps: FunctionMappingsDeps;
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #served = new Map<string, Served>();
+  readonly #age: (functionName: string) => BoundGauge;
+  readonly #count: (metric: "Invocations" | "Errors", functionName: string) => BoundCounter;
+  #timer: Timer | undefined;
+  #isLooking = false;
+  readonly functions: FunctionInvoker;
+  readonly place: Place;
+
+  constructor(deps: FunctionMappingsDeps) {
+    this.#deps = deps;
+    this.#clock = deps.steadyClock;
+    this.#random = deps.random.split("functions");
+    this.functions = deps.functions ?? noFunctions;
+    this.place = { region: deps.region, accountId: deps.accountId };
+    const { metrics } = deps;
+    const labels = ["FunctionName"];
+    const age = metrics.gauge("IteratorAge", "Seconds since the oldest change that waits for a function", labels);
+    const counters = {
+      Invocations: metrics.counter("Invocations", "Calls of functions with changes of tables", labels),
+      Errors: metrics.counter("Errors", "Calls of functions that failed", labels),
+    };
+    this.#age = (FunctionName) => age.labels({ FunctionName });
+    this.#count = (metric, FunctionName) => counters[metric].labels({ FunctionName });
+  }
+
+  start(): void {
+    this.#deps.follower.onChange(() => this.#mayBegin());
+  }
+
+  /** Nothing is done until there is a mapping somewhere. */
+  #mayBegin(): void {
+    if (this.#timer !== undefined || !this.#deps.readers.table.isThere) return;
+    this.#timer = this.#clock.every(lookMs, () => void this.look());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  async all(): Promise<readonly Mapping[]> {
+    const { table } = this.#deps.readers;
+    if (!table.isThere) return [];
+    return (await table.read(mappingsKey)).map((item) => JSON.parse(textOf(item, "mapping")) as Mapping);
+  }
+
+  /** `before`: as it was read; undefined: there is none. False: it was changed meanwhile. */
+  async keep(mapping: Mapping, before: Mapping | undefined): Promise<boolean> {
+    const condition = before === undefined
+      ? { ConditionExpression: "attribute_not_exists(#of)", ExpressionAttributeNames: { "#of": "of" } }
+      : {
+        ConditionExpression: "#mapping = :before", ExpressionAttributeNames: { "#mapping": "mapping" },
+        ExpressionAttributeValues: { ":before": { S: JSON.stringify(before) } },
+      };
+    const kept = { mapping: { S: JSON.stringify(mapping) } };
+    if (!await hasHeld(this.#deps.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
+    this.#mayBegin();
+    void this.look();
+    return true;
+  }
+
+  /** Before a mapping is kept that wants only what comes from now on. */
+  async beginNewest({ uuid, streamArn }: Mapping): Promise<void> {
+    const { readers } = this.#deps;
+    await new Leases(readers.table, consumerOf(uuid)).beginNewest(readers.streamOf(streamArn));
+  }
+
+  async delete({ uuid }: Mapping): Promise<void> {
+    const { readers: { table } } = this.#deps;
+    await table.delete(mappingsKey, uuid);
+    void this.look();
+    this.#clock.after(forgetLeasesAfterMs, () => void this.#tried(() => new Leases(table, consumerOf(uuid)).dropAll()));
+  }
+
+  /** As the routers have told it last. */
+  async progressOf({ uuid }: Mapping): Promise<Progress> {
+    const items = await this.#deps.readers.table.read(progressKey(uuid));
+    const told = items.map((item) => JSON.parse(textOf(item, "progress")) as Progress);
+    const latest = told.reduce((last, each) => (each.at > last.at ? each : last), nothingYet);
+    const fresh = told.filter(({ agedAt = 0 }) => this.#clock.wallNow() - agedAt < ageKeptMs);
+    return { ...latest, ageMs: Math.max(0, ...fresh.map(({ ageMs }) => ageMs)) };
+  }
+
+  /** Serves what is mapped now, and tells how it goes. */
+  async look(): Promise<void> {
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    await this.#tried(async () => {
+      const { functions } = this.functions;
+      const wanted = (await this.all()).filter(({ isEnabled, functionName }) =>
+        isEnabled && functions.includes(functionName));
+      for (const mapping of wanted) this.#serve(mapping);
+      const uuids = new Set(wanted.map(({ uuid }) => uuid));
+      for (const [uuid, served] of this.#served) {
+        if (uuids.has(uuid)) await this.#tell(served);
+        else this.#end(served.mapping);
+      }
+    });
+    this.#isLooking = false;
+  }
+
+  async #tried(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      logJobFailure(this.#deps.log, error, { source: "consumer", warning: "event source mappings are not looked at" });
+    }
+  }
+
+  #serve(mapping: Mapping): void {
+    const known = this.#served.get(mapping.uuid);
+    if (known !== undefined) {
+      // The same list is compiled once.
+      const isSame = String(known.mapping.patterns) === String(mapping.patterns);
+      known.mapping = isSame ? { ...mapping, patterns: known.mapping.patterns } : mapping;
+      return;
+    }
+    const served: Served = { mapping, oldest: new Map(), result: nothingYet.result, at: 0, told: "" };
+    this.#served.set(mapping.uuid, served);
+    this.#deps.readers.worker.add(this.#consumer(served));
+    const { log } = this.#deps;
+    log.info("a function gets the changes of a stream", { function: mapping.functionName, stream: mapping.streamArn });
+  }
+
+  #end({ uuid, functionName }: Mapping): void {
+    this.#served.delete(uuid);
+    this.#deps.readers.worker.remove(consumerOf(uuid));
+    this.#showAge(functionName);
+  }
+
+  #consumer(served: Served): Consumer {
+    const { log, readers, series } = this.#deps;
+    const [clock, random, invoker, { place }] = [this.#clock, this.#random, this.functions, this];
+    const { uuid, streamArn } = served.mapping;
+    return {
+      id: consumerOf(uuid),
+      source: readers.streamOf(streamArn),
+      open: (shard) => new FunctionShard({
+        clock, invoker, place, shard, mapping: () => served.mapping, newRequestId: () => newUuid(random),
+        noted: (error) => {
+          const { functionName } = served.mapping;
+          this.#count("Invocations", functionName).increment();
+          series.add({ FunctionName: functionName }, {
+            Invocations: 1, Errors: error === undefined ? 0 : 1, IteratorAge: this.#ageOf(served),
+          });
+          served.result = error === undefined ? "OK" : `PROBLEM: Function call failed: ${error}`;
+          served.at = clock.wallNow();
+          if (error === undefined) return;
+          this.#count("Errors", functionName).increment();
+          log.warn("a function did not take the changes of a stream", { function: functionName, shard, error });
+        },
+        waits: (ageMs) => {
+          if (ageMs === 0) served.oldest.delete(shard);
+          else served.oldest.set(shard, clock.wallNow() - ageMs);
+          this.#showAge(served.mapping.functionName);
+        },
+      }),
+    };
+  }
+
+  async #tell(served: Served): Promise<void> {
+    const { readers: { table }, router } = this.#deps;
+    this.#showAge(served.mapping.functionName);
+    const [{ result, at }, ageMs] = [served, this.#ageOf(served)];
+    const progress: Progress = { result, at, ageMs, ...(ageMs === 0 ? {} : { agedAt: this.#clock.wallNow() }) };
+    const text = JSON.stringify(progress);
+    if (served.told === text || (at === 0 && ageMs === 0)) return;
+    const expires = { N: String(Math.floor(this.#clock.wallNow() / 1000) + progressKeptSeconds) };
+    await table.put(progressKey(served.mapping.uuid), router, { progress: { S: text }, expires });
+    served.told = text;
+  }
+
+  /** A function may have several mappings. */
+  #showAge(functionName: string): void {
+    const own = [...this.#served.values()].filter(({ mapping }) => mapping.functionName === functionName);
+    this.#age(functionName).set(Math.max(0, ...own.map((served) => this.#ageOf(served))) / 1000);
+  }
+
+  #ageOf({ oldest }: Served): number {
+    return Math.max(0, Math.round(this.#clock.wallNow() - Math.min(...oldest.values())));
+  }
+}
+
+function consumerOf(uuid: string): string {
+  return `functions/${uuid}`;
+}
+
+function progressKey(uuid: string): string {
+  return `progress/${uuid}`;
+}

@@ -1,0 +1,211 @@
+// Lambda's API for event source mappings, by which the AWS CLI, the SDKs and Terraform have a function called with the
+// changes of a table. The functions themselves are not made here: they are named when the cluster starts.
+import {
+  defaults, describeMapping, functionIn, invalidValue, mappingArn, readSettings, starts, type Mapping, type Members,
+  type NamedFunction,
+} from "@azimuth/consumers/functions/mapping.ts";
+import { destinationName } from "@azimuth/consumers/functions/lane.ts";
+import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
+import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { ConstraintList } from "@azimuth/model/request-validation.ts";
+import { nothingYet, type FunctionMappings } from "./function-mappings.ts";
+import type { StreamReaders } from "../stream-readers/stream-readers.ts";
+import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
+import {
+  changeTags, readTagKeys, readTags, type TagChange, type TagError,
+} from "@azimuth/aws-protocol/resource-tags.ts";
+import { restCall } from "./rest-call.ts";
+
+export interface LambdaDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly readers: StreamReaders;
+  readonly mappings: FunctionMappings;
+  readonly syncMap: SyncMap;
+}
+
+const pageMax = 100;
+/** How long a request retries when other requests change the same mapping. */
+const changeMsMax = 5000;
+const tagError: TagError = (message) => invalidValue(message);
+const streamForm = /^arn:aws[a-z-]*:dynamodb:[a-z0-9-]*:\d*:table\/[^/]+\/stream\/.+$/;
+
+export function createLambda(deps: LambdaDeps): AwsService {
+  const service = new Lambda(deps);
+  const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
+    CreateEventSourceMapping: (input) => service.create(input),
+    GetEventSourceMapping: (input) => service.get(input),
+    ListEventSourceMappings: (input) => service.list(input),
+    UpdateEventSourceMapping: (input) => service.update(input),
+    DeleteEventSourceMapping: (input) => service.delete(input),
+    ListTags: async (input) => ({ Tags: (await service.find(input)).tags ?? {} }),
+    TagResource: (input) => service.changeTags(input, { added: readTags(input["Tags"], tagError) }),
+    UntagResource: (input) => service.changeTags(input, { removed: readTagKeys(input["TagKeys"], tagError) }),
+  };
+  return {
+    signedFor: "lambda",
+    read: restCall,
+    answer(operation, input) {
+      const answer = operations[operation];
+      if (answer !== undefined) return answer(input as Members);
+      const message = `${operation}: of Lambda's API, only event source mappings are here`;
+      throw new DynamoDbException("UnknownOperationException", message, 404);
+    },
+  };
+}
+
+class Lambda {
+  readonly #deps: LambdaDeps;
+
+  constructor(deps: LambdaDeps) {
+    this.#deps = deps;
+  }
+
+  async create(input: Members): Promise<object> {
+    const { clock, random, readers, mappings } = this.#deps;
+    const settings = readSettings(input);
+    const streamArn = input["EventSourceArn"];
+    if (typeof streamArn !== "string" || !streamForm.test(streamArn)) throw invalidValue("Unrecognized event source.");
+    const startsAt = readStart(input["StartingPosition"], streamArn);
+    const called = this.#functionIn(input);
+    const tags = readTags(input["Tags"], tagError);
+    this.#checkDestination(settings);
+    // The stream may have been created through another router a moment ago.
+    await this.#deps.syncMap(optionalSyncMs);
+    if (await readers.streamOf(streamArn).shards() === undefined) throw invalidValue(`Stream not found: ${streamArn}`);
+    const mapping: Mapping = {
+      ...defaults, ...settings, ...called, uuid: newUuid(random), streamArn, startsAt, tags, changedAt: clock.wallNow(),
+    };
+    await this.#checkUnique(mapping);
+    // Whatever is written after the answer reaches the function.
+    if (startsAt === "LATEST") await mappings.beginNewest(mapping);
+    await mappings.keep(mapping, undefined);
+    return this.#described(mapping, mapping.isEnabled ? "Creating" : "Disabled", nothingYet.result);
+  }
+
+  async get(input: Members): Promise<object> {
+    return this.#describe(await this.find(input));
+  }
+
+  async list(input: Members): Promise<object> {
+    const { EventSourceArn, FunctionName, Marker = "", MaxItems = pageMax } = input as Readonly<Record<string, string>>;
+    const size = Number(MaxItems);
+    const constraints = new ConstraintList();
+    constraints.range(size, "maxItems", 1, 10_000);
+    constraints.throwIfAny();
+    const named = FunctionName === undefined ? undefined : functionIn(FunctionName);
+    const isCalled = ({ functionName, qualifier }: Mapping): boolean =>
+      !FunctionName || (named?.functionName === functionName && (named.qualifier ?? qualifier) === qualifier);
+    const found = (await this.#all()).filter((each) =>
+      each.uuid > Marker && (EventSourceArn ?? each.streamArn) === each.streamArn && isCalled(each));
+    const page = found.slice(0, Math.min(size, pageMax));
+    return {
+      EventSourceMappings: await Promise.all(page.map((mapping) => this.#describe(mapping))),
+      ...(page.length < found.length ? { NextMarker: page.at(-1)?.uuid } : {}),
+    };
+  }
+
+  async update(input: Members): Promise<object> {
+    const settings = readSettings(input);
+    const { before, mapping } = await this.#change(input, async (stored) => {
+      this.#checkDestination(settings);
+      const called = (input["FunctionName"] ?? undefined) === undefined ? undefined : this.#functionIn(input);
+      const changed = { ...stored, ...settings, ...called, changedAt: this.#deps.clock.wallNow() };
+      if (called !== undefined) await this.#checkUnique(changed);
+      return changed;
+    });
+    const state = mapping.isEnabled ? before.isEnabled ? "Updating" : "Enabling"
+      : before.isEnabled ? "Disabling" : "Disabled";
+    return this.#described(mapping, state, (await this.#deps.mappings.progressOf(mapping)).result);
+  }
+
+  async delete(input: Members): Promise<object> {
+    const mapping = await this.find(input);
+    const { result } = await this.#deps.mappings.progressOf(mapping);
+    await this.#deps.mappings.delete(mapping);
+    return this.#described(mapping, "Deleting", result);
+  }
+
+  async changeTags(input: Members, change: TagChange): Promise<object> {
+    await this.#change(input, async (stored) => ({ ...stored, tags: changeTags(stored.tags, change, tagError) }));
+    return {};
+  }
+
+  /** The operations on tags name a mapping by its ARN, the others by its UUID. */
+  async find({ UUID: uuid, Resource: arn }: Members): Promise<Mapping> {
+    const { place } = this.#deps.mappings;
+    const mapping = (await this.#all()).find((each) =>
+      uuid === undefined ? mappingArn(each, place) === arn : each.uuid === uuid);
+    if (mapping !== undefined) return mapping;
+    throw new DynamoDbException("ResourceNotFoundException", "The resource you requested does not exist.", 404);
+  }
+
+  async #all(): Promise<readonly Mapping[]> {
+    const { readers, mappings, syncMap } = this.#deps;
+    // Another router may just have created the table for the cluster's first mapping.
+    if (!readers.table.isThere) await syncMap(optionalSyncMs);
+    return mappings.all();
+  }
+
+  /** Runs `change` again if another request changed the mapping meanwhile. */
+  async #change(input: Members, change: (stored: Mapping) => Promise<Mapping>) {
+    const { clock, mappings } = this.#deps;
+    for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {
+      const before = await this.find(input);
+      const mapping = await change(before);
+      if (await mappings.keep(mapping, before)) return { before, mapping };
+    }
+    throw new DynamoDbException("ResourceInUseException", "The mapping is being changed by another request.");
+  }
+
+  async #checkUnique({ uuid, streamArn, functionName, qualifier }: Mapping): Promise<void> {
+    const twin = (await this.#all()).find((each) => each.uuid !== uuid && each.streamArn === streamArn
+      && each.functionName === functionName && each.qualifier === qualifier);
+    if (twin === undefined) return;
+    throw new DynamoDbException("ResourceConflictException", `The event source arn (" ${streamArn} ") and function `
+      + `(" ${functionName} ") provided mapping already exists. Please update or delete the existing mapping with `
+      + `UUID ${twin.uuid}`, 409);
+  }
+
+  async #describe(mapping: Mapping): Promise<object> {
+    const { result, ageMs } = await this.#deps.mappings.progressOf(mapping);
+    // Lambda has no such member, and SDKs pass it over. The console shows it.
+    return { ...this.#described(mapping, mapping.isEnabled ? "Enabled" : "Disabled", result), IteratorAge: ageMs };
+  }
+
+  #described(mapping: Mapping, state: string, result: string): object {
+    return describeMapping(mapping, state, result, this.#deps.mappings.place);
+  }
+
+  #functionIn({ FunctionName: given }: Members): NamedFunction {
+    const constraints = new ConstraintList();
+    constraints.required(given, "functionName");
+    constraints.length(given, "functionName", 1, 256);
+    constraints.throwIfAny();
+    const named = functionIn(given as string);
+    if (named !== undefined && this.#deps.mappings.functions.functions.includes(named.functionName)) return named;
+    throw invalidValue("Function does not exist (functions are named when the cluster starts: "
+      + "--function NAME=FILE_OR_URL)");
+  }
+
+  #checkDestination({ onFailure = "" }: Partial<Mapping>): void {
+    if (onFailure === "" || this.#deps.mappings.functions.destinations.includes(destinationName(onFailure))) return;
+    throw invalidValue(`The destination ${onFailure} does not exist (destinations are named when the cluster starts: `
+      + "--destination NAME=FILE_OR_URL)");
+  }
+}
+
+function readStart(given: unknown, streamArn: string): Mapping["startsAt"] {
+  if (given === undefined || given === null) {
+    throw invalidValue("1 validation error detected: Value null at 'startingPosition' failed to satisfy constraint: "
+      + "Member must not be null.");
+  }
+  const constraints = new ConstraintList();
+  constraints.oneOf(given, "startingPosition", starts);
+  constraints.throwIfAny();
+  if (given === "AT_TIMESTAMP") throw invalidValue(`Unsupported starting position for arn type: ${streamArn}`);
+  return given as Mapping["startsAt"];
+}

@@ -1,0 +1,74 @@
+// This router's part in reading change streams for consumers: functions that event source mappings name, and whatever
+// else wants every change of a table. All routers share the shards among them, by the hidden table $consumers.
+//
+//   readers.worker.add({ id: "copies/orders", source: readers.streamOf(arn), open: (shard) => ... })
+//
+// has to be done on every router that can serve the consumer; packages/consumers/src/consumer.ts says what it gets.
+import { toHex } from "@azimuth/foundation/bytes.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Attributes, KeptItems } from "@azimuth/consumers/kept-items.ts";
+import type { StreamSource } from "@azimuth/consumers/stream-source.ts";
+import { Worker } from "@azimuth/consumers/worker.ts";
+import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
+import { TableChanges } from "./table-changes.ts";
+import { TableStream } from "./table-stream.ts";
+
+export interface StreamReadersDeps extends Omit<SystemTableDeps, "parseContext"> {
+  /** Unlike `clock`, it goes on while this process stands still. */
+  readonly steadyClock: Clock;
+  readonly log: Logger;
+  readonly follower: MapFollower;
+  readonly router: string;
+  readonly region: string;
+  readonly accountId: string;
+}
+
+export interface StreamReaders {
+  readonly worker: Worker;
+  readonly table: ConsumersTable;
+  /** `arn`: of a table's change stream. */
+  streamOf(arn: string): StreamSource;
+  /** All changes of a table, whatever streams it has; the table may be deleted. */
+  changesOf(tableId: number): StreamSource;
+}
+
+export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
+  const { steadyClock: clock, log, router, region, accountId, follower } = given;
+  const parseContext = { region, accountId, tables: () => follower.map().tables };
+  const deps = { ...given, random: given.random.split("consumers"), parseContext };
+  const table = new ConsumersTable(new SystemTable(deps, { name: "$consumers", timeToLive: "expires" }));
+  const name = `${router}/${toHex(deps.random.split("worker").bytes(8))}`;
+  return {
+    table, worker: new Worker({ clock, log, table, name }),
+    streamOf: (arn) => new TableStream(deps, arn), changesOf: (tableId) => new TableChanges(deps, tableId),
+  };
+}
+
+/** Made when something is first kept in it. */
+export class ConsumersTable implements KeptItems {
+  readonly #items: SystemTable;
+
+  constructor(items: SystemTable) {
+    this.#items = items;
+  }
+
+  get isThere(): boolean {
+    return this.#items.table !== undefined;
+  }
+
+  async put(of: string, at: string, attributes: Attributes, condition?: object): Promise<void> {
+    if (!this.isThere) await this.#items.make();
+    await this.#items.put(of, at, attributes, condition);
+  }
+
+  async delete(of: string, at: string): Promise<void> {
+    if (this.isThere) await this.#items.delete(of, at);
+  }
+
+  async read(of: string): Promise<readonly Attributes[]> {
+    if (!this.isThere) await this.#items.make();
+    return this.#items.read(of);
+  }
+}

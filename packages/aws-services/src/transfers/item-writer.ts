@@ -1,0 +1,88 @@
+// Puts the items of an import into its table, many at once. Of items with the same key the last one stays, as if they
+// were written one after the other: an item waits for one that is on its way with the same key.
+import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
+import { bytesName } from "@azimuth/foundation/bytes.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { JsonObject } from "@azimuth/model/attribute-json.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { ParseContext, WriteCommand } from "@azimuth/operations/operation.ts";
+import { putItemOnRouter } from "@azimuth/operations/items/put-item.ts";
+import type { WritePlan } from "@azimuth/operations/plan.ts";
+import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
+
+export interface ItemWriterDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly dispatcher: Dispatcher;
+  readonly parseContext: Omit<ParseContext, "findTable">;
+  /** Throws when nothing may be written any more. */
+  check(): void;
+}
+
+const writesAtOnceMax = 100;
+const deadlineMs = 5000;
+const pauseMs = 500;
+/** How long the table's partitions may be without an answer. */
+const patienceMs = 600_000;
+/** Operations check a table's name first; the table is found whatever that is. */
+const anyName = "table";
+
+export class ItemWriter {
+  readonly #deps: ItemWriterDeps;
+  readonly #context: ParseContext;
+  readonly #underWay = new Map<string, Promise<void>>();
+  #failure: unknown;
+
+  constructor(deps: ItemWriterDeps, table: TableDefinition) {
+    this.#deps = deps;
+    // To clients it is not there yet.
+    this.#context = { ...deps.parseContext, findTable: () => ({ ...table, status: "ACTIVE" }) };
+  }
+
+  /** Resolves when there is room for the next. Throws the DynamoDbException for what is no item of this table. */
+  async put(item: JsonObject): Promise<void> {
+    const { command } = putItemOnRouter.parse({ TableName: anyName, Item: item }, this.#context) as WritePlan;
+    const key = bytesName(command.position.key);
+    while (this.#underWay.has(key)) await this.#underWay.get(key);
+    while (this.#underWay.size >= writesAtOnceMax) await Promise.race(this.#underWay.values());
+    this.#throwFailure();
+    const written = this.#write(command)
+      .catch((error: unknown) => void (this.#failure ??= error))
+      .finally(() => void this.#underWay.delete(key));
+    this.#underWay.set(key, written);
+  }
+
+  /** Resolves when all is written. */
+  async end(): Promise<void> {
+    await Promise.all(this.#underWay.values());
+    this.#throwFailure();
+  }
+
+  /** Resolves when nothing is on its way any more, however that ended. */
+  async settle(): Promise<void> {
+    await Promise.all(this.#underWay.values());
+  }
+
+  #throwFailure(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  async #write(command: WriteCommand): Promise<void> {
+    const { clock, random, dispatcher } = this.#deps;
+    const waitUntil = clock.now() + patienceMs;
+    for (;;) {
+      this.#deps.check();
+      const result = await promised<DispatchResult>((done) => dispatcher.write(command, {
+        trace: "import", deadline: clock.now() + deadlineMs, requestToken: newIdentity(random).token, firstAttempt: 0,
+      }, done));
+      // A put without a condition is refused only where there is too much to do.
+      if (result.kind === "ok" && result.outcome.refused === undefined) return;
+      if (result.kind === "gone" || clock.now() > waitUntil) {
+        throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "the table is throttled" } : result);
+      }
+      await pause(clock, pauseMs);
+    }
+  }
+}

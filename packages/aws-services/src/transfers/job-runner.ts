@@ -1,0 +1,103 @@
+// Carries out the jobs of this router, and those whose router is gone: every few seconds it looks at the open ones, and
+// takes a job whose beat has stood still. A router that has restarted takes its own at once.
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import { abandonedMs, HeldJob, JobLost } from "./leased-job.ts";
+import type { JobStore, StoredJob } from "./job-store.ts";
+
+export interface JobRunnerDeps {
+  /** Goes on while the process stands still. */
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly store: JobStore;
+  readonly router: string;
+  /** Unlike that of any earlier process of the router. */
+  readonly process: string;
+  /** Resolves when the job is over. */
+  run(held: HeldJob, kind: StoredJob["kind"]): Promise<void>;
+}
+
+const lookMs = 4000;
+
+export class JobRunner {
+  readonly #deps: JobRunnerDeps;
+  readonly #running = new Map<string, HeldJob>();
+  /** When each job of others was first seen with its present beat. */
+  readonly #seen = new Map<string, { readonly beat: number; readonly at: number }>();
+  #looks: Timer | undefined;
+  #isLooking = false;
+
+  constructor(deps: JobRunnerDeps) {
+    this.#deps = deps;
+  }
+
+  get holder(): string {
+    return `${this.#deps.router}/${this.#deps.process}`;
+  }
+
+  start(): void {
+    this.#looks = this.#deps.clock.every(lookMs, () => void this.#look());
+  }
+
+  /** Its jobs stay open, and others take them. */
+  stop(): void {
+    this.#looks?.cancel();
+    for (const held of this.#running.values()) held.stop();
+  }
+
+  /** The job was saved just now, held by this router. */
+  carryOut(stored: StoredJob): void {
+    const { clock, log, store } = this.#deps;
+    const { id } = stored.job;
+    const held = new HeldJob(clock, store, stored);
+    this.#running.set(id, held);
+    void this.#deps.run(held, stored.kind).then(() => store.close(id)).catch((error: unknown) => {
+      if (error instanceof JobLost) log.info(`another router goes on with an ${stored.kind}`, { id });
+      // In both other cases the job stays open, and a router takes it again when its beat has stood still.
+      else if (error instanceof DynamoDbException) {
+        log.warn(`an ${stored.kind} is interrupted`, { id, error: error.message });
+      } else log.unexpected("transfer", error, { id });
+    }).finally(() => {
+      held.stop();
+      this.#running.delete(id);
+    });
+  }
+
+  async #look(): Promise<void> {
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    try {
+      const open = await this.#deps.store.open();
+      for (const id of this.#seen.keys()) if (!open.includes(id)) this.#seen.delete(id);
+      for (const id of open) if (!this.#running.has(id)) await this.#maybeTake(id);
+    } catch (error) {
+      if (!(error instanceof DynamoDbException)) this.#deps.log.unexpected("transfer", error);
+    } finally {
+      this.#isLooking = false;
+    }
+  }
+
+  async #maybeTake(id: string): Promise<void> {
+    const { clock, store, router, log } = this.#deps;
+    const stored = await store.find(id);
+    if (stored === undefined) {
+      // It is being begun, or was forgotten half-way: a job without a state has done nothing.
+      if (this.#stoodStill(id, -1)) await store.close(id);
+      return;
+    }
+    const isOfEarlierProcess = stored.holder.startsWith(`${router}/`) && stored.holder !== this.holder;
+    if (!isOfEarlierProcess && !this.#stoodStill(id, stored.beat)) return;
+    const taken = { ...stored, holder: this.holder, beat: stored.beat + 1 };
+    if (!await store.save(taken, stored) || this.#running.has(id)) return;
+    log.info(`goes on with an ${stored.kind} that its router left`, { id, router: stored.holder, at: clock.wallNow() });
+    this.carryOut(taken);
+  }
+
+  #stoodStill(id: string, beat: number): boolean {
+    const now = this.#deps.clock.now();
+    const seen = this.#seen.get(id);
+    if (seen?.beat !== beat) this.#seen.set(id, { beat, at: now });
+    return seen?.beat === beat && now - seen.at >= abandonedMs;
+  }
+}

@@ -1,0 +1,67 @@
+// Makes the new tables that jobs fill. Until its job says that it is finished such a table is CREATING for clients.
+// Each step may be repeated, also by another router.
+import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
+import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { NewTable } from "@azimuth/model/table-commands.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import { failureOf, promised } from "@azimuth/cluster/client/outcomes.ts";
+
+export interface NewTablesDeps {
+  readonly clock: Clock;
+  readonly controlClient: ControlClient;
+  readonly follower: MapFollower;
+  refreshMap(done: () => void): void;
+}
+
+interface Filler {
+  readonly id: string;
+}
+
+const deadlineMs = 5000;
+const lookAgainMs = 50;
+
+export class NewTables {
+  readonly #deps: NewTablesDeps;
+
+  constructor(deps: NewTablesDeps) {
+    this.#deps = deps;
+  }
+
+  /** The table, as soon as this router can write to it. Throws the refusal if there is another one of its name. */
+  async make(definition: NewTable, { id }: Filler): Promise<TableDefinition> {
+    const { refused } = await this.#ask({ operation: "CreateTable", definition: { ...definition, filling: id } });
+    const { table } = await this.#ask({ operation: "DescribeTable", name: definition.name });
+    if (table?.filling !== id) {
+      throw refused === undefined ? new DynamoDbException("ResourceNotFoundException", `${definition.name} was deleted`)
+        : new DynamoDbException(refused.type, refused.message);
+    }
+    const { clock, follower, refreshMap } = this.#deps;
+    const deadline = clock.now() + deadlineMs;
+    while (follower.table(table.tableId) === undefined) {
+      if (clock.now() > deadline) throw failureOf({ kind: "unavailable", reason: "the map did not come in time" });
+      await promised<void>((done) => refreshMap(() => void clock.after(lookAgainMs, done)));
+    }
+    return table;
+  }
+
+  /** Clients can use it from now on. */
+  async finish(name: string, { id }: Filler): Promise<void> {
+    const { table } = await this.#ask({ operation: "DescribeTable", name });
+    if (table?.filling === id) await this.#ask({ operation: "TableEvent", tableId: table.tableId, event: "filled" });
+  }
+
+  /** There is no such table any more. */
+  async giveUp(name: string, { id }: Filler): Promise<void> {
+    await this.#ask({ operation: "DeleteTable", name, filling: id });
+  }
+
+  async #ask(command: ControlCommand): Promise<Extract<ControlResult, { status: "ok" }>["outcome"]> {
+    const options = { trace: "new-table", deadlineMs, repeatable: true };
+    const result = await promised<ControlResult>((done) => this.#deps.controlClient.send(command, options, done));
+    if (result.status === "ok") return result.outcome;
+    throw failureOf({ kind: "unavailable", reason: result.reason });
+  }
+}

@@ -1,0 +1,179 @@
+// Carries out one export: waits until the table's archive is complete up to the moment, then writes what it had then,
+// partition by partition, and the manifests at the end. So the files are the table at one moment, whatever is written
+// to it meanwhile, and its partitions have no work with it. Each file that is whole is saved with the job, and another
+// router goes on with the next one.
+import { changesBetween } from "@azimuth/archive/changes-between.ts";
+import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { openTableAt } from "@azimuth/archive/table-at.ts";
+import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
+import { utf8 } from "@azimuth/foundation/bytes.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import {
+  exportArn, exportType, sum, type ExportJob, type ExportState,
+} from "@azimuth/operations/transfers/export-job.ts";
+import { tableArn } from "@azimuth/operations/request/table-name.ts";
+import {
+  checksum, dataFileKey, exportKey, type DataFile, type ExportFolder,
+} from "@azimuth/transfer/service-export.ts";
+import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
+import { writeDataFile, type ExportedLine } from "./data-file.ts";
+import { changeLine, lineOf, selectorOf, type Select } from "./export-lines.ts";
+import type { HeldJob } from "./leased-job.ts";
+import { openBucket, transferFailure } from "./transfer-failure.ts";
+
+export interface ExportDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly controlClient: ControlClient;
+  readonly buckets: Buckets;
+  /** Where tables are archived; undefined: nowhere. */
+  readonly archive: ObjectStore | undefined;
+  readonly parseContext: Omit<ParseContext, "findTable">;
+}
+
+const askMs = 5000;
+const lookAgainMs = 200;
+/** How long an archive may take to have the moment. */
+const archiveWaitMs = 600_000;
+
+/** Has the table archived up to the moment of an export. Sent again until the outcome says that it is. */
+export async function archiveMoment(
+  { controlClient }: Pick<ExportDeps, "controlClient">, name: string, time: number | undefined,
+): Promise<TableCommandOutcome> {
+  const command = { operation: "ArchiveMoment", name, time, patienceMs: 1000 } as const;
+  const result = await promised<ControlResult>((done) =>
+    controlClient.send(command, { trace: "export", deadlineMs: askMs, repeatable: true }, done));
+  if (result.status === "ok") return result.outcome;
+  throw failureOf({ kind: "unavailable", reason: result.reason });
+}
+
+export async function runExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<void> {
+  let ending: Partial<ExportState>;
+  try {
+    ending = { status: "COMPLETED", manifest: await writeExport(deps, held) };
+  } catch (error) {
+    ending = { status: "FAILED", failure: transferFailure(error, deps.log, held.job.id) };
+  }
+  const { state, id } = held.job;
+  await held.save({ ...held.job, state: { ...state, ...ending, endedAt: deps.clock.wallNow() } });
+  deps.log.info("an export is over", { id, status: ending.status, items: sum(state.files, "items") });
+}
+
+/** Returns the key of the summary. */
+async function writeExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<string> {
+  const { id, wish } = held.job;
+  const bucket = encrypting(openBucket(deps.buckets, wish.bucket), wish);
+  const folder: ExportFolder = { id, prefix: wish.prefix, isIncremental: wish.changes !== undefined };
+  await bucket.put(exportKey(folder, "_started"), new Uint8Array(0));
+  const table = await untilArchived(deps, held);
+  if (deps.archive === undefined) throw new StoreProblem("Unavailable", "this router was started without --archive");
+  const select = selectorOf(wish, table, deps.parseContext);
+  const { ranges, lines } = await openLines(deps.archive, held.job, table, select);
+  for (let number = held.job.state.files.length; number < ranges; number++) {
+    const pages = checked(held, lines(number));
+    const key = dataFileKey(folder, number, wish.format === "ION" ? "ion" : "json");
+    const file = await writeDataFile(bucket, key, pages);
+    const { state } = held.job;
+    await held.save({ ...held.job, state: { ...state, files: [...state.files, file] } });
+  }
+  return writeManifests(deps, held.job, bucket, folder);
+}
+
+/** Many S3 servers refuse encryption that they are not set up for, so it is asked for only if the client did. */
+function encrypting(bucket: ObjectStore, wish: ExportJob["wish"]): ObjectStore {
+  if (wish.isEncryptionRequested !== true) return bucket;
+  const algorithm = wish.encryption === "KMS" ? "aws:kms" : "AES256";
+  return { ...bucket, put: (key, content) => bucket.put(key, content, { algorithm, keyId: wish.encryptionKey }) };
+}
+
+async function untilArchived(
+  { clock, controlClient }: ExportDeps, held: HeldJob<ExportJob>,
+): Promise<TableDefinition> {
+  const { wish, tableId, time } = held.job;
+  const until = wish.changes === undefined ? time : time - 1;
+  for (const limit = clock.now() + archiveWaitMs; clock.now() < limit;) {
+    held.check();
+    const { table, moment, refused } = await archiveMoment({ controlClient }, wish.table, until);
+    if (refused !== undefined) throw new DynamoDbException(refused.type, refused.message);
+    if (table?.uuid !== tableId) {
+      throw new DynamoDbException("TableNotFoundException", `The table ${wish.table} was deleted meanwhile`);
+    }
+    if (moment?.isArchived === true) return table;
+    await pause(clock, lookAgainMs);
+  }
+  throw new StoreProblem("Unavailable", "the table's archive does not get complete up to the moment of the export");
+}
+
+async function openLines(
+  archive: ObjectStore, { wish, tableId, time }: ExportJob, table: TableDefinition, select: Select,
+): Promise<{ readonly ranges: number; lines(range: number): AsyncGenerator<readonly ExportedLine[]> }> {
+  if (wish.changes === undefined) {
+    const { ranges, items } = await openTableAt(archive, tableId, time);
+    return {
+      ranges: ranges.length,
+      async* lines(range) {
+        for await (const page of items(ranges[range]!)) yield select(page).map((item) => lineOf(item, wish.format));
+      },
+    };
+  }
+  const { ranges, changes } = await changesBetween(archive, tableId, { from: wish.changes.from, to: time });
+  return {
+    ranges: ranges.length,
+    async* lines(range) {
+      for await (const change of changes(ranges[range]!)) {
+        const line = changeLine(change, { wish, table, select });
+        if (line !== undefined) yield [line];
+      }
+    },
+  };
+}
+
+async function* checked<Page>(held: HeldJob<ExportJob>, pages: AsyncIterable<Page>): AsyncGenerator<Page> {
+  for await (const page of pages) {
+    held.check();
+    yield page;
+  }
+}
+
+async function writeManifests(
+  { clock, parseContext }: ExportDeps, job: ExportJob, bucket: ObjectStore, folder: ExportFolder,
+): Promise<string> {
+  const { wish, state: { files } } = job;
+  const put = async (name: string, text: string): Promise<void> => {
+    // The service writes .md5, and its guide says .checksum.
+    for (const ending of ["md5", "checksum"]) {
+      await bucket.put(exportKey(folder, `${name}.${ending}`), utf8(checksum(text)));
+    }
+    await bucket.put(exportKey(folder, `${name}.json`), utf8(text));
+  };
+  await put("manifest-files", files.map(({ items, md5, etag, key }) => `${JSON.stringify({
+    itemCount: items, md5Checksum: md5, etag, dataFileS3Key: key,
+  } satisfies DataFile)}\n`).join(""));
+  await put("manifest-summary", JSON.stringify({
+    version: wish.changes === undefined ? "2020-06-30" : "2023-08-01",
+    exportArn: exportArn(job, parseContext),
+    startTime: iso(job.startedAt), endTime: iso(clock.wallNow()),
+    tableArn: tableArn(wish.table, parseContext.region, parseContext.accountId), tableId: job.tableId,
+    ...momentsOf(job),
+    s3Bucket: wish.bucket, s3Prefix: wish.prefix ?? null,
+    s3SseAlgorithm: wish.encryption, s3SseKmsKeyId: wish.encryptionKey ?? null,
+    manifestFilesS3Key: exportKey(folder, "manifest-files.json"),
+    billedSizeBytes: sum(files, "bytes"), itemCount: sum(files, "items"), outputFormat: wish.format,
+    ...(wish.changes === undefined ? {} : { outputView: wish.changes.view }), exportType: exportType(wish),
+  }));
+  return exportKey(folder, "manifest-summary.json");
+}
+
+function momentsOf({ wish: { changes }, time }: ExportJob): object {
+  return changes === undefined ? { exportTime: iso(time) }
+    : { exportFromTime: iso(changes.from), exportToTime: iso(time) };
+}
+
+function iso(time: number): string {
+  return new Date(time).toISOString();
+}

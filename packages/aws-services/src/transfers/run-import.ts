@@ -1,0 +1,208 @@
+// Carries out one import: looks at all files first, then writes their items into the new table, and makes the table
+// usable at the end. What is done is saved every few seconds, so that another router can go on from there. An import
+// that finds fault with its source before the first item leaves no table. Later it leaves what it has written, and says
+// that it failed.
+//
+// The end has three steps that can each be repeated: the outcome is noted, the table becomes usable, the job is over.
+// A router that takes a job with a noted outcome writes no more items.
+import type { Buckets } from "@azimuth/archive/object-store.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { itemToJson } from "@azimuth/model/attribute-json.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import {
+  importArn, type ImportJob, type ImportState, type TransferFailure,
+} from "@azimuth/operations/transfers/import-job.ts";
+import type { CsvPlan } from "@azimuth/transfer/csv/read-csv.ts";
+import { FileProblem } from "@azimuth/transfer/file-problem.ts";
+import type { ReadRow } from "@azimuth/transfer/read-row.ts";
+import { isPassing, type HeldJob } from "./leased-job.ts";
+import { ImportSource } from "./import-source.ts";
+import { ItemWriter, type ItemWriterDeps } from "./item-writer.ts";
+import type { JobStore } from "./job-store.ts";
+import type { NewTables } from "./new-tables.ts";
+import { openBucket, TransferEnd, transferFailure } from "./transfer-failure.ts";
+
+export interface ImportDeps extends Omit<ItemWriterDeps, "check"> {
+  readonly log: Logger;
+  readonly buckets: Buckets;
+  readonly store: JobStore;
+  readonly tables: NewTables;
+}
+
+/** More are counted, but not told of one by one. */
+const loggedErrorsMax = 10_000;
+/** As many items are written before it is noted how far the import is. */
+const itemsPerNote = 5000;
+const itemsPerTurn = 250;
+const someFailed = {
+  code: "ItemValidationError",
+  message: "Some of the items failed validation checks and were not imported. " +
+    "Please check CloudWatch error logs for more details.",
+};
+
+export async function runImport(deps: ImportDeps, held: HeldJob<ImportJob>): Promise<void> {
+  if (held.job.state.ending === undefined) {
+    const run = new ImportRun(deps, held);
+    let failure: TransferFailure | undefined;
+    try {
+      await run.run();
+      if (run.state.errors > 0) failure = someFailed;
+    } catch (error) {
+      failure = transferFailure(error, deps.log, held.job.id);
+    }
+    await change(held, { ...run.state, ending: failure === undefined ? {} : { failure } });
+  }
+  await end(deps, held);
+}
+
+async function end({ tables, clock, log }: ImportDeps, held: HeldJob<ImportJob>): Promise<void> {
+  const { wish, state } = held.job;
+  const { ending: { failure } = {}, ending: _ending, at: _at, ...rest } = state;
+  const isUntouched = state.processedItems === 0 && failure !== undefined;
+  if (isUntouched) await tables.giveUp(wish.definition.name, held.job);
+  else await tables.finish(wish.definition.name, held.job);
+  const status = failure === undefined ? "COMPLETED" : "FAILED";
+  await held.save({
+    ...held.job, state: { ...rest, status, endedAt: clock.wallNow(), ...(failure === undefined ? {} : { failure }) },
+  });
+  log.info("an import is over", { id: held.job.id, status, items: state.importedItems, errors: state.errors });
+}
+
+async function change(held: HeldJob<ImportJob>, state: Partial<ImportState>): Promise<void> {
+  await held.save({ ...held.job, state: { ...held.job.state, ...state } });
+}
+
+class ImportRun {
+  readonly #deps: ImportDeps;
+  readonly #held: HeldJob<ImportJob>;
+  /** With what is written, but not noted yet. */
+  state: ImportState;
+  #logging: Promise<void>[] = [];
+
+  constructor(deps: ImportDeps, held: HeldJob<ImportJob>) {
+    this.#deps = deps;
+    this.#held = held;
+    this.state = held.job.state;
+  }
+
+  async run(): Promise<void> {
+    const { buckets, tables } = this.#deps;
+    const { wish } = this.#held.job;
+    const bucket = openBucket(buckets, wish.bucket);
+    const table = await tables.make(wish.definition, this.#held.job);
+    if (this.state.table === undefined) this.state = { ...this.state, table: table.uuid };
+    await change(this.#held, { table: table.uuid });
+    const reading = { ...wish, table, yieldTurn: () => this.#yieldTurn() };
+    const source = await unlessUnclear("", () => ImportSource.open(bucket, wish.prefix, reading));
+    const from = this.state.at?.key;
+    const left = source.objects.slice(Math.max(0, source.objects.findIndex(({ key }) => key === from)));
+    const plans = new Map<string, CsvPlan | undefined>();
+    for (const { key } of left) plans.set(key, await this.#survey(source, key));
+    for (const { key } of left) await this.#importObject(source, table, key, plans.get(key));
+    await this.#note(undefined);
+  }
+
+  #yieldTurn(): Promise<void> {
+    return new Promise((resolve) => this.#deps.clock.defer(resolve));
+  }
+
+  async #survey(source: ImportSource, key: string): Promise<CsvPlan | undefined> {
+    this.#held.check();
+    return unlessUnclear(`${key}: `, () => source.survey(key));
+  }
+
+  async #importObject(
+    source: ImportSource, table: TableDefinition, key: string, plan: CsvPlan | undefined,
+  ): Promise<void> {
+    const writer = new ItemWriter({ ...this.#deps, check: () => this.#held.check() }, table);
+    const resumed = this.state.at?.key === key ? this.state.at : undefined;
+    const bytesBefore = resumed?.bytesBefore ?? this.state.processedBytes;
+    const note = async (items: number): Promise<void> => {
+      await writer.end();
+      this.state = { ...this.state, processedBytes: bytesBefore + source.bytesRead };
+      await this.#note({ key, items, bytesBefore });
+    };
+    let items = 0;
+    try {
+      for await (const row of source.rows(key, plan)) {
+        if (items++ < (resumed?.items ?? 0)) continue;
+        this.#held.check();
+        await this.#importRow(writer, row, { key, itemIndex: items - 1 });
+        // A row that is refused waits for nothing, and one line may have any number of them.
+        if (items % itemsPerTurn === 0) await this.#yieldTurn();
+        if (items % itemsPerNote === 0) await note(items);
+      }
+    } catch (error) {
+      if (!(error instanceof FileProblem)) throw error;
+      // The rest of this object cannot be read; the other objects can.
+      this.#count({ processedItems: 1 });
+      this.#logError({ key, itemIndex: items }, error.forFile);
+    } finally {
+      await writer.settle();
+    }
+    await note(items);
+  }
+
+  async #importRow(writer: ItemWriter, row: ReadRow, place: Place): Promise<void> {
+    this.#count({ processedItems: 1 });
+    if ("problem" in row) return this.#logError({ ...place, place: row.place }, row.forFile ?? row.problem);
+    try {
+      await writer.put(itemToJson(row.item));
+      this.#count({ importedItems: 1 });
+    } catch (error) {
+      if (!(error instanceof DynamoDbException) || isPassing(error)) throw error;
+      if (error.type !== "ValidationException") throw error;
+      this.#logError({ ...place, place: row.place }, error.message);
+    }
+  }
+
+  #count(more: Partial<Pick<ImportState, "processedItems" | "importedItems" | "errors">>): void {
+    const { processedItems, importedItems, errors } = this.state;
+    this.state = {
+      ...this.state, processedItems: processedItems + (more.processedItems ?? 0),
+      importedItems: importedItems + (more.importedItems ?? 0), errors: errors + (more.errors ?? 0),
+    };
+  }
+
+  /** As the service writes it to its log. */
+  #logError({ key, ...where }: Place, problem: string): void {
+    this.#count({ errors: 1 });
+    const { job } = this.#held;
+    const { clock, store, parseContext } = this.#deps;
+    if (this.state.errors > loggedErrorsMax) return;
+    const message = JSON.stringify({
+      itemS3Pointer: { bucket: job.wish.bucket, key, ...where }, importArn: importArn(job, parseContext),
+      errorMessages: [problem],
+    });
+    const logged = store.log(job, this.state.errors, { at: clock.wallNow(), message });
+    // The next note throws its failure. Until then it would count as unhandled.
+    logged.catch(() => undefined);
+    this.#logging.push(logged);
+  }
+
+  async #note(at: ImportState["at"]): Promise<void> {
+    const logging = this.#logging;
+    this.#logging = [];
+    await Promise.all(logging);
+    this.state = at === undefined ? this.state : { ...this.state, at };
+    await this.#held.save({ ...this.#held.job, state: this.state });
+  }
+}
+
+interface Place {
+  readonly key: string;
+  readonly itemIndex: number;
+  /** "row 7", as a person finds it. */
+  readonly place?: string;
+}
+
+/** Ends the import for what is found before the first item is written. */
+async function unlessUnclear<Result>(place: string, look: () => Promise<Result>): Promise<Result> {
+  try {
+    return await look();
+  } catch (error) {
+    if (!(error instanceof FileProblem)) throw error;
+    throw new TransferEnd({ code: "ItemValidationError", message: `${place}${error.forFile}. Nothing was imported.` });
+  }
+}

@@ -1,0 +1,199 @@
+// Begins exports and imports for clients, and tells of them. The routers share the work (job-runner.ts).
+import { hash } from "node:crypto";
+import { ConsumersTable } from "../stream-readers/stream-readers.ts";
+import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import { toHex } from "@azimuth/foundation/bytes.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Metrics } from "@azimuth/foundation/metrics.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
+import type { ExportJob, ExportSpec } from "@azimuth/operations/transfers/export-job.ts";
+import type { ImportJob, ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
+import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
+import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
+import type { HeldJob } from "./leased-job.ts";
+import { JobRunner } from "./job-runner.ts";
+import { JobStore, type Job, type JobKind, type LogLine, type StoredJob } from "./job-store.ts";
+import { NewTables, type NewTablesDeps } from "./new-tables.ts";
+import { selectorOf } from "./export-lines.ts";
+import { archiveMoment, runExport } from "./run-export.ts";
+import { runImport } from "./run-import.ts";
+
+export interface TransfersDeps extends Omit<SystemTableDeps, "parseContext">, NewTablesDeps {
+  readonly region: string;
+  readonly accountId: string;
+  /** Unlike `clock`, it goes on while this process stands still. */
+  readonly steadyClock: Clock;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+  readonly buckets: Buckets;
+  /** Where tables are archived; undefined: nowhere. */
+  readonly archive: ObjectStore | undefined;
+  readonly router: string;
+}
+
+type Begun =
+  | { readonly isOld: true; readonly job: Job }
+  | { readonly isOld: false; readonly stored: StoredJob; readonly token: string | undefined };
+
+const firstArchiveMs = 3000;
+const openJobsMax = 50;
+/** A client token is free again so long after its job is over. */
+const tokenMs = 8 * 3_600_000;
+const idDigits = 14;
+
+export class Transfers {
+  readonly #deps: TransfersDeps & Pick<SystemTableDeps, "parseContext">;
+  readonly #store: JobStore;
+  readonly #tables: NewTables;
+  readonly #runner: JobRunner;
+
+  constructor(given: TransfersDeps) {
+    const { region, accountId } = given;
+    const deps = { ...given, random: given.random.split("transfers"), parseContext: { region, accountId } };
+    const table = new SystemTable(deps, { name: "$transfers", timeToLive: "expires" });
+    const store = new JobStore(new ConsumersTable(table));
+    const tables = new NewTables(deps);
+    this.#deps = deps;
+    this.#store = store;
+    this.#tables = tables;
+    const ended = deps.metrics.counter("azimuth_transfers_total", "Ended exports and imports", ["kind", "status"]);
+    this.#runner = new JobRunner({
+      clock: deps.steadyClock, log: deps.log, store, router: deps.router, process: toHex(deps.random.bytes(4)),
+      async run(held, kind) {
+        const status = (): string => (held.job as ImportJob | ExportJob).state.status;
+        // Its router died after it had saved the end, and before it took the job off the open ones.
+        if (status() !== "IN_PROGRESS") return;
+        if (kind === "import") await runImport({ ...deps, store, tables }, held as HeldJob<ImportJob>);
+        else await runExport(deps, held as HeldJob<ExportJob>);
+        ended.labels({ kind, status: status() }).increment();
+      },
+    });
+  }
+
+  start(): void {
+    this.#runner.start();
+  }
+
+  stop(): void {
+    this.#runner.stop();
+  }
+
+  async withErrors(): Promise<readonly string[]> {
+    const imports = await this.#store.list("import");
+    return imports.filter(({ job }) => (job as ImportJob).state.errors > 0).map(({ job }) => job.id);
+  }
+
+  /** What was wrong with the items of an import. */
+  errors(id: string): Promise<readonly LogLine[]> {
+    return this.#store.lines(id);
+  }
+
+  async carryOut(request: TransferRequest): Promise<TransferOutcome> {
+    const none = { imports: [], exports: [] };
+    switch (request.kind) {
+      case "begin-import":
+        return { ...none, imports: [await this.#beginImport(request.wish, request.digest)] };
+      case "begin-export":
+        return this.#beginExport(request.wish, request.digest);
+      case "find-import":
+      case "find-export": {
+        const found = await this.#store.find(request.id);
+        return { ...none, ...(found && { [`${found.kind}s`]: [found.job] }) };
+      }
+      case "list-imports":
+        return { ...none, imports: (await this.#store.list("import")).map(({ job }) => job as ImportJob) };
+      case "list-exports":
+        return { ...none, exports: (await this.#store.list("export")).map(({ job }) => job as ExportJob) };
+    }
+  }
+
+  async #beginImport(wish: ImportSpec, digest: string): Promise<ImportJob> {
+    const job = this.#newImport(wish);
+    const begun = await this.#begin("import", job, { token: wish.clientToken, digest });
+    if (begun.isOld) return begun.job as ImportJob;
+    try {
+      const { uuid: table } = await this.#tables.make(wish.definition, job);
+      const made = { ...job, state: { ...job.state, table } };
+      this.#runner.carryOut({ ...begun.stored, job: made });
+      return made;
+    } catch (error) {
+      if (!(error instanceof DynamoDbException) || error.status >= 500) throw error;
+      await this.#store.forget(begun.stored);
+      if (begun.token !== undefined) await this.#store.forgetToken(begun.token);
+      throw error;
+    }
+  }
+
+  async #beginExport(wish: ExportSpec, digest: string): Promise<TransferOutcome> {
+    const { parseContext } = this.#deps;
+    const moment = wish.changes?.to ?? wish.time;
+    const { table, moment: found, refused } = await this.#exportMoment(wish.table, moment);
+    if (refused !== undefined) return { imports: [], exports: [], refused };
+    if (wish.changes !== undefined) {
+      const { refused: tooEarly } = await archiveMoment(this.#deps, wish.table, wish.changes.from);
+      if (tooEarly !== undefined) return { imports: [], exports: [], refused: tooEarly };
+    }
+    selectorOf(wish, table!, parseContext);
+    const job: ExportJob = {
+      ...this.#newJob(), wish, tableId: table!.uuid, time: found!.time, state: { status: "IN_PROGRESS", files: [] },
+    };
+    const begun = await this.#begin("export", job, { token: wish.clientToken, digest });
+    if (!begun.isOld) this.#runner.carryOut(begun.stored);
+    return { imports: [], exports: [begun.isOld ? begun.job as ExportJob : job] };
+  }
+
+  /** A table whose recovery was enabled just now is archived for the first time: that takes a moment. */
+  async #exportMoment(table: string, time: number | undefined): Promise<TableCommandOutcome> {
+    const { clock } = this.#deps;
+    for (const limit = clock.now() + firstArchiveMs; ;) {
+      const outcome = await archiveMoment(this.#deps, table, time);
+      const mayComeUp = time === undefined && outcome.refused?.type === "InvalidExportTimeException";
+      if (!mayComeUp || clock.now() > limit) return outcome;
+    }
+  }
+
+  /** Keeps the new job, unless its client token stands for an earlier one. */
+  async #begin(
+    kind: JobKind, job: Job,
+    { token: clientToken, digest }: { readonly token: string | undefined; readonly digest: string },
+  ): Promise<Begun> {
+    const token = clientToken === undefined ? undefined : `${kind}/${hash("sha256", clientToken)}`;
+    const known = token === undefined ? undefined : await this.#store.token(token);
+    const before = known && (await this.#store.find(known.id))?.job;
+    if (known !== undefined && before !== undefined && !this.#isForgotten(before as ImportJob | ExportJob)) {
+      if (known.digest === digest) return { isOld: true, job: before };
+      throw new DynamoDbException(`${kind === "import" ? "Import" : "Export"}ConflictException`,
+        `There was a conflict with a previous ${kind} request that had the same client token`);
+    }
+    if ((await this.#store.open()).length >= openJobsMax) {
+      throw new DynamoDbException("LimitExceededException",
+        `Subscriber limit exceeded: only ${openJobsMax} exports and imports can be in progress at once`);
+    }
+    if (token !== undefined && !await this.#store.setToken(token, job, digest, known?.id)) {
+      // The same request came through another connection at the same time.
+      return this.#begin(kind, job, { token: clientToken, digest });
+    }
+    const stored = { kind, job, holder: this.#runner.holder, beat: 1 };
+    await this.#store.begin(stored);
+    return { isOld: false, stored, token };
+  }
+
+  #newJob(): Job {
+    const { clock, random } = this.#deps;
+    const startedAt = clock.wallNow();
+    return { id: `${String(startedAt).padStart(idDigits, "0")}-${toHex(random.bytes(4))}`, startedAt };
+  }
+
+  #newImport(wish: ImportSpec): ImportJob {
+    return {
+      ...this.#newJob(), wish,
+      state: { status: "IN_PROGRESS", processedBytes: 0, processedItems: 0, importedItems: 0, errors: 0 },
+    };
+  }
+
+  #isForgotten({ state }: ImportJob | ExportJob): boolean {
+    return state.endedAt !== undefined && this.#deps.clock.wallNow() - state.endedAt > tokenMs;
+  }
+}

@@ -1,0 +1,74 @@
+// Turns the results of deliveries into the answer for the client. An internal error names its cause: the last answer
+// of each process that was asked, or that it did not answer.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { partitionEndOf, type DispatchResult } from "../delivery/dispatch.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { Outcome } from "@azimuth/operations/operation.ts";
+
+export type Failure = Exclude<DispatchResult, { kind: "ok" }>;
+
+/** Begins the message of an error after which nothing has happened, nor will. */
+export const nothingChanged = "This attempt changed nothing";
+
+export function promised<Result>(start: (done: (result: Result) => void) => void): Promise<Result> {
+  return new Promise((resolve) => start(resolve));
+}
+
+export function pause(clock: Clock, ms: number): Promise<void> {
+  return promised<void>((done) => void clock.after(ms, () => done()));
+}
+
+/**
+ * Parsing changes nothing and recurses as deep as the input does: what exhausts the stack is nested too
+ * deeply.
+ */
+export function parseBounded<Parsed>(parse: () => Parsed): Parsed {
+  try {
+    return parse();
+  } catch (error) {
+    if (!(error instanceof RangeError) || !error.message.includes("call stack")) throw error;
+    throw new DynamoDbException("ValidationException", "Nesting Levels have exceeded supported limits");
+  }
+}
+
+/** A RangeReadPlan or a StreamReadPlan. */
+interface Route<Command> {
+  readonly command: Command;
+  next(outcomes: readonly Outcome[], lastToken: string): Command | undefined;
+}
+
+/** One read after the other, each where the one before has ended. Throws what keeps one from an answer. */
+export async function readAlong<Command>(
+  route: Route<Command>, read: (command: Command, done: (result: DispatchResult) => void) => void,
+): Promise<readonly Outcome[]> {
+  const outcomes: Outcome[] = [];
+  for (let command: Command | undefined = route.command; command !== undefined;) {
+    const sent = command;
+    const result = await promised<DispatchResult>((done) => read(sent, done));
+    outcomes.push(outcomeOf(result));
+    const end = partitionEndOf(result);
+    command = end === undefined ? undefined : route.next(outcomes, end);
+  }
+  return outcomes;
+}
+
+export function outcomeOf(result: DispatchResult): Outcome {
+  if (result.kind === "ok") return result.outcome;
+  throw failureOf(result);
+}
+
+export function failureOf(failure: Failure): DynamoDbException {
+  switch (failure.kind) {
+    case "gone":
+      return new DynamoDbException("ResourceNotFoundException", "Requested resource not found");
+    case "unavailable":
+      return serverError(`${nothingChanged} and may be repeated: ${failure.reason}.`);
+    // The client may retry, and decides what a repeated write means.
+    case "unknown":
+      return serverError(`It could not be told in time whether this request took effect (${failure.reason}).`);
+  }
+}
+
+function serverError(message: string): DynamoDbException {
+  return new DynamoDbException("InternalServerError", message, 500);
+}

@@ -1,0 +1,130 @@
+// A hidden table of the cluster's own that routers keep something in, and their requests to it. It is made on first
+// use. The requests pass by admission and record: they are nobody's traffic.
+//
+// Every item has a partition key `of` and a sort key `at`, both texts.
+import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
+import type { Dispatcher, DispatchResult } from "../delivery/dispatch.ts";
+import { hasHeld, type Attributes } from "@azimuth/consumers/kept-items.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import type { NewTable } from "@azimuth/model/table-commands.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { Outcome, ParseContext, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
+import { routerOperations } from "@azimuth/operations/registry.ts";
+import { ensureSystemTable, type EnsureTableDeps } from "./ensure-table.ts";
+import { outcomeOf, promised, readAlong } from "./outcomes.ts";
+import { newIdentity } from "./request-identity.ts";
+
+export interface SystemTableDeps extends EnsureTableDeps {
+  readonly random: Random;
+  readonly dispatcher: Dispatcher;
+  readonly parseContext: Omit<ParseContext, "findTable">;
+}
+
+export interface SystemTableConfig {
+  /** Begins with `$`, as no client's table does. */
+  readonly name: string;
+  /** The attribute that holds the second after which an item is deleted. */
+  readonly timeToLive?: string;
+}
+
+interface Page {
+  readonly Items?: readonly Attributes[];
+  readonly LastEvaluatedKey?: Attributes;
+}
+
+const key = { partition: { name: "of", type: "S" }, sort: { name: "at", type: "S" } } as const;
+const deadlineMs = 5000;
+/** Operations check a table's name first, and a hidden table's is none that a client may use. */
+const nameForOperations = "hidden";
+
+export class SystemTable {
+  readonly #deps: SystemTableDeps;
+  readonly #definition: NewTable;
+
+  constructor(deps: SystemTableDeps, config: SystemTableConfig) {
+    this.#deps = deps;
+    this.#definition = {
+      attributes: [key.partition, key.sort], key, billingMode: "PAY_PER_REQUEST",
+      throughput: { readUnits: 0, writeUnits: 0 }, deletionProtection: true, tableClass: "STANDARD",
+      // Nobody's traffic is throttled.
+      tags: { [enforcementTag]: "count" },
+      ...config,
+    };
+  }
+
+  /** Undefined: nothing has used it yet, or this router does not know. */
+  get table(): TableDefinition | undefined {
+    return this.#deps.catalog.find(this.#definition.name);
+  }
+
+  async make(): Promise<void> {
+    const deadline = this.#deps.clock.now() + deadlineMs;
+    const wanted = { definition: this.#definition, partitions: 1 };
+    await ensureSystemTable(this.#deps, wanted, { trace: this.#definition.name, deadline });
+  }
+
+  async put(of: string, at: string, attributes: Attributes, condition: object = {}): Promise<void> {
+    await this.#run("PutItem", { Item: { of: { S: of }, at: { S: at }, ...attributes }, ...condition });
+  }
+
+  async delete(of: string, at: string, condition: object = {}): Promise<void> {
+    await this.#run("DeleteItem", { Key: { of: { S: of }, at: { S: at } }, ...condition });
+  }
+
+  /** All items of one partition key, in the order of their sort keys. */
+  async read(of: string): Promise<readonly Attributes[]> {
+    const items: Attributes[] = [];
+    let from: Attributes | undefined;
+    do {
+      const page = await this.#run("Query", {
+        KeyConditionExpression: "#of = :of", ExpressionAttributeNames: { "#of": "of" },
+        ExpressionAttributeValues: { ":of": { S: of } }, ConsistentRead: true,
+        ...(from === undefined ? {} : { ExclusiveStartKey: from }),
+      });
+      items.push(...page.Items ?? []);
+      from = page.LastEvaluatedKey;
+    } while (from !== undefined);
+    return items;
+  }
+
+  async #run(operation: "PutItem" | "DeleteItem" | "Query", input: object): Promise<Page> {
+    const plan = routerOperations.get(operation)!.parse(
+      { TableName: nameForOperations, ...input }, { ...this.#deps.parseContext, findTable: () => this.table });
+    if (plan.kind === "write") return JSON.parse(plan.reply(await this.write(plan.command))) as Page;
+    if (plan.kind !== "range-read") throw new Error(`${operation} is neither a write nor a query`);
+    const outcomes = await readAlong(plan, (command, done) => this.#read(command, done));
+    return JSON.parse(plan.reply(outcomes)) as Page;
+  }
+
+  /** Throws what keeps the command from an answer; a refusal is an outcome. */
+  protected async write(command: WriteCommand): Promise<Outcome> {
+    return outcomeOf(await promised<DispatchResult>((done) =>
+      this.#deps.dispatcher.write(command, this.#context(), done)));
+  }
+
+  /** The same for a range within one partition. */
+  protected async readPage(command: RangeReadCommand): Promise<Outcome> {
+    return outcomeOf(await promised<DispatchResult>((done) => this.#read(command, done)));
+  }
+
+  #read(command: RangeReadCommand, done: (result: DispatchResult) => void): void {
+    this.#deps.dispatcher.read(command, command.token, this.#context(), done);
+  }
+
+  #context() {
+    const { clock, random } = this.#deps;
+    return {
+      trace: this.#definition.name, deadline: clock.now() + deadlineMs, requestToken: newIdentity(random).token,
+      firstAttempt: 0,
+    };
+  }
+}
+
+/** Whether this is the first call with this number, whichever router makes it: `name` is what is to be done once. */
+export async function isFirst(table: Pick<SystemTable, "put">, name: string, number: number): Promise<boolean> {
+  return hasHeld(table.put(name, name, { number: { N: String(number) } }, {
+    ConditionExpression: "attribute_not_exists(#number) OR #number < :number",
+    ExpressionAttributeNames: { "#number": "number" },
+    ExpressionAttributeValues: { ":number": { N: String(number) } },
+  }));
+}

@@ -1,0 +1,307 @@
+// One client's connection, over which it sends HTTP/1.1 requests. It gathers each request whole, hands it on as an
+// exchange, and sends the answers in the order of the requests, whatever order they are ready in.
+//
+// A client has no more requests under way than `pipelinedMax`, and nothing more is read from one that does not read its
+// answers. One that ends its side of the connection is gone, as for node:http: what is under way is not answered.
+// Time-outs are looked at for all connections together (`check`), which costs a request nothing.
+import type { Socket } from "node:net";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { STATUS_CODES } from "@azimuth/foundation/real-http.ts";
+import { DirectWriter, readDirectly } from "@azimuth/foundation/real-sockets.ts";
+import type { HttpLimits } from "./http-limits.ts";
+import { Exchange, type Answer, type Exchanged, type Line } from "./exchange.ts";
+import { beginsHttp2, Http2Connection } from "./http2-connection.ts";
+import type { Malformed, RequestHead } from "./request-head.ts";
+import { RequestParser, type RequestEvents } from "./request-parser.ts";
+
+/** The server to which the connections belong. */
+export interface ConnectionOwner {
+  readonly limits: HttpLimits;
+  readonly log: Logger;
+  /** Milliseconds that this process has run, as of the last look at the time-outs. */
+  readonly now: number;
+  /** Connections are to end with their next answer. */
+  readonly isDraining: boolean;
+  /** The last header lines of each answer, with the empty line: of one after which more follow, and of the last. */
+  readonly lastLines: { readonly keeping: string; readonly closing: string };
+  requestsUnderWay: number;
+  /** The exchange has its whole request. */
+  receive(exchange: Exchanged): void;
+  /** Its body is longer than allowed, or will be. */
+  refuseSize(exchange: Exchanged): void;
+  closed(connection: Connection): void;
+  /** Takes over a socket whose client begins TLS; absent without a certificate. */
+  readonly secure?: ((socket: Socket) => void) | undefined;
+}
+
+const withoutBody = { fields: "Content-Length: 0\r\n", body: "", bodyBytes: 0 } as const;
+const ignore = (): void => {};
+const wantsContinue = /(?:^|\W)100-continue(?:$|\W)/i;
+/** An answer of this length counts as under way until the network has taken it. */
+const longBytesMin = 16 << 10;
+
+/** The first byte of every TLS connection, and of no HTTP request. */
+const tlsHandshake = 0x16;
+
+export class Connection implements Line, RequestEvents {
+  readonly #socket: Socket;
+  readonly #writer: DirectWriter;
+  readonly #owner: ConnectionOwner;
+  readonly #parser: RequestParser;
+  readonly remote: string;
+  readonly isEncrypted: boolean;
+  /** Those without an answer, and those whose answer waits for others. */
+  readonly #exchanges: Exchange[] = [];
+  /** The one whose request is arriving. */
+  #arriving: Exchange | undefined;
+  #underWay = 0;
+  #hasServed = false;
+  /** Of a client that does not speak HTTP/1.1. */
+  #other: Http2Connection | undefined;
+  #isClosing = false;
+  /** When something last came or went. */
+  #movedAt: number;
+  /** When the request began that is arriving now, or the connection. */
+  #requestAt: number;
+
+  constructor(socket: Socket, owner: ConnectionOwner) {
+    this.#socket = socket;
+    this.#writer = new DirectWriter(socket);
+    this.#owner = owner;
+    this.#parser = new RequestParser(this, owner.limits.headerBytesMax);
+    this.remote = socket.remoteAddress ?? "";
+    this.isEncrypted = "encrypted" in socket;
+    this.#movedAt = this.#requestAt = owner.now;
+    socket.on("data", (piece: Buffer) => this.#take(piece));
+    socket.on("end", () => this.#left());
+    socket.on("error", () => socket.destroy());
+    socket.on("close", () => this.#closed());
+    socket.on("drain", () => socket.resume());
+    socket.on("timeout", () => this.#stalled());
+  }
+
+  /** Neither a request nor an answer is on its way. */
+  get isIdle(): boolean {
+    if (this.#other !== undefined) return this.#other.isIdle;
+    return this.#underWay === 0 && !this.#parser.isWithin && this.#socket.writableLength === 0;
+  }
+
+  get isGone(): boolean {
+    return this.#socket.destroyed || this.#socket.writableEnded;
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+
+  /** Ends the connection as soon as what is under way has its response. */
+  drain(): void {
+    if (this.#other !== undefined) this.#other.close();
+    else if (this.isIdle) this.destroy();
+  }
+
+  /** Ends the connection if it has taken too long. `now` is up to one look later than what it is compared with. */
+  check(now: number): void {
+    if (this.#other !== undefined) return this.#other.check(now);
+    const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs, timeoutCheckMs } = this.#owner.limits;
+    const quietMs = now - this.#movedAt - timeoutCheckMs;
+    const requestMs = now - this.#requestAt - timeoutCheckMs;
+    if (this.#isClosing) {
+      if (quietMs >= lingerMs && this.#socket.writableLength === 0) this.destroy();
+    } else if (this.#arriving !== undefined) {
+      if (requestMs >= requestTimeoutMs || quietMs >= stalledMs) this.destroy();
+    } else if (this.#parser.isWithin || !this.#hasServed) {
+      if (quietMs >= stalledMs) this.destroy();
+      else if (requestMs >= headersTimeoutMs) this.#refuse(408, "a head that does not end");
+    } else if (quietMs >= (this.isIdle ? keepAliveMs : stalledMs) && this.#socket.writableLength === 0) {
+      this.destroy();
+    }
+  }
+
+  #take(piece: Buffer): void {
+    try {
+      this.#read(piece);
+    } catch (error) {
+      this.#owner.log.unexpected("connection", error, { remote: this.remote });
+      this.destroy();
+    }
+  }
+
+  #read(piece: Buffer): void {
+    if (!this.#hasServed && !this.#parser.isWithin && !this.#isClosing) {
+      if (piece[0] === tlsHandshake && !this.isEncrypted && this.#owner.secure) return this.#leaveToTls(piece);
+      // Over TLS node:http2 takes only clients that have asked for it in the handshake.
+      const mayBeHttp2 = !("alpnProtocol" in this.#socket) || this.#socket.alpnProtocol === "h2";
+      if (mayBeHttp2 && beginsHttp2(piece)) return this.#leaveToHttp2(piece);
+    }
+    const { now } = this.#owner;
+    if (!this.#isClosing) this.#movedAt = now;
+    if (!this.#parser.isWithin) this.#requestAt = now;
+    this.#parser.write(piece);
+  }
+
+  #leaveToTls(piece: Buffer): void {
+    this.#owner.closed(this);
+    this.#owner.secure?.(this.#release(piece));
+  }
+
+  #leaveToHttp2(piece: Buffer): void {
+    this.#other = new Http2Connection(this.#release(piece), this.#owner);
+  }
+
+  /** Stops reading, and puts back what was read. */
+  #release(piece: Buffer): Socket {
+    const socket = this.#socket;
+    for (const event of ["data", "end", "error", "drain", "timeout"]) socket.removeAllListeners(event);
+    socket.pause();
+    socket.unshift(piece);
+    return socket;
+  }
+
+  head(head: RequestHead): void {
+    const { limits, log } = this.#owner;
+    if (this.#underWay >= limits.pipelinedMax) {
+      log.warn("too many requests on one connection", { remote: this.remote });
+      this.#parser.stop();
+      this.destroy();
+      return;
+    }
+    // Only now is it certain that the socket goes neither to TLS nor to HTTP/2.
+    if (!this.#hasServed) readDirectly(this.#socket, (piece) => this.#take(Buffer.from(piece)));
+    this.#hasServed = true;
+    this.#underWay++;
+    this.#owner.requestsUnderWay++;
+    const exchange = new Exchange(this, head);
+    this.#exchanges.push(exchange);
+    this.#arriving = exchange;
+    const expected = head.headers["expect"];
+    if (expected !== undefined && head.isCurrent) this.#expect(exchange, expected);
+  }
+
+  /** The client waits with its body until it is told to go on. */
+  #expect(exchange: Exchange, expected: string): void {
+    if (!wantsContinue.test(expected)) {
+      this.#stopReading();
+      exchange.answer({ ...withoutBody, status: 417, reason: "Expectation Failed", isLast: true });
+    } else if ((exchange.head.bodyBytes ?? 0) > this.#owner.limits.bodyBytesMax) {
+      this.#stopReading();
+      this.#owner.refuseSize(exchange);
+    } else {
+      exchange.waitsToGoOn = true;
+      this.#letGoOn();
+    }
+  }
+
+  #letGoOn(): void {
+    const [first] = this.#exchanges;
+    if (first?.waitsToGoOn !== true) return;
+    first.waitsToGoOn = false;
+    this.#socket.write("HTTP/1.1 100 Continue\r\n\r\n", "latin1");
+  }
+
+  body(bytes: Buffer): void {
+    const exchange = this.#arriving as Exchange;
+    const { bodyBytesMax, discardedBytesMax } = this.#owner.limits;
+    exchange.take(bytes, bodyBytesMax);
+    if (exchange.bodyBytes <= discardedBytesMax) return;
+    this.#stopReading();
+    this.#owner.refuseSize(exchange);
+  }
+
+  end(): void {
+    const exchange = this.#arriving as Exchange;
+    this.#arriving = undefined;
+    // The next one may have begun in the same piece.
+    this.#requestAt = this.#owner.now;
+    exchange.waitsToGoOn = false;
+    const isTooLong = exchange.bodyBytes > this.#owner.limits.bodyBytesMax;
+    if (isTooLong || !exchange.head.keepsAlive) this.#parser.stop();
+    if (isTooLong) this.#owner.refuseSize(exchange);
+    else this.#owner.receive(exchange);
+  }
+
+  malformed({ status, reason }: Malformed): void {
+    this.#refuse(status, reason);
+  }
+
+  #stopReading(): void {
+    this.#parser.stop();
+    this.#arriving = undefined;
+  }
+
+  /** What arrives is no request, or never one. With others under way its answer could be taken for one of theirs. */
+  #refuse(status: number, reason: string): void {
+    this.#owner.log.debug("closing a connection", { remote: this.remote, reason });
+    this.#parser.stop();
+    if (this.#underWay > 0 || this.isGone) return this.destroy();
+    this.#isClosing = true;
+    const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
+    this.#socket.end(head, "latin1");
+  }
+
+  /** Sends what is ready and has nothing before it that is not. */
+  answered(): void {
+    for (let first = this.#exchanges[0]; first?.ready !== undefined; first = this.#exchanges[0]) {
+      this.#exchanges.shift();
+      const isLast = !first.head.keepsAlive || first.ready.isLast === true || this.#owner.isDraining;
+      this.#send(first.head.method === "HEAD" ? { ...first.ready, body: "", bodyBytes: 0 } : first.ready, isLast);
+      if (isLast) return this.#close();
+    }
+    this.#letGoOn();
+  }
+
+  #send({ status, reason, fields, body, bodyBytes }: Answer, isLast: boolean): void {
+    const socket = this.#socket;
+    const { lastLines, limits, now } = this.#owner;
+    const head = `HTTP/1.1 ${status} ${reason}\r\n${fields}${isLast ? lastLines.closing : lastLines.keeping}`;
+    const isShort = bodyBytes < longBytesMin && socket.writableLength === 0;
+    const bytes = bodyBytes === body.length ? body : Buffer.from(body);
+    const isTaken = this.#writer.write(head, bytes, isShort ? ignore : this.#sent);
+    this.#movedAt = now;
+    if (isShort || isTaken) this.#ended(1);
+    if (isTaken) return;
+    if (socket.writableLength > 0) socket.setTimeout(limits.stalledMs);
+    if (socket.writableNeedDrain) socket.pause();
+  }
+
+  readonly #sent = (): void => {
+    this.#movedAt = this.#owner.now;
+    this.#ended(1);
+  };
+
+  #ended(count: number): void {
+    this.#underWay -= count;
+    this.#owner.requestsUnderWay -= count;
+  }
+
+  /** No more answers: those behind it are of requests that came after the last one. */
+  #close(): void {
+    this.#parser.stop();
+    this.#isClosing = true;
+    this.#socket.end();
+    this.#socket.resume();
+  }
+
+  /** The client has ended its side. */
+  #left(): void {
+    if (this.#isClosing) return;
+    if (this.#parser.isWithin && this.#underWay === 0) return this.#refuse(400, "a request that breaks off");
+    this.#parser.stop();
+    if (this.#arriving !== undefined) return this.destroy();
+    this.#isClosing = true;
+    this.#socket.end();
+  }
+
+  /** Nothing of an answer has moved. */
+  #stalled(): void {
+    if (this.#socket.writableLength > 0) this.destroy();
+    else this.#socket.setTimeout(0);
+  }
+
+  #closed(): void {
+    this.#parser.stop();
+    this.#ended(this.#underWay);
+    this.#exchanges.length = 0;
+    this.#owner.closed(this);
+  }
+}

@@ -1,0 +1,168 @@
+// A connection whose client speaks HTTP/2 from the first byte on, as the SDK for JavaScript does with Kinesis.
+// node:http2 takes the connection over; requests and answers are the same as over HTTP/1.1.
+import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
+import type { Socket } from "node:net";
+import type { HttpLimits } from "./http-limits.ts";
+import type { Answer, Exchanged } from "./exchange.ts";
+
+/** The part of a server that it needs; see ConnectionOwner. */
+export interface Http2Owner {
+  readonly limits: HttpLimits;
+  readonly now: number;
+  requestsUnderWay: number;
+  receive(exchange: Exchanged): void;
+  refuseSize(exchange: Exchanged): void;
+}
+
+const preface = Buffer.from("PRI * HTTP/2.0\r\n");
+/** A BatchGetItem of 16 MB, with room for its JSON. */
+const responseMegabytesMax = 32;
+const headTooLong = { status: 431, fields: "", body: "" };
+
+/** `piece`: the first that has come over a connection. */
+export function beginsHttp2(piece: Buffer): boolean {
+  return preface.compare(piece, 0, Math.min(piece.length, preface.length)) === 0;
+}
+
+export class Http2Connection {
+  readonly #owner: Http2Owner;
+  readonly #socket: Socket;
+  readonly #session: ServerHttp2Session;
+  /** Those whose request is arriving, and since when. */
+  readonly #arriving = new Map<Http2Exchange, number>();
+  #underWay = 0;
+  #hasServed = false;
+  #movedAt: number;
+  /** When GOAWAY was sent. */
+  #closingAt: number | undefined;
+
+  /** Nothing else may read from the socket any more. */
+  constructor(socket: Socket, owner: Http2Owner) {
+    this.#owner = owner;
+    this.#socket = socket;
+    this.#movedAt = owner.now;
+    const { pipelinedMax: maxConcurrentStreams, headerBytesMax: maxHeaderListSize } = owner.limits;
+    const server = createServer({
+      settings: { maxConcurrentStreams, maxHeaderListSize, enablePush: false },
+      // Node resets new streams while responses beyond this wait. The limit of streams bounds them, as over HTTP/1.1.
+      maxSessionMemory: maxConcurrentStreams * responseMegabytesMax,
+    });
+    let begun: ServerHttp2Session | undefined;
+    server.once("session", (session) => (begun = session));
+    server.emit("connection", socket);
+    this.#session = begun as unknown as ServerHttp2Session;
+    this.#session.on("error", () => socket.destroy());
+    // A client that ends its side is gone, as over HTTP/1.1; the session would keep the connection.
+    socket.on("end", () => socket.destroy());
+    this.#session.on("stream", (stream, headers) => this.#take(stream, headers));
+  }
+
+  get isIdle(): boolean {
+    return this.#underWay === 0;
+  }
+
+  /** Ends the connection if it has taken too long. */
+  check(now: number): void {
+    const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs } = this.#owner.limits;
+    const isLate = [...this.#arriving.values()].some((since) => now - since >= requestTimeoutMs);
+    const quietMs = now - this.#movedAt;
+    const idleMs = this.#hasServed ? keepAliveMs : headersTimeoutMs;
+    if (isLate || (!this.isIdle && quietMs >= stalledMs)) this.#socket.destroy();
+    else if (this.isIdle && now - (this.#closingAt ?? Infinity) >= lingerMs) this.#socket.destroy();
+    else if (this.isIdle && quietMs >= idleMs) this.close();
+  }
+
+  /** Sends GOAWAY, by which a client knows that a request it has just sent was not processed and may be repeated. */
+  close(): void {
+    this.#closingAt ??= this.#owner.now;
+    this.#session.close();
+  }
+
+  #take(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+    const owner = this.#owner;
+    const exchange = new Http2Exchange(stream, headers, this.#socket);
+    this.#underWay++;
+    this.#hasServed = true;
+    owner.requestsUnderWay++;
+    this.#arriving.set(exchange, owner.now);
+    this.#movedAt = owner.now;
+    stream.on("error", () => {});
+    // The limit in the settings holds only once the client has confirmed them, which is after its first requests.
+    if (bytesOf(headers) > owner.limits.headerBytesMax && !exchange.isGone) exchange.answer(headTooLong);
+    stream.on("data", (piece: Buffer) => {
+      this.#movedAt = owner.now;
+      if (exchange.take(piece, owner.limits.bodyBytesMax) || exchange.isAnswered) return;
+      this.#arriving.delete(exchange);
+      owner.refuseSize(exchange);
+    });
+    stream.on("end", () => {
+      this.#arriving.delete(exchange);
+      if (!exchange.isAnswered) owner.receive(exchange);
+    });
+    stream.on("close", () => {
+      this.#arriving.delete(exchange);
+      this.#movedAt = owner.now;
+      this.#underWay--;
+      owner.requestsUnderWay--;
+    });
+  }
+}
+
+function bytesOf(headers: IncomingHttpHeaders): number {
+  return Object.entries(headers).reduce((sum, [name, value]) => sum + name.length + String(value).length, 0);
+}
+
+class Http2Exchange implements Exchanged {
+  readonly #stream: ServerHttp2Stream;
+  readonly head: Exchanged["head"];
+  readonly remote: string;
+  readonly isEncrypted: boolean;
+  #pieces: Buffer[] = [];
+  #bytes = 0;
+  isAnswered = false;
+
+  constructor(stream: ServerHttp2Stream, received: IncomingHttpHeaders, socket: Socket) {
+    this.#stream = stream;
+    this.remote = socket.remoteAddress ?? "";
+    this.isEncrypted = "encrypted" in socket;
+    const { ":method": method = "", ":path": url = "/", ":authority": authority } = received;
+    const headers: Record<string, string> = Object.create(null);
+    // Signatures name it one way or the other.
+    if (authority !== undefined) headers["host"] = headers[":authority"] = String(authority);
+    for (const [name, value] of Object.entries(received)) {
+      if (!name.startsWith(":") && value !== undefined) headers[name] = String(value);
+    }
+    this.head = { method: String(method), url: String(url), headers, repeated: undefined };
+  }
+
+  get isGone(): boolean {
+    return this.#stream.destroyed || this.#stream.closed;
+  }
+
+  /** False when the body is longer than this; nothing of it is kept then. */
+  take(piece: Buffer, bytesMax: number): boolean {
+    this.#bytes += piece.length;
+    if (this.#bytes <= bytesMax) this.#pieces.push(piece);
+    else this.#pieces = [];
+    return this.#bytes <= bytesMax;
+  }
+
+  body(): Buffer {
+    return Buffer.concat(this.#pieces);
+  }
+
+  answer({ status, fields, body }: Pick<Answer, "status" | "fields" | "body">): void {
+    this.isAnswered = true;
+    const headers: Record<string, string | number> = { ":status": status };
+    for (const line of fields.split("\r\n")) {
+      const colon = line.indexOf(": ");
+      if (colon > 0) headers[line.slice(0, colon).toLowerCase()] = line.slice(colon + 2);
+    }
+    this.#stream.respond(headers);
+    this.#stream.end(this.head.method === "HEAD" ? "" : body);
+  }
+
+  breakOff(): void {
+    this.#stream.session?.destroy();
+  }
+}

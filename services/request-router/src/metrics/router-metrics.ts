@@ -1,0 +1,87 @@
+// The router's metrics, under CloudWatch's names where CloudWatch has them. Only names of real operations become
+// labels. Otherwise unsigned requests with invented names could fill the router's memory. Per table and minute,
+// metrics/request-meter.ts counts the same.
+import type { BoundCounter, BoundHistogram, Metrics } from "@azimuth/foundation/metrics.ts";
+import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { FailureMetric, OutcomeMeter } from "./request-meter.ts";
+import type { RequestState } from "../record/request-state.ts";
+
+/** What is counted by table. */
+type Passed = Pick<RequestState, "planned" | "plan" | "returned">;
+
+export interface RouterMetrics extends Pick<OutcomeMeter, "returnedRecords"> {
+  /** `operation` is as the client wrote it. */
+  succeeded(operation: string, milliseconds: number, passed?: Passed): void;
+  failed(operation: string, error: DynamoDbException, passed?: Passed): void;
+}
+
+const throttlingTypes = new Set([
+  "ProvisionedThroughputExceededException",
+  "ThrottlingException",
+  "RequestLimitExceeded",
+]);
+
+/** The label of everything that is no operation. */
+const unknownOperation = "Unknown";
+const labelNames = ["Operation"];
+
+export function createRouterMetrics(
+  metrics: Metrics, operations: Iterable<string>, meter?: OutcomeMeter,
+): RouterMetrics {
+  const known = new Set(operations);
+  const labelOf = (operation: string): string => (known.has(operation) ? operation : unknownOperation);
+  const counter = (name: string, help: string): ((operation: string) => BoundCounter) => {
+    const { labels } = metrics.counter(name, help, labelNames);
+    return boundOnce((operation) => labels({ Operation: operation }));
+  };
+  const histogram = metrics.histogram("SuccessfulRequestLatency", "Seconds that successful requests took", labelNames);
+  const latency = boundOnce((operation): BoundHistogram => histogram.labels({ Operation: operation }));
+  const failures: Readonly<Partial<Record<FailureMetric, (operation: string) => BoundCounter>>> = {
+    UserErrors: counter("UserErrors", "Requests answered with HTTP 400"),
+    SystemErrors: counter("SystemErrors", "Requests answered with HTTP 500"),
+    ThrottledRequests: counter("ThrottledRequests", "Requests that were throttled"),
+    ConditionalCheckFailedRequests: counter("ConditionalCheckFailedRequests", "Writes whose condition was false"),
+  };
+  return {
+    returnedRecords: (stream, records) => meter?.returnedRecords(stream, records),
+    succeeded(operation, milliseconds, passed) {
+      const label = labelOf(operation);
+      latency(label).observe(milliseconds / 1000);
+      if (passed !== undefined) meter?.succeeded(label, passed.planned, milliseconds, passed.returned);
+    },
+    failed(operation, error, passed) {
+      const label = labelOf(operation);
+      const metric = failureOf(error);
+      failures[metric]?.(label).increment();
+      if (passed === undefined) return;
+      meter?.failed(metric, label, passed.planned);
+      for (const table of conflictsIn(error, passed)) meter?.failed("TransactionConflict", label, [table]);
+    },
+  };
+}
+
+function failureOf({ type, status }: DynamoDbException): FailureMetric {
+  if (type === "ConditionalCheckFailedException") return "ConditionalCheckFailedRequests";
+  if (throttlingTypes.has(type)) return "ThrottledRequests";
+  return status >= 500 ? "SystemErrors" : "UserErrors";
+}
+
+/** The table of each item that a transaction held, or for which another one was cancelled. */
+function conflictsIn({ type, members }: DynamoDbException, { planned, plan }: Passed): readonly TableDefinition[] {
+  if (type === "TransactionConflictException") return planned;
+  const reasons = members["CancellationReasons"] as readonly { readonly Code?: string }[] | undefined;
+  if (reasons === undefined || (plan?.kind !== "transact-write" && plan?.kind !== "transact-get")) return [];
+  return reasons.flatMap(({ Code }, place) =>
+    Code === "TransactionConflict" ? planned.filter(({ tableId }) => tableId === plan.parts[place]?.tableId) : []);
+}
+
+/** Binding a metric to its labels costs more than counting. */
+function boundOnce<Bound>(bind: (operation: string) => Bound): (operation: string) => Bound {
+  const boundByOperation = new Map<string, Bound>();
+  return (operation) => {
+    let bound = boundByOperation.get(operation);
+    if (bound === undefined) boundByOperation.set(operation, (bound = bind(operation)));
+    return bound;
+  };
+}

@@ -1,0 +1,28 @@
+// Builds the x-azimuth-replica response header, which names the replicas that served a request.
+import type { AnsweringReplica } from "@azimuth/cluster/delivery/dispatch.ts";
+
+/** A scan may visit more partitions than clients take as a header. */
+const replicasNamedMax = 16;
+
+/** For people who look inside: the replicas that answered, in order, each once. Undefined when none did. */
+export function nameReplicas(answeredBy: readonly AnsweringReplica[]): string | undefined {
+  const [first] = answeredBy;
+  if (first === undefined) return undefined;
+  if (answeredBy.length === 1) return nameReplica(first);
+  const names = [...new Set(answeredBy.map(nameReplica))];
+  if (names.length > replicasNamedMax) names.splice(replicasNamedMax, Infinity, "...");
+  return names.join(", ");
+}
+
+/** The record and the headers compare these names, which costs nothing if it is the very same text. */
+let lastNamed: (AnsweringReplica & { readonly name: string }) | undefined;
+
+function nameReplica({ node, partition, replica, leads }: AnsweringReplica): string {
+  const last = lastNamed;
+  if (last?.node === node && last.partition === partition && last.replica === replica && last.leads === leads) {
+    return last.name;
+  }
+  const name = `${node}; partition=${partition}; replica=${replica}; role=${leads ? "leader" : "follower"}`;
+  lastNamed = { node, partition, replica, leads, name };
+  return name;
+}

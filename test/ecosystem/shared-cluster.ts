@@ -10,7 +10,7 @@ let cluster: TestCluster | undefined;
 let client: DynamoDBClient | undefined;
 
 before(async () => {
-  cluster = await startTestCluster({ reads: "kind" });
+  cluster = await startTestCluster({ reads: "latest" });
   const { url, accessKeyId, secretAccessKey } = cluster.endpoint;
   client = new DynamoDBClient({ endpoint: url, region: "us-east-1", credentials: { accessKeyId, secretAccessKey } });
 });

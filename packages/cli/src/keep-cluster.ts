@@ -98,7 +98,7 @@ async function judge(): Promise<unknown> {
 }
 
 async function start({ directory: given, ...wishes }: Readonly<Record<string, unknown>>): Promise<unknown> {
-  const parsed = parseCommandLine(["start", ...Object.entries({ reads: "kind", ...wishes }).flatMap(flagOf)]);
+  const parsed = parseCommandLine(["start", ...Object.entries({ reads: "latest", ...wishes }).flatMap(flagOf)]);
   if (parsed.kind === "mistake") throw new Error(parsed.message);
   assert(parsed.kind === "start-cluster", `"start" was read as ${parsed.kind}`);
   const isTemporary = given === undefined;

@@ -37,7 +37,7 @@ export interface StartClusterOptions {
    * How old eventually consistent reads may be. "kind", the default, shows every write that was answered, also in
    * indexes; "real" shows what one replica has applied, "worst" the state of up to a second ago.
    */
-  readonly reads?: "kind" | "real" | "worst";
+  readonly reads?: "latest" | "kind" | "real" | "worst";
   /** From which the ages of reads are drawn in the manner "worst"; 1 by default. */
   readonly readsSeed?: number;
   /** True: carries out a call once, however often the SDK repeats it. The service, and the default, may do it again. */

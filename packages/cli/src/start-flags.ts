@@ -84,8 +84,8 @@ export function readStartRequest(values: StartValues): StartRequest {
   if (logLevel !== undefined && !logLevels.includes(logLevel)) {
     throw new RangeError(`--log-level is one of ${logLevels.join(", ")}, not ${logLevel}`);
   }
-  const reads = values.reads === undefined ? undefined : readModes.find((readMode) => readMode === values.reads);
-  if (reads !== values.reads) {
+  const reads = readModes.find((readMode) => readMode === (values.reads === "kind" ? "latest" : values.reads));
+  if (reads === undefined && values.reads !== undefined) {
     throw new RangeError(`--reads is one of ${readModes.join(", ")}, not ${values.reads}`);
   }
   const capacity = values.capacity === undefined ? undefined : enforcements.find((each) => each === values.capacity);

@@ -44,7 +44,7 @@ async function countOld(reads: ReadMode): Promise<{ readonly items: number; read
 }
 
 test("kind reads show a client all that it has written, indexes included", async () => {
-  const { items, entries, cluster } = await countOld("kind");
+  const { items, entries, cluster } = await countOld("latest");
   assert.deepEqual([items, entries], [0, 0]);
   cluster.world.crashNode("node-1");
   cluster.world.crashNode("node-2");

@@ -120,7 +120,7 @@ export function parseRouterArguments(
       authentication: !flags["no-auth"],
       noTableWait: flags["no-table-wait"],
       recognisesRetries: flags["recognise-retries"],
-      reads: oneOf("reads", flags.reads, readModes) as ReadMode,
+      reads: oneOf("reads", flags.reads.replace(/^kind$/, "latest"), readModes) as ReadMode,
       readsSeed: maybeNumber("reads-seed", flags["reads-seed"], 0, Number.MAX_SAFE_INTEGER),
       record: oneOf("record", flags.record, ["outline", "off"] satisfies readonly RecordDetail[]) as RecordDetail,
       capacity: oneOf("capacity", flags.capacity, enforcements) as Enforcement,

@@ -65,7 +65,7 @@ export function createEventualReads(deps: ReadModeDeps, { readMode, seed }: Read
         return dispatcher.read(command, token, context, done);
       case "worst":
         return dispatcher.read({ ...command, ageMs: ages.integer(readAgeMsMax + 1) }, token, context, done);
-      case "kind":
+      case "latest":
         return readKindly(deps, command, token, context, done);
     }
   };

@@ -37,7 +37,7 @@ function start(readMode: ReadMode, seed = 1) {
 }
 
 test("while reads are to be stale, they ask for the state of a second ago, and strong ones do not", () => {
-  for (const readMode of ["kind", "real", "worst"] as const) {
+  for (const readMode of ["latest", "real", "worst"] as const) {
     const { read, faults } = start(readMode);
     faults.set([{ id: "s", fault: { kind: "stale-reads" }, restMs: null }]);
     assert.deepEqual([read(), read(true)], [1000, undefined], readMode);

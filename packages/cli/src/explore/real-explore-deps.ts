@@ -17,7 +17,7 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     clock: createRealClock(),
     startProgram: startRealProgram,
     startProxy: startRealProxy,
-    startCluster: () => startCluster({ auth: false, record: false, reads: "kind", ttlSweepMs: dayMs, region })
+    startCluster: () => startCluster({ auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region })
       .catch((error: Error) => {
         throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
       }),

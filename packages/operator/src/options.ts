@@ -1,0 +1,194 @@
+// The table of start options. Each option is declared here once. The flags and the help of `azimuth start`, the option
+// reference, the options of `startCluster`, the command lines of storage nodes and routers, and the comparison with a
+// running cluster are all derived from it. options/declaration.ts explains the fields.
+//
+// To add an option, add a row here and a documented field to StartClusterOptions (packages/cli/src/start-cluster.ts).
+// The value then arrives, under the same name, in the configuration of each process that the row lists.
+import { foldersIn, isS3Endpoint, wrongEndpoint } from "@azimuth/archive/bucket-flags.ts";
+import { enforcements } from "@azimuth/capacity/enforcement.ts";
+import { partitionUnitsIn } from "@azimuth/capacity/partition-units.ts";
+import { functionSecondsMax, targetsIn } from "@azimuth/consumers/functions/function-flags.ts";
+import { FlagError, timerMsMax } from "@azimuth/foundation/flags.ts";
+import { rowOf, type OptionDeclaration, type OptionRow, type ValueOf } from "./options/declaration.ts";
+import { readModes } from "./read-mode.ts";
+import { vpcEndpointsIn } from "./vpc-endpoints.ts";
+
+const nodes = ["storage-node"] as const;
+const routers = ["request-router"] as const;
+const both = ["storage-node", "request-router"] as const;
+const dayMs = 86_400_000;
+
+const declarations = {
+  port: {
+    type: "integer", placeholder: "PORT", min: 1, max: 65_535, default: 8000, group: "common", remembered: true,
+    help: "Port of the DynamoDB endpoint",
+  },
+  consolePort: {
+    type: "integer", placeholder: "PORT", min: 1, max: 65_535, default: 8080, group: "common", remembered: true,
+    help: "Port of the web console",
+  },
+  nodesPerZone: {
+    type: "integer", placeholder: "COUNT", min: 1, max: 8, default: 1, group: "common", remembered: true,
+    help: "Number of storage nodes in each of the three zones",
+  },
+  routers: {
+    type: "integer", placeholder: "COUNT", min: 1, max: 8, default: 1, group: "common", remembered: true,
+    help: "Number of request routers, each with its own endpoint",
+  },
+  region: {
+    type: "string", placeholder: "REGION", default: "us-east-1", group: "common", processes: routers, remembered: true,
+    help: "AWS region in ARNs",
+  },
+  auth: {
+    type: "boolean", default: true, group: "common", processes: routers,
+    help: "Accept every request without checking its signature",
+  },
+  reads: {
+    type: "choice", placeholder: "MODE", choices: readModes, choiceAliases: { kind: "latest" }, default: "real",
+    group: "common", processes: routers,
+    help: "Staleness of eventually consistent reads: none (latest), replication lag (real) or up to a second (worst)",
+  },
+  capacity: {
+    type: "choice", placeholder: "MODE", choices: enforcements, default: "count", group: "common", processes: both,
+    help: "Only meter consumed capacity (count), or also throttle requests that exceed a limit (enforce)",
+  },
+
+  shared: {
+    type: "boolean", default: false,
+    help: "Listen for other machines on the endpoint and on the console, which then requires a login",
+  },
+  strictTls: {
+    type: "boolean", default: false, remembered: true,
+    help: "Require a client certificate on all ports but the endpoint and the console, and a login on the console",
+  },
+  strictSignatures: {
+    type: "boolean", default: false, processes: routers, remembered: true,
+    help: "Reject replayed requests and signatures for another address or region; " +
+      "slows identical requests from boto3 and the AWS CLI",
+  },
+  vpcEndpoints: {
+    type: "map", flag: "vpc-endpoint", placeholder: "vpce-ID=PORT", parse: vpcEndpointsIn, processes: routers,
+    help: "Additional port of the first router, which policies identify by aws:SourceVpce",
+  },
+  accountId: {
+    type: "string", placeholder: "ID", default: "000000000000", processes: both, remembered: true,
+    help: "Twelve-digit AWS account ID in the ARNs of a new cluster",
+  },
+  keyFile: {
+    type: "string", placeholder: "FILE", remembered: true,
+    help: "Encrypt a new cluster with the key in this file, which is created if it is missing",
+  },
+
+  tableWait: {
+    type: "boolean", default: true, processes: routers,
+    help: "Report a new table as CREATING, as DynamoDB does, instead of waiting briefly until it is ACTIVE",
+  },
+  record: {
+    type: "boolean", default: true, processes: routers,
+    help: "Do not record requests for the console and for verdicts",
+  },
+  readsSeed: {
+    type: "integer", placeholder: "SEED", min: 0, max: Number.MAX_SAFE_INTEGER, default: 1, processes: routers,
+    help: "Random seed for the staleness of reads with --reads worst",
+  },
+  deduplicateRetries: {
+    type: "boolean", aliases: ["recognise-retries"], default: false, processes: routers,
+    help: "Execute a request only once however often an SDK retries it, unlike DynamoDB",
+  },
+  timeLimitMs: {
+    type: "integer", placeholder: "MS", min: 100, max: 600_000, default: 5000, processes: routers,
+    help: "Timeout of a request in the router, including its internal retries",
+  },
+
+  partitionsPerTable: {
+    type: "integer", placeholder: "COUNT", min: 1, max: 1024, processes: nodes,
+    defaultText: "1, or as many as its capacity needs with --capacity enforce",
+    help: "Initial number of partitions of a new table",
+  },
+  partitionMb: {
+    type: "integer", placeholder: "MB", min: 0, max: 10_240, processMax: 2 ** 30, default: 10_240, processes: nodes,
+    help: "Size above which a partition is split; 0 disables splitting by size",
+  },
+  partitionUnits: {
+    type: "string", placeholder: "READ,WRITE", validate: partitionUnitsIn, default: "3000,1000", processes: nodes,
+    help: "Read and write capacity units that one partition serves per second",
+  },
+  heatSeconds: {
+    type: "integer", placeholder: "SECONDS", min: 1, max: 86_400, processMax: Math.floor(timerMsMax / 1000),
+    default: 60, processes: nodes,
+    help: "Time for which a partition must be hot before it is split",
+  },
+  leaders: {
+    type: "choice", placeholder: "MODE", choices: ["colocate", "spread"], choiceAliases: { gather: "colocate" },
+    defaultText: "colocate, or spread with --capacity enforce or --partition-units", processes: nodes,
+    help: "Move busy partition leaders into one zone to save CPU (colocate), or balance them over all nodes (spread)",
+  },
+  ttlSweepMs: {
+    type: "integer", placeholder: "MS", min: 0, max: dayMs, processMax: timerMsMax, default: 60_000, processes: nodes,
+    help: "Interval between scans for expired items",
+  },
+  ttlUpdateIntervalMs: {
+    type: "integer", placeholder: "MS", min: 0, max: dayMs, processMax: timerMsMax, default: 0, processes: nodes,
+    help: "Minimum time between two changes of a table's TTL setting",
+  },
+
+  functions: {
+    type: "map", flag: "function", placeholder: "NAME=FILE_OR_URL", processes: routers,
+    parse: (entries: readonly string[]) => targetsIn("function", entries),
+    help: "Function that event source mappings can invoke",
+  },
+  destinations: {
+    type: "map", flag: "destination", placeholder: "NAME=FILE_OR_URL", processes: routers,
+    parse: (entries: readonly string[]) => targetsIn("destination", entries),
+    help: "On-failure destination for the records that a function could not process",
+  },
+  functionSeconds: {
+    type: "integer", placeholder: "SECONDS", min: 1, max: functionSecondsMax, default: 60, processes: routers,
+    help: "Timeout of a function invocation",
+  },
+
+  buckets: {
+    type: "map", flag: "bucket", placeholder: "NAME=DIR", parse: foldersIn, processes: both,
+    help: "Directory that serves as an S3 bucket for exports, imports and backups",
+  },
+  s3Endpoint: {
+    type: "string", placeholder: "URL", validate: validateS3Endpoint, processes: both,
+    help: "S3 endpoint for all buckets that are not directories",
+  },
+  archive: {
+    type: "string", placeholder: "BUCKET", defaultText: "a folder in the data directory", processes: both,
+    remembered: true,
+    help: "Bucket for backups and point-in-time recovery",
+  },
+
+  logLevel: {
+    type: "choice", placeholder: "LEVEL", choices: ["debug", "info", "warn", "error"], default: "info", processes: both,
+    help: "Minimum severity of log messages",
+  },
+} as const satisfies Record<string, OptionDeclaration>;
+
+export type OptionDeclarations = typeof declarations;
+export type OptionName = keyof OptionDeclarations;
+export type ClusterOption = OptionRow<OptionName>;
+
+/** Validated start options. An option that is omitted has its remembered value or its default. */
+export type ClusterOptions = { readonly [Name in OptionName]?: ValueOf<OptionDeclarations[Name]> | undefined };
+
+/** All start options, in the order of the help. */
+export const clusterOptions: readonly ClusterOption[] =
+  Object.entries(declarations).map(([name, declaration]) => rowOf(name as OptionName, declaration));
+
+type NameWithDefault = {
+  [Name in OptionName]: OptionDeclarations[Name] extends { readonly default: unknown } ? Name : never;
+}[OptionName];
+
+/** The values of the options that have a fixed default. */
+export type OptionDefaults = { readonly [Name in NameWithDefault]: ValueOf<OptionDeclarations[Name]> };
+
+export const optionDefaults = Object.fromEntries(
+  clusterOptions.filter((option) => option.default !== undefined).map((option) => [option.name, option.default]),
+) as OptionDefaults;
+
+function validateS3Endpoint(text: string): void {
+  if (!isS3Endpoint(text)) throw new FlagError(wrongEndpoint(text));
+}

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
 import { pathToFileURL } from "node:url";
 import type { BrowserContextOptions } from "playwright-core";
-import { faultShapes } from "@azimuth/faults/parse-fault.ts";
+import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { defaultSettings, loadNames, type Action } from "@azimuth/lab/run/experiment.ts";
 import { formatLink } from "@azimuth/lab/run/link.ts";
 import { createThings, put } from "@azimuth/lab/run/requests.ts";
@@ -163,10 +163,10 @@ test("a secret bug is guessed and convicted with a proof, on Node too", needsBro
 test("every fault begins as its form stands, and strikes the leader or all", needsBrowser, async (context) => {
   const visitor = await visit(context, formatLink({ settings: defaultSettings, actions: [], at: 0 }));
   await visitor.press("Break");
-  for (const [kind, { required }] of Object.entries(faultShapes).reverse()) {
+  for (const { name: kind, parameters } of catalogEntries.toReversed()) {
     await visitor.choose("Fault", kind);
-    assert.equal(await visitor.page.getByLabel("Where").inputValue(), "target" in required ? "leader of Things" : "", kind);
-    await visitor.press("Begin fault");
+    assert.equal(await visitor.page.getByLabel("Target").inputValue(), parameters["target"]?.required ? "leader of Things" : "", kind);
+    await visitor.press("Inject fault");
     assert.equal(await visitor.page.getByRole("alert").innerText(), "", kind);
   }
 });
@@ -194,13 +194,13 @@ test("mistakes get a sentence, and what a person types stays text", needsBrowser
   assert.match(await alert(), /The request is not JSON/);
   await visitor.press("Break");
   await visitor.choose("Fault", "loss");
-  await visitor.press("Begin fault");
-  assert.match(await visitor.read("Events"), /30 % of the packets are lost/);
-  await visitor.page.getByLabel("Percent").fill("200");
-  await visitor.press("Begin fault");
-  assert.match(await alert(), /"Percent" of "loss" is a number from 0 to 100/);
-  await visitor.page.getByLabel("For seconds").fill("soon");
-  await visitor.press("Begin fault");
-  assert.match(await alert(), /"For seconds" is a number/);
+  await visitor.press("Inject fault");
+  assert.match(await visitor.read("Events"), /10 % of the packets are lost/);
+  await visitor.page.getByLabel("Loss (%)").fill("200");
+  await visitor.press("Inject fault");
+  assert.match(await alert(), /"Loss \(%\)" of "loss" must be a number from 0 to 100/);
+  await visitor.page.getByLabel("Duration").fill("soon");
+  await visitor.press("Inject fault");
+  assert.match(await alert(), /The duration must be a number/);
   await visitor.picture("break");
 });

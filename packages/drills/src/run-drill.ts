@@ -5,7 +5,7 @@
 // something goes wrong.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { seedMax } from "@azimuth/faults/parse-fault.ts";
+import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText, type RunningProgram } from "@azimuth/operator/programs/program.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { Application, runSetup } from "./application.ts";

@@ -35,7 +35,7 @@ export function parseToldFaults(body: unknown): readonly ToldFault[] | string {
   if (!Array.isArray(faults)) return 'The body must be { "faults": [...] }.';
   for (const told of faults as readonly Partial<ToldFault>[]) {
     const parsed = parseFault(told?.fault);
-    if (parsed.kind === "mistake") return parsed.sentence;
+    if (parsed.kind === "invalid") return parsed.message;
     const { id, restMs, peers } = told;
     const isTimed = restMs === null || (typeof restMs === "number" && restMs <= 2 ** 31 - 1);
     if (typeof id !== "string" || !isTimed) return 'Each fault needs an "id" and "restMs", a number or null.';

@@ -1,100 +1,92 @@
-// Checks a fault that came as JSON, from a command, a page, a drill file or an agent, and says in one sentence what is
-// wrong with it. The table of fields below is also what the command line's flags are made of.
-import { disturbances, type FaultKind, type FaultSpec } from "./fault.ts";
-
-export type Field =
-  | { readonly type: "text" }
-  | { readonly type: "choice"; readonly choices: readonly string[] }
-  | { readonly type: "yes or no" }
-  | { readonly type: "number"; readonly least: number; readonly most: number; readonly isWhole?: true };
-
-export interface FaultShape {
-  readonly required: Readonly<Record<string, Field>>;
-  readonly optional: Readonly<Record<string, Field>>;
-}
-
-const text: Field = { type: "text" };
-/** As long as one timer can wait, nearly 25 days. */
-export const durationMsMax = 2 ** 31 - 1;
-const duration: Field = { type: "number", least: 0, most: durationMsMax };
-const percent: Field = { type: "number", least: 0, most: 100 };
-const count: Field = { type: "number", least: 1, most: 1_000_000_000, isWhole: true };
-export const seedMax = 2 ** 32 - 1;
-const seed: Field = { type: "number", least: 0, most: seedMax, isWhole: true };
-const process: FaultShape = { required: { target: text }, optional: {} };
-
-export const faultShapes: Readonly<Record<FaultKind, FaultShape>> = {
-  kill: process,
-  pause: process,
-  stop: process,
-  restart: process,
-  cut: { required: { target: text }, optional: { from: text, oneWay: { type: "yes or no" } } },
-  delay: { required: { target: text, ms: duration }, optional: { from: text, jitterMs: duration } },
-  loss: { required: { target: text, percent }, optional: { from: text } },
-  "slow-disk": { required: { target: text, ms: duration }, optional: {} },
-  "full-disk": process,
-  "failed-sync": process,
-  "clock-jump": {
-    required: { target: text, ms: { type: "number", least: -durationMsMax, most: durationMsMax } }, optional: {},
-  },
-  "clock-drift": { required: { target: text, percent: { type: "number", least: -99, most: 1_000 } }, optional: {} },
-  answers: {
-    required: { disturbance: { type: "choice", choices: disturbances } },
-    optional: {
-      target: text, percent, ms: duration, operation: text, table: text, keyPrefix: text,
-      nth: count, times: count, attempts: count, seed,
-    },
-  },
-  "stale-reads": { required: {}, optional: { target: text } },
-  "index-lag": { required: { ms: duration }, optional: { target: text } },
-};
+// Validates a fault against the catalog. The input comes from a command, a page, a drill file or another process, and
+// may use standard or legacy names. The result always uses the legacy names (see fault-definition.ts).
+import { catalogEntries, durationMsMax, findCatalogEntry, seedMax } from "./catalog.ts";
+import type { ParameterType } from "./fault-definition.ts";
+import type { FaultInput, FaultSpec } from "./fault.ts";
 
 export type ParsedFault =
-  | { readonly kind: "wish"; readonly wish: FaultSpec }
-  | { readonly kind: "mistake"; readonly sentence: string };
+  | { readonly kind: "valid"; readonly spec: FaultSpec }
+  | { readonly kind: "invalid"; readonly message: string };
+
+const duration: ParameterType = { type: "number", min: 0, max: durationMsMax };
 
 export function parseFault(value: unknown): ParsedFault {
-  const mistake = (sentence: string): ParsedFault => ({ kind: "mistake", sentence });
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return mistake("A fault is an object.");
-  const { kind, forMs, ...rest } = value as Record<string, unknown>;
-  if (typeof kind !== "string" || !Object.hasOwn(faultShapes, kind)) {
-    return mistake(`There is no fault "${String(kind)}". There are: ${Object.keys(faultShapes).join(", ")}.`);
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return invalid("A fault must be an object.");
+  const { kind, forMs, ...given } = value as Record<string, unknown>;
+  const entry = findCatalogEntry(kind);
+  if (entry === undefined) {
+    const names = catalogEntries.map(({ name }) => name).join(", ");
+    return invalid(`There is no fault "${String(kind)}". There are: ${names}.`);
   }
-  const { required, optional } = faultShapes[kind as FaultKind];
-  const fields = { ...required, ...optional };
-  for (const name of Object.keys(required)) {
-    if (rest[name] === undefined) return mistake(`The fault "${kind}" needs "${name}".`);
+  const parameters = Object.entries(entry.parameters);
+  for (const [name, { required, legacyName = name }] of parameters) {
+    if (required && (given[name] ?? given[legacyName]) === undefined) {
+      return invalid(`The fault "${String(kind)}" needs "${name}".`);
+    }
   }
-  for (const [name, given] of Object.entries(rest)) {
-    const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
-    if (field === undefined) return mistake(`The fault "${kind}" has no "${name}".`);
-    if (given !== undefined && !fits(field, given)) return mistake(`"${name}" of "${kind}" is ${wordsFor(field)}.`);
+  const spec: Record<string, unknown> = { kind: entry.legacyName ?? entry.name };
+  for (const [givenName, givenValue] of Object.entries(given)) {
+    const [name, parameter] = parameters.find(([one, { legacyName }]) => [one, legacyName].includes(givenName)) ?? [];
+    if (name === undefined || parameter === undefined) {
+      return invalid(`The fault "${String(kind)}" has no "${givenName}".`);
+    }
+    if (givenValue === undefined) continue;
+    const parsed = parseValue(parameter, givenValue);
+    if (parsed === undefined) return invalid(`"${givenName}" of "${String(kind)}" must be ${describeType(parameter)}.`);
+    const { legacyName = name } = parameter;
+    if (legacyName in spec) return invalid(`"${legacyName}" is another name for "${name}": give only one of them.`);
+    spec[legacyName] = parsed;
   }
-  if (rest["disturbance"] === "late" && rest["ms"] === undefined) return mistake("Late answers need \"ms\": how late.");
-  if (forMs !== undefined && !fits(duration, forMs)) return mistake(`"forMs" is ${wordsFor(duration)}.`);
-  return { kind: "wish", wish: value as FaultSpec };
+  const conflict = entry.check?.(spec as never);
+  if (conflict !== undefined) return invalid(conflict);
+  if (forMs === undefined) return { kind: "valid", spec: spec as unknown as FaultSpec };
+  if (parseValue(duration, forMs) === undefined) return invalid(`"forMs" must be ${describeType(duration)}.`);
+  return { kind: "valid", spec: { ...spec, forMs } as FaultSpec };
+}
+
+/** Returns a parsed fault with its standard names, for output that shows users what to write. */
+export function withStandardNames(spec: FaultSpec): FaultInput {
+  const entry = findCatalogEntry(spec.kind);
+  const parameters = Object.entries(entry?.parameters ?? {});
+  const members = Object.entries(spec).map(([key, value]) => {
+    const [name = key, parameter] = parameters.find(([one, { legacyName = one }]) => legacyName === key) ?? [];
+    const choices = parameter?.type === "choice" ? parameter.choices : [];
+    return [name, choices.find(({ legacyName }) => legacyName === value)?.name ?? value];
+  });
+  return { ...Object.fromEntries(members), kind: entry?.name };
 }
 
 export function isSeed(value: unknown): value is number {
-  return fits(seed, value);
+  return parseValue({ type: "integer", min: 0, max: seedMax }, value) !== undefined;
 }
 
-function fits(field: Field, value: unknown): boolean {
-  switch (field.type) {
-    case "text": return typeof value === "string" && value !== "";
-    case "choice": return field.choices.includes(value as string);
-    case "yes or no": return typeof value === "boolean";
-    case "number":
-      return typeof value === "number" && value >= field.least && value <= field.most &&
-        (field.isWhole !== true || Number.isInteger(value));
+/** Returns the valid values of a parameter in words, such as "a number from 0 to 100". */
+export function describeType(parameter: ParameterType): string {
+  switch (parameter.type) {
+    case "string": case "target": return "a non-empty string";
+    case "choice": return `one of ${parameter.choices.map(({ name }) => name).join(", ")}`;
+    case "boolean": return "true or false";
+    case "number": return `a number from ${parameter.min} to ${parameter.max}`;
+    case "integer": return `an integer from ${parameter.min} to ${parameter.max}`;
   }
 }
 
-function wordsFor(field: Field): string {
-  switch (field.type) {
-    case "text": return "a text";
-    case "choice": return `one of ${field.choices.join(", ")}`;
-    case "yes or no": return "true or false";
-    case "number": return `a ${field.isWhole === true ? "whole " : ""}number from ${field.least} to ${field.most}`;
+/** Returns the value as it is serialized, or undefined if it is invalid. */
+function parseValue(parameter: ParameterType, value: unknown): unknown {
+  switch (parameter.type) {
+    case "string": case "target": return typeof value === "string" && value !== "" ? value : undefined;
+    case "boolean": return typeof value === "boolean" ? value : undefined;
+    case "choice": {
+      const choice = parameter.choices.find(({ name, legacyName = name }) => value === name || value === legacyName);
+      return choice?.legacyName ?? choice?.name;
+    }
+    case "number": case "integer": {
+      const isInRange = typeof value === "number" && value >= parameter.min && value <= parameter.max;
+      return isInRange && (parameter.type === "number" || Number.isInteger(value)) ? value : undefined;
+    }
   }
+}
+
+function invalid(message: string): ParsedFault {
+  return { kind: "invalid", message };
 }

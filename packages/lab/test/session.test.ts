@@ -1,7 +1,7 @@
 // Going back, links and verdicts, on the cluster's sources as they are: this file does not plant the bugs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { faultShapes } from "@azimuth/faults/parse-fault.ts";
+import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { Recording, latest } from "../src/recording/recording.ts";
 import { parseLesson } from "../src/lessons/lesson.ts";
 import { Session } from "../src/player/session.ts";
@@ -69,13 +69,13 @@ for (const load of loadNames) {
   test(`under every fault the load "${load}" finds no broken promise, and all that is shown has an explanation`, async () => {
     const session = await open();
     await session.act({ kind: "load", load, perSecond: 40 });
-    for (const [position, [kind, { required }]] of Object.entries(faultShapes).entries()) {
-      const samples = Object.entries({ target: `az-${(position % 3) + 1}`, ms: 100, percent: 20, disturbance: "lost" });
+    for (const [position, { name: kind, legacyName = kind, parameters }] of catalogEntries.entries()) {
+      const samples = Object.entries({ target: `az-${(position % 3) + 1}`, ms: 100, percent: 20, effect: "lost" });
       await session.goTo(session.at + 400);
-      const fault = { kind, forMs: 300, ...Object.fromEntries(samples.filter(([name]) => name in required)) };
+      const fault = { kind, forMs: 300, ...Object.fromEntries(samples.filter(([name]) => parameters[name]?.required)) };
       await session.act(parseAction({ kind: "fault", fault }));
       const picture = pictureAt(session.recording, session.at);
-      assert.equal(picture.faults.at(-1)?.fault.kind, kind);
+      assert.equal(picture.faults.at(-1)?.fault.kind, legacyName);
       const things: Thing[] = [
         ...picture.messages.map(({ id }): Thing => ({ kind: "message", id })),
         ...picture.loadCalls.slice(-5).map(({ id }): Thing => ({ kind: "call", id })),

@@ -1,8 +1,8 @@
 // Passes wishes for faults on to the agents that own the processes, and combines what each of them lists. An agent
 // knows only its own processes, so this finds out which ones a fault strikes, which are on the other side of a broken
 // network, and which node leads a table.
-import type { CurrentFault, FaultKind, FaultSpec } from "@azimuth/faults/fault.ts";
-import { kindsInjectedBy, mergeFaults } from "@azimuth/faults/fault-names.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
+import { definitionOf, isEligible, isNetworkFault, mergeFaults } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { isProcessAction, type ActedReport, type AgentRequest } from "./agent-commands.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
@@ -36,14 +36,13 @@ interface Place {
 }
 
 const wordsFor: Readonly<Record<string, string>> = { "storage-node": "storage nodes", "request-router": "routers" };
-const networkFaults: readonly FaultKind[] = ["cut", "delay", "loss"];
 const leaderPattern = /^leader of (.+)$/;
 
 /** 200 with what began; 400 or 404 with a sentence for a wrong wish, 502 when an agent failed. */
 export async function sendFault(deps: FaultDeps, sources: FaultSources, value: unknown): Promise<HttpReply> {
   const parsed = parseFault(value);
-  if (parsed.kind === "mistake") return failure(400, parsed.sentence);
-  const wish = await addressed(deps, sources, parsed.wish);
+  if (parsed.kind === "invalid") return failure(400, parsed.message);
+  const wish = await addressed(deps, sources, parsed.spec);
   if (typeof wish === "string") return failure(404, wish);
   const { replies, problems } = await askAgents(deps, sources, { method: "POST", path: "/faults", body: wish });
   if (replies.length === 0 && problems.length === 0) return failure(404, unknownPlace(wish.target, sources));
@@ -97,14 +96,13 @@ async function addressed(
   if (isProcessAction(wish.kind) && !isLed) return wish;
   const there = within(target);
   if (there.length === 0) return unknownPlace(target, sources);
-  const kinds = kindsInjectedBy(wish.kind);
-  const struck = there.filter(({ kind }) => kinds?.includes(kind) ?? true).map(({ name }) => name);
+  const struck = there.filter(({ kind }) => isEligible(wish.kind, kind)).map(({ name }) => name);
   if (struck.length === 0) {
     const isProcess = there.some(({ name }) => name === target);
-    const words = kinds?.map((kind) => wordsFor[kind]).join(" and ");
+    const words = [definitionOf(wish.kind).eligible].flat().map((kind) => wordsFor[kind]).join(" and ");
     return `${wish.kind} strikes ${words}, and ${target} ${isProcess ? "is" : "has"} none.`;
   }
-  if (!networkFaults.includes(wish.kind)) return { ...wish, processes: struck };
+  if (!isNetworkFault(wish.kind)) return { ...wish, processes: struck };
   const peers = within(from).map(({ name }) => name).filter((name) => !struck.includes(name));
   if (peers.length === 0) return `Nothing beside ${target} is named ${from}.`;
   return { ...wish, processes: struck, peers };

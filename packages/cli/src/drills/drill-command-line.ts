@@ -1,6 +1,7 @@
 // Parses the words after `azimuth drill` (list, new NAME or run FILE) for command-line.ts, into a command for
 // drill-commands.ts or into one sentence that says what is wrong with them.
-import { isSeed, seedMax } from "@azimuth/faults/parse-fault.ts";
+import { seedMax } from "@azimuth/faults/catalog.ts";
+import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { Where } from "../where.ts";
 
 export type DrillCommand =

@@ -11,7 +11,8 @@ import type { Finding as DrillFinding } from "@azimuth/drills/findings/finding.t
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { startDrill, withSeed } from "@azimuth/drills/run-drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { isSeed, seedMax } from "@azimuth/faults/parse-fault.ts";
+import { seedMax } from "@azimuth/faults/catalog.ts";
+import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { StartedCluster } from "../local-cluster.ts";
 import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";

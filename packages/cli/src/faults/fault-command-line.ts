@@ -3,8 +3,10 @@
 // older commands (kill, pause, stop, restart, cut) are read here only when they say what those could not: how long it
 // lasts, one way, or the leader of a table.
 import { parseDuration } from "@azimuth/drills/file/duration.ts";
+import { catalogEntries, findCatalogEntry } from "@azimuth/faults/catalog.ts";
+import type { Parameter as Field } from "@azimuth/faults/fault-definition.ts";
 import type { FaultKind, FaultSpec } from "@azimuth/faults/fault.ts";
-import { faultShapes, parseFault, type Field } from "@azimuth/faults/parse-fault.ts";
+import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { Where } from "../where.ts";
 
 export type FaultCommand =
@@ -19,19 +21,20 @@ const leaderWords = ["leader", "of"] as const;
 
 /** Of all faults, by the names of their flags. --from is older than they are. */
 const fieldsByFlag: ReadonlyMap<string, { readonly name: string; readonly field: Field }> = new Map(
-  Object.values(faultShapes).flatMap(({ required, optional }) => Object.entries({ ...required, ...optional }))
+  catalogEntries.flatMap(({ parameters }) => Object.entries(parameters))
     .filter(([name]) => name !== "target")
-    .map(([name, field]) => [flagOf(name), { name, field }]),
+    .flatMap(([name, field]) => [name, field.legacyName ?? name].map((one) => [flagOf(one), { name: one, field }])),
 );
 
 export const faultFlags: Readonly<Record<string, { readonly type: "string" | "boolean" }>> = {
   for: { type: "string" },
   ...Object.fromEntries([...fieldsByFlag].map(([flag, { field }]) =>
-    [flag, { type: field.type === "yes or no" ? "boolean" : "string" }])),
+    [flag, { type: field.type === "boolean" ? "boolean" : "string" }])),
 };
 
 /** Every fault's name is a command. */
-export const faultVerbs: readonly string[] = Object.keys(faultShapes);
+export const faultVerbs: readonly string[] =
+  catalogEntries.flatMap(({ name, legacyName }) => [name].concat(legacyName ?? []));
 
 /** Node takes `-5000` after --ms for flags; as `--ms=-5000` it is a number. */
 export function joinNegativeNumbers(words: readonly string[]): readonly string[] {
@@ -43,7 +46,7 @@ export function joinNegativeNumbers(words: readonly string[]): readonly string[]
 }
 
 function isNumberFlag(word: string): boolean {
-  return word.startsWith("--") && fieldsByFlag.get(word.slice(2))?.field.type === "number";
+  return word.startsWith("--") && "min" in (fieldsByFlag.get(word.slice(2))?.field ?? {});
 }
 
 function isNegative(word: string): boolean {
@@ -66,27 +69,29 @@ export function parseFaultCommand(
   if (verb === "heal" && words.length === 0 && given.length === 0) return { kind: "heal-all", where };
   const targets = joinLeaders(words);
   const isNew = given.some((flag) => flag !== "from") || targets.some((target) => target.startsWith("leader of "));
-  if (!Object.hasOwn(faultShapes, verb)) {
+  const entry = findCatalogEntry(verb);
+  if (entry === undefined) {
     const flag = given.find((name) => name !== "from" && !(name === "seed" && verb === "drill"));
     return flag === undefined ? undefined : `--${flag} goes with a fault, not with ${verb}`;
   }
   if (older.includes(verb) && !isNew) return undefined;
-  const { required } = faultShapes[verb as FaultKind];
+  const required = Object.fromEntries(Object.entries(entry.parameters).filter(([, field]) => field.required));
   if (targets.length === 0 && "target" in required) return `Say what ${verb} is for: a node (node-1) or a zone (az-1)`;
-  const missing = Object.keys(required).find((name) => name !== "target" && values[flagOf(name)] === undefined);
+  const missing = Object.keys(required).find((name) =>
+    name !== "target" && (values[flagOf(name)] ?? values[flagOf(required[name]?.legacyName ?? name)]) === undefined);
   if (missing !== undefined) return `${verb} needs --${flagOf(missing)}`;
   const forMs = values["for"] === undefined ? undefined : parseDuration(values["for"]);
   if (values["for"] !== undefined && forMs === undefined) return "--for takes a duration like 500ms, 30s or 2min";
   const details = Object.fromEntries(given.filter((flag) => flag !== "for").map((flag) => {
     const { name, field } = fieldsByFlag.get(flag) as { readonly name: string; readonly field: Field };
-    return [name, field.type === "number" ? Number(values[flag] || "?") : values[flag]];
+    return [name, "min" in field ? Number(values[flag] || "?") : values[flag]];
   }));
   const wishes: FaultSpec[] = [];
   for (const target of targets.length === 0 ? [undefined] : targets) {
     const end = forMs === undefined ? {} : { forMs };
     const parsed = parseFault({ kind: verb, ...(target === undefined ? {} : { target }), ...details, ...end });
-    if (parsed.kind === "mistake") return parsed.sentence;
-    wishes.push(parsed.wish);
+    if (parsed.kind === "invalid") return parsed.message;
+    wishes.push(parsed.spec);
   }
   return { kind: "strike", wishes, where };
 }

@@ -1,6 +1,7 @@
 // Reads a drill file (YAML) into a Drill, or says in one sentence, with its line, what is wrong with it.
 // docs/guides/drills.md describes the form; the fields of a fault are those of packages/faults.
-import { isSeed, parseFault, seedMax } from "@azimuth/faults/parse-fault.ts";
+import { seedMax } from "@azimuth/faults/catalog.ts";
+import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
 import { loadNames } from "../load/load-names.ts";
@@ -110,11 +111,11 @@ function readStep(fields: Fields): DrillStep {
   const others = fields.names().filter((name) => !["at", "for", "fault"].includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const parsed = parseFault({ ...details, kind, ...(forMs === undefined ? {} : { forMs }) });
-  if (parsed.kind === "mistake") throw fields.mistake("fault", withoutStop(parsed.sentence));
+  if (parsed.kind === "invalid") throw fields.mistake("fault", withoutStop(parsed.message));
   if (forMs === undefined && kind !== "restart" && kind !== "failed-sync") {
     throw fields.mistake("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
-  return { atMs, fault: parsed.wish };
+  return { atMs, fault: parsed.spec };
 }
 
 const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> = {

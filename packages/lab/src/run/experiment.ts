@@ -87,8 +87,8 @@ export function parseAction(value: unknown): Action {
       };
     case "fault": {
       const parsed = parseFault(given["fault"]);
-      if (parsed.kind === "mistake") throw new ExperimentError(parsed.sentence);
-      return { kind, fault: parsed.wish };
+      if (parsed.kind === "invalid") throw new ExperimentError(parsed.message);
+      return { kind, fault: parsed.spec };
     }
     case "heal": return { kind, name: textOf("The fault to heal", given["name"]) };
     case "split": return { kind, partition: wholeOf("The partition", given["partition"], 1, 2 ** 31) };

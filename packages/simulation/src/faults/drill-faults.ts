@@ -5,7 +5,7 @@
 import type { DrillStep } from "@azimuth/drills/drill.ts";
 import type { ToldFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
-import { kindsInjectedBy, nameOf } from "@azimuth/faults/fault-names.ts";
+import { isEligible, nameOf } from "@azimuth/faults/fault-names.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "../world/world.ts";
 import { Holds, type Undo } from "./holds.ts";
@@ -173,5 +173,5 @@ export class DrillFaults {
 
 function canInject(fault: Fault, name: string): boolean {
   const kind = name.startsWith("router") ? "request-router" : "storage-node";
-  return kindsInjectedBy(fault.kind)?.includes(kind) ?? true;
+  return isEligible(fault.kind, kind);
 }

@@ -1,0 +1,282 @@
+// The fault catalog: every kind of fault, declared once. The `Fault` type, validation, the command line, the reference
+// page, the console's form and the lab's form are all derived from it.
+//
+// To add a kind, add an entry here and read it with `faults.of(kind)` where it takes effect. The host agent and the
+// simulator deliver every fault with `injectedBy: "target"` to the eligible processes without knowing its kind.
+import { describeResponseFault } from "./describe-response-fault.ts";
+import { defineFault, type FaultDefinition } from "./fault-definition.ts";
+
+/** The longest delay of a timer, nearly 25 days. */
+export const durationMsMax = 2 ** 31 - 1;
+export const seedMax = 2 ** 32 - 1;
+const tenMinutesMs = 600_000;
+
+const duration = { type: "number", min: 0, max: durationMsMax } as const;
+const percentage = { type: "number", min: 0, max: 100 } as const;
+const count = { type: "integer", min: 1, max: 1_000_000_000, advanced: true } as const;
+const filter = { type: "string", default: "all", advanced: true } as const;
+
+const targetField = { type: "target", label: "Target", help: "The process or zone to inject the fault into." } as const;
+const target = { ...targetField, required: true } as const;
+const optionalTarget = { ...targetField, default: "all eligible processes" } as const;
+const from = {
+  type: "target", label: "Other side", help: "The process or zone on the other side.", default: "all other processes",
+} as const;
+
+const inNodes = { eligible: ["storage-node"], injectedBy: "target", defaultForMs: tenMinutesMs } as const;
+const inRouters = { ...inNodes, eligible: ["request-router"] } as const;
+const inNodesAndRouters = { ...inNodes, eligible: ["storage-node", "request-router"] } as const;
+const processFault = {
+  category: "Processes", eligible: "any", injectedBy: "host-agent", defaultForMs: null, parameters: { target },
+} as const;
+
+export const faultCatalog = {
+  kill: defineFault({
+    ...processFault,
+    title: "Crash",
+    description: "Kills the process, as in a power failure (SIGKILL). Only data synced to disk is sure to survive.",
+    impact: "Partitions that the target led are unavailable for about a second, until failover.",
+    example: { target: "az-2" },
+    describe: (fault) => `${fault.target} is killed`,
+  }),
+  pause: defineFault({
+    ...processFault,
+    title: "Pause",
+    description: "Freezes the process (SIGSTOP). When it resumes, it continues with the state that it had.",
+    impact: "Partitions that the target led are unavailable for about a second, until failover.",
+    example: { target: "node-1" },
+    describe: (fault) => `${fault.target} is paused`,
+  }),
+  stop: defineFault({
+    ...processFault,
+    title: "Graceful shutdown",
+    description: "Shuts the process down gracefully (SIGTERM). A node transfers its leaderships first.",
+    impact: "Requests are hardly delayed, because leadership moves before the node exits.",
+    example: { target: "node-1" },
+    describe: (fault) => `${fault.target} is stopped`,
+  }),
+  restart: defineFault({
+    ...processFault,
+    title: "Restart",
+    description: "Stops the process if it is running, and starts it again.",
+    impact: "The same as for a graceful shutdown, until the process is back.",
+    defaultForMs: tenMinutesMs,
+    example: { target: "az-2" },
+    describe: (fault) => `${fault.target} is restarted`,
+  }),
+  cut: defineFault({
+    ...inNodesAndRouters,
+    title: "Network partition",
+    category: "Network",
+    description: "Drops all messages between the target and the other side. The target keeps running.",
+    impact: "Partitions that the target led are unavailable for about a second, until failover.",
+    defaultForMs: null,
+    parameters: {
+      target, from,
+      oneWay: { type: "boolean", label: "One way", help: "Drop only the messages that the target sends." },
+    },
+    example: { target: "az-2", from: "az-3" },
+    describe: (fault) => (fault.oneWay === true
+      ? `${fault.target} can receive from ${fault.from ?? "the others"} but not send`
+      : `${fault.target} is cut off from ${fault.from ?? "the others"}`),
+    identify: (fault) => [fault.oneWay === true ? "one way" : undefined, otherSide(fault)],
+  }),
+  delay: defineFault({
+    ...inNodesAndRouters,
+    title: "Network latency",
+    category: "Network",
+    description: "Delays messages between the target and the other side, in both directions.",
+    impact: "Writes and strongly consistent reads are slower. From about 1.5 s, it acts like a network partition.",
+    parameters: {
+      target, from,
+      ms: { ...duration, required: true, label: "Delay (ms)", help: "The delay in each direction.", suggested: 100 },
+      jitterMs: {
+        ...duration, label: "Jitter (ms)", help: "The most by which a delay varies, up or down.", default: 0,
+        advanced: true,
+      },
+    },
+    example: { target: "az-1", ms: 50 },
+    describe(fault) {
+      const jitter = fault.jitterMs === undefined ? "" : ` (± ${fault.jitterMs})`;
+      return `messages between ${fault.target} and ${fault.from ?? "the others"} take ${fault.ms} ms${jitter} longer`;
+    },
+    identify: (fault) => [otherSide(fault)],
+  }),
+  loss: defineFault({
+    ...inNodesAndRouters,
+    title: "Packet loss",
+    category: "Network",
+    description: "Emulates packet loss under TCP: a connection stalls until retransmission, or breaks.",
+    impact: "Requests stall for 0.2 s or more. From about 30%, connections break and leaders change.",
+    parameters: {
+      target, from,
+      percent: { ...percentage, required: true, label: "Loss (%)", help: "The share of packets lost.", suggested: 10 },
+    },
+    example: { target: "az-1", percent: 5 },
+    describe: (fault) =>
+      `between ${fault.target} and ${fault.from ?? "the others"} ${fault.percent} % of the packets are lost`,
+    identify: (fault) => [otherSide(fault)],
+  }),
+  "slow-disk": defineFault({
+    ...inNodes,
+    title: "Slow disk",
+    category: "Disks",
+    description: "Delays each sync to disk.",
+    impact: "Writes are slower when two of a partition's three replicas are affected.",
+    parameters: {
+      target, ms: { ...duration, required: true, label: "Delay (ms)", help: "The delay of each sync.", suggested: 50 },
+    },
+    example: { target: "az-1", ms: 100 },
+    describe: (fault) => `each write to the disk of ${fault.target} takes ${fault.ms} ms longer`,
+  }),
+  "full-disk": defineFault({
+    ...inNodes,
+    title: "Full disk",
+    category: "Disks",
+    description: "Makes the disk report that it has no free space.",
+    impact: "None while one replica's disk is full. With two, writes that add data fail.",
+    parameters: { target },
+    example: { target: "node-1" },
+    describe: (fault) => `the disk of ${fault.target} is full`,
+  }),
+  "failed-sync": defineFault({
+    ...inNodes,
+    title: "Failed fsync",
+    category: "Disks",
+    description: "Fails the next sync to disk. The node exits and is restarted.",
+    impact: "The same as for a crash, at the node's next write.",
+    parameters: { target },
+    example: { target: "node-1" },
+    describe: (fault) => `the next write to the disk of ${fault.target} fails`,
+  }),
+  "clock-jump": defineFault({
+    ...inNodesAndRouters,
+    title: "Clock jump",
+    category: "Clocks",
+    description: "Sets the wall clock forward or back. It is corrected when the fault ends.",
+    impact: "Items expire too early or too late. From 15 minutes, a router rejects request signatures.",
+    parameters: {
+      target,
+      ms: {
+        ...duration, min: -durationMsMax, required: true, label: "Offset (ms)", suggested: 60_000,
+        help: "The offset. A negative value sets the clock back.",
+      },
+    },
+    example: { target: "node-1", ms: -5_000 },
+    describe: (fault) => `the clock of ${fault.target} is ${Math.abs(fault.ms)} ms ${fault.ms < 0 ? "slow" : "fast"}`,
+  }),
+  "clock-drift": defineFault({
+    ...inNodesAndRouters,
+    title: "Clock drift",
+    category: "Clocks",
+    description: "Makes the wall clock run fast or slow. It is corrected when the fault ends.",
+    impact: "The same as for a clock jump, with an offset that grows.",
+    parameters: {
+      target,
+      percent: {
+        type: "number", min: -99, max: 1_000, required: true, label: "Drift (%)", suggested: 10,
+        help: "How much faster the clock runs. A negative value slows it down.",
+      },
+    },
+    example: { target: "az-1", percent: 10 },
+    describe: (fault) =>
+      `the clock of ${fault.target} runs ${Math.abs(fault.percent)} % ${fault.percent < 0 ? "slower" : "faster"}`,
+  }),
+  responses: defineFault({
+    ...inRouters,
+    legacyName: "answers",
+    title: "Faulty responses",
+    category: "Requests",
+    description: "Makes routers delay or lose responses, return errors, or process batches only in part.",
+    impact: "The selected requests get the chosen effect. Other requests are not affected.",
+    parameters: {
+      target: optionalTarget,
+      effect: {
+        type: "choice", legacyName: "disturbance", required: true, label: "Effect",
+        help: "What happens to a selected request.",
+        choices: [
+          { name: "late", help: "The request is executed, and its response is delayed by `ms`." },
+          { name: "InternalServerError", help: "The request fails with this error and changes nothing." },
+          { name: "ThrottlingException", help: "The request fails with this error and changes nothing." },
+          {
+            name: "ProvisionedThroughputExceededException",
+            help: "The request fails with this error and changes nothing.",
+          },
+          {
+            name: "partial", legacyName: "partly",
+            help: "Half of a batch is returned as `UnprocessedItems` or `UnprocessedKeys`.",
+          },
+          { name: "lost", help: "The request is executed, and the connection breaks before the response." },
+        ],
+      },
+      percent: {
+        ...percentage, label: "Requests (%)", help: "The share of matching requests to select.", default: 100,
+        suggested: 20,
+      },
+      ms: { ...duration, label: "Delay if late (ms)", help: "The delay of a late response.", suggested: 500 },
+      operation: { ...filter, label: "Operation", help: "Match only this operation, such as PutItem." },
+      table: { ...filter, label: "Table", help: "Match only requests for this table." },
+      keyPrefix: { ...filter, label: "Key prefix", help: "Match only partition keys with this prefix." },
+      nth: {
+        ...count, label: "Nth call",
+        help: "Select only the nth matching call, counted from 1. An SDK's retries belong to their call.",
+      },
+      times: { ...count, label: "Number of calls", help: "Select this many calls, from the first or the nth." },
+      attempts: {
+        ...count, label: "Attempts per call", help: "Affect this many attempts of each selected call.",
+        default: "1 with nth or times",
+      },
+      seed: {
+        ...count, min: 0, max: seedMax, label: "Seed",
+        help: "Make the selection by percent repeatable for the same sequence of requests.",
+      },
+    },
+    example: { effect: "lost", operation: "UpdateItem", percent: 20 },
+    describe: (fault) => describeResponseFault(fault.disturbance, fault),
+    identify: ({ disturbance: effect, operation, table, keyPrefix, nth }) =>
+      [effect, operation, table, keyPrefix, nth === undefined ? undefined : `nth ${nth}`],
+    check: ({ disturbance: effect, ms }) =>
+      (effect === "late" && ms === undefined ? 'Late responses need "ms", the delay.' : undefined),
+  }),
+  "stale-reads": defineFault({
+    ...inRouters,
+    title: "Stale reads",
+    category: "Requests",
+    description: "Serves eventually consistent reads as a replica would that lags by one second.",
+    impact: "Eventually consistent reads miss recent writes.",
+    parameters: { target: optionalTarget },
+    example: {},
+    describe: () => "eventually consistent reads show the state of a second ago",
+  }),
+  "index-lag": defineFault({
+    ...inNodes,
+    title: "Index lag",
+    category: "Requests",
+    description: "Delays the propagation of writes to global secondary indexes.",
+    impact: "Queries of global secondary indexes miss recent writes.",
+    parameters: {
+      target: optionalTarget,
+      ms: {
+        ...duration, required: true, label: "Lag (ms)", suggested: 2_000,
+        help: "The added lag. A write can wait up to twice as long.",
+      },
+    },
+    example: { ms: 500 },
+    describe: (fault) => `changes reach global indexes ${fault.ms} ms later`,
+  }),
+};
+
+export type CatalogEntry = FaultDefinition & { readonly name: string; readonly legacyName?: string };
+
+/** The catalog as a list, for help texts and forms. Its JSON is served at the console's /api/fault-kinds. */
+export const catalogEntries: readonly CatalogEntry[] =
+  Object.entries(faultCatalog).map(([name, definition]) => ({ name, ...definition }));
+
+/** Returns the entry that has this standard or legacy name. */
+export function findCatalogEntry(name: unknown): CatalogEntry | undefined {
+  return catalogEntries.find((entry) => name === entry.name || name === (entry.legacyName ?? entry.name));
+}
+
+function otherSide(fault: { readonly from?: string }): string | undefined {
+  return fault.from === undefined ? undefined : `from ${fault.from}`;
+}

@@ -1,0 +1,92 @@
+// The shape of an entry in the fault catalog, and the types that are derived from an entry.
+//
+// A kind, a parameter or a choice may have a `legacyName`. Input may use either name. Parsed faults always use the
+// legacy name, because they are sent between processes and listed in JSON that programs read.
+
+export type ProcessKind = "storage-node" | "request-router";
+
+export interface Choice {
+  readonly name: string;
+  readonly legacyName?: string;
+  readonly help: string;
+}
+
+export type ParameterType =
+  | { readonly type: "string" }
+  /** A node, a router, a zone, or "leader of TABLE". */
+  | { readonly type: "target" }
+  | { readonly type: "boolean" }
+  | { readonly type: "choice"; readonly choices: readonly Choice[] }
+  | { readonly type: "number" | "integer"; readonly min: number; readonly max: number };
+
+export type Parameter = ParameterType & {
+  readonly legacyName?: string;
+  /** The label of the parameter's field in a form. */
+  readonly label: string;
+  readonly help: string;
+  readonly required?: true;
+  /** The behavior when the parameter is omitted, for help texts. Parsing does not fill it in. */
+  readonly default?: string | number;
+  /** The initial value of the parameter's field in a form. */
+  readonly suggested?: number;
+  /** Forms show the parameter only on request. */
+  readonly advanced?: true;
+};
+
+export type ParameterTable = Readonly<Record<string, Parameter>>;
+
+export interface FaultDefinition<Values = never, Declared extends ParameterTable = ParameterTable> {
+  readonly title: string;
+  readonly category: "Processes" | "Network" | "Disks" | "Clocks" | "Requests";
+  /** What the fault does, in full sentences. */
+  readonly description: string;
+  /** What an application observes, in full sentences. */
+  readonly impact: string;
+  /** The kinds of process that the fault applies to. "any" includes other processes of a host agent. */
+  readonly eligible: readonly ProcessKind[] | "any";
+  /** The host agent signals the target process, or the target process injects the fault into its own I/O. */
+  readonly injectedBy: "host-agent" | "target";
+  /** The duration when `forMs` is omitted. Null means until the fault is healed. */
+  readonly defaultForMs: number | null;
+  /** The parameters by name, `target` included. */
+  readonly parameters: Declared;
+  /** A valid set of parameters, by their standard names. */
+  readonly example: Readonly<Record<string, string | number | boolean>>;
+  /** Returns the fault's line in a list, without a full stop, such as "az-2 is cut off from az-1". */
+  describe(fault: Values): string;
+  /** Returns the words, besides kind and target, that distinguish faults which can be active together. */
+  identify?(fault: Values): readonly (string | undefined)[];
+  /** Returns an error message if the parameters are valid one by one but not together. */
+  check?(fault: Values): string | undefined;
+}
+
+/** Returns the definition with its literal types, and infers what `describe`, `identify` and `check` receive. */
+export function defineFault<const Declared extends ParameterTable, Legacy extends string = never>(
+  definition: FaultDefinition<ValuesOf<Declared, "legacy">, Declared> & { readonly legacyName?: Legacy },
+): FaultDefinition<never, Declared> & { readonly legacyName?: NoInfer<Legacy> } {
+  return definition;
+}
+
+export type Naming = "standard" | "legacy";
+
+export type NameOf<Name, Declaration, Names extends Naming> =
+  Names extends "standard" ? Name : [LegacyNameOf<Declaration>] extends [never] ? Name : LegacyNameOf<Declaration>;
+
+type LegacyNameOf<Declaration> = Extract<Declaration["legacyName" & keyof Declaration], string>;
+
+/** The object that holds a value for each declared parameter. */
+export type ValuesOf<Declared, Names extends Naming> = {
+  readonly [Name in keyof Declared as Declared[Name] extends Mandatory ? NameOf<Name, Declared[Name], Names> : never]:
+    ValueOf<Declared[Name], Names>;
+} & {
+  readonly [Name in keyof Declared as Declared[Name] extends Mandatory ? never : NameOf<Name, Declared[Name], Names>]?:
+    ValueOf<Declared[Name], Names>;
+};
+
+type Mandatory = { readonly required: true };
+
+type ValueOf<Declaration, Names extends Naming> =
+  Declaration extends { readonly choices: readonly (infer One)[] }
+    ? One extends Choice ? NameOf<One["name"], One, Names> : never
+    : Declaration extends { readonly type: "boolean" } ? boolean
+      : Declaration extends { readonly type: "number" | "integer" } ? number : string;

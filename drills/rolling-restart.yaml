@@ -1,5 +1,5 @@
 name: rolling-restart
-description: Every node is started again, one after the other, as for a new version. Nobody should notice much.
+description: Every node restarts in turn, as in an upgrade. Clients should barely notice.
 load: { shop: 20 }
 steady: 5s
 steps: # without a time, each begins when the one before it has ended
@@ -7,8 +7,8 @@ steps: # without a time, each begins when the one before it has ended
   - { fault: restart, target: node-2 }
   - { fault: restart, target: node-3 }
 recovery: 10s
-claims:
+assertions:
   - errors: 0%
   - outage: 5s
   - recovery: 5s
-  - mistakes: 0
+  - findings: 0

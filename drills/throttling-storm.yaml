@@ -1,11 +1,11 @@
 name: throttling-storm
-description: Half of all requests are throttled. Clients must pause longer each time, and lose nothing.
+description: Half of all requests are throttled. Clients must back off, and lose nothing.
 load: { shop: 20 }
 steady: 5s
 steps:
-  - { at: 0s, fault: answers, disturbance: ThrottlingException, percent: 50, for: 10s }
+  - { at: 0s, fault: responses, effect: ThrottlingException, percent: 50, for: 10s }
 recovery: 5s
-claims:
+assertions:
   - errors: 20%
   - recovery: 5s
-  - mistakes: 0
+  - findings: 0

@@ -1,12 +1,12 @@
 name: zone-loses-power
-description: One of three zones loses its power. Reads and writes go on after about a second.
+description: One of three zones loses power. Reads and writes resume after a failover of about a second.
 load: { shop: 20 }
 steady: 5s
 steps:
   - { at: 0s, fault: kill, target: az-2, for: 10s }
 recovery: 10s
-claims:
+assertions:
   - errors: 0%
   - outage: 5s
   - recovery: 5s
-  - mistakes: 0
+  - findings: 0

@@ -25,7 +25,7 @@ export interface DrillPlace {
 }
 
 /** One breaks the network, one breaks answers. Neither waits for processes to start, which takes long on a busy machine. */
-const usualDrills = ["zone-cut-off", "lost-answers"];
+const usualDrills = ["zone-cut-off", "lost-responses"];
 
 /** Two of the ready drills, or all of drills/ with AZIMUTH_DRILLS=all. */
 export function drillsToTry(choice: string | undefined): readonly string[] {
@@ -56,6 +56,6 @@ function readVerdict(folder: string, drill: string): DrillVerdict | undefined {
 /** One line: "zone-loses-power: passed; 612 calls, 0 failed, longest outage 1.2 s". */
 export function summaryOf(drill: string, { code, verdict }: DrillRun): string {
   if (verdict === undefined) return `${drill}: refused with exit code ${code}`;
-  const { outcome, sight: { calls, failed, outages: [longest] } } = verdict;
+  const { outcome, stats: { calls, failed, outages: [longest] } } = verdict;
   return `${drill}: ${outcome}; ${calls} calls, ${failed} failed, longest outage ${((longest?.ms ?? 0) / 1_000).toFixed(1)} s`;
 }

@@ -37,10 +37,10 @@ test("a database that forgets which writes it has carried out is convicted by a 
     writeFileSync(join(folder, "planted.yaml"), drill);
     const { code, output, verdict } = await runDrill("planted.yaml", { folder, where: ["--data", data] });
     assert.equal(code, 1, output);
-    const { debts, mistakes } = verdict as DrillVerdict;
-    assert.deepEqual(debts.map(({ verdict }) => verdict), ["broken"]);
-    assert.match(debts[0]?.pictures[0] ?? "", /^<svg/);
-    assert.deepEqual(mistakes, [], "the application did nothing wrong");
+    const { guarantees, findings } = verdict as DrillVerdict;
+    assert.deepEqual(guarantees.map(({ result }) => result), ["violated"]);
+    assert.match(guarantees[0]?.pictures[0] ?? "", /^<svg/);
+    assert.deepEqual(findings, [], "the application did nothing wrong");
   } finally {
     await stopLocalCluster(data);
     for (const each of [copy, folder]) rmSync(each, { recursive: true, force: true });

@@ -38,15 +38,15 @@ for (;;) {
   writeFileSync(join(folder, "worker.yaml"), `name: worker
 setup: '"${process.execPath}" "${join(programs, "counter.mjs")}" setup'
 steady: 2s
-steps: [{ fault: answers, disturbance: lost, operation: PutItem, nth: 3, attempts: 3, for: 4s }]
+steps: [{ fault: responses, effect: lost, operation: PutItem, nth: 3, attempts: 3, for: 4s }]
 recovery: 3s
-claims: [recovery: 5s]
+assertions: [recovery: 5s]
 `);
   const where = ["--data", data, "--seed", "7", "--", process.execPath, "worker.mjs"];
   const environment = { ...process.env, AWS_MAX_ATTEMPTS: "3" };
   const { code, output, verdict } = await runDrill("worker.yaml", { folder, where, environment });
   assert.equal(code, 1, output);
   assert.deepEqual([verdict?.seed, verdict?.faults[0]?.touched, verdict?.application?.code], [7, 3, 1], output);
-  assert.deepEqual(verdict?.claims.map(({ result }) => result), ["failed", "failed"], output);
-  assert.match(output, /last heard from/);
+  assert.deepEqual(verdict?.assertions.map(({ result }) => result), ["failed", "failed"], output);
+  assert.match(output, /the last call ended at/);
 });

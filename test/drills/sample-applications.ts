@@ -1,12 +1,12 @@
-// Small applications that are wrong on purpose, one for each kind of mistake that a drill finds, and their mended
+// Small applications that are wrong on purpose, one for each kind of mistake that a drill finds, and their fixed
 // twins. Each does one thing for one `id`, with the AWS SDK, as many real programs do it. The test beside this file runs
-// them while the service misbehaves, and expects every wrong one to be convicted and no mended one.
+// them while the service misbehaves, and expects every wrong one to be convicted and no fixed one.
 import { setTimeout as wait } from "node:timers/promises";
 import {
   BatchWriteCommand, GetCommand, PutCommand, QueryCommand, ScanCommand, TransactWriteCommand, UpdateCommand,
   paginateScan, type BatchWriteCommandInput, type DynamoDBDocumentClient,
 } from "@aws-sdk/lib-dynamodb";
-import type { FindingKind } from "@azimuth/drills/findings/finding.ts";
+import type { FindingType } from "@azimuth/drills/findings/finding.ts";
 
 export interface SampleDeps {
   readonly client: DynamoDBDocumentClient;
@@ -20,7 +20,7 @@ export interface Sample {
   /** Its only one, with the key `id`. */
   readonly table: string;
   readonly wrong: Application;
-  readonly mended: Application;
+  readonly fixed: Application;
 }
 
 const isRefusal = (error: unknown): error is Error & { readonly Item?: { readonly owner?: { readonly S?: string } } } =>
@@ -29,7 +29,7 @@ const isRefusal = (error: unknown): error is Error & { readonly Item?: { readonl
 /** The test fills this table with more than 1 MB, so the first page is too long for the router's record. */
 const unpaid = { TableName: "Invoices", FilterExpression: "attribute_not_exists(paid)" };
 
-export const samples: Readonly<Record<FindingKind, Sample>> = {
+export const samples: Readonly<Record<FindingType, Sample>> = {
   "applied twice": {
     table: "Visits",
     async wrong({ client }, id) {
@@ -37,7 +37,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
       await client.send(new UpdateCommand({ TableName: "Visits", Key: { id }, ...more }));
     },
     /** The SDK gives the transaction a token, by which the service recognises it. */
-    async mended({ client }, id) {
+    async fixed({ client }, id) {
       const more = { UpdateExpression: "ADD visits :one", ExpressionAttributeValues: { ":one": 1 } };
       await client.send(new TransactWriteCommand({
         TransactItems: [{ Update: { TableName: "Visits", Key: { id }, ...more } }],
@@ -45,7 +45,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
     },
   },
 
-  "own refusal": {
+  "retry failed its own condition": {
     table: "Names",
     async wrong({ client }, id) {
       const Item = { id, owner: "me" };
@@ -56,7 +56,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
         // "Sorry, this name is taken."
       }
     },
-    async mended({ client }, id) {
+    async fixed({ client }, id) {
       const Item = { id, owner: "me" };
       try {
         await client.send(new PutCommand({
@@ -80,7 +80,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
         ExpressionAttributeValues: { ":id": id },
       }));
     },
-    async mended({ client }, id) {
+    async fixed({ client }, id) {
       await client.send(new PutCommand({ TableName: "Orders", Item: { id, customer: id, total: 12 } }));
       await client.send(new GetCommand({ TableName: "Orders", Key: { id }, ConsistentRead: true }));
     },
@@ -95,7 +95,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
         await client.send(new PutCommand({ TableName: "Stock", Item: { id, pieces: pieces - 1 } }));
       }
     },
-    async mended({ client }, id) {
+    async fixed({ client }, id) {
       await client.send(new PutCommand({ TableName: "Stock", Item: { id, pieces: 10 } }));
       const seen = await Promise.all([1, 2].map(() => piecesOf(client, id)));
       for (let pieces of seen) while (!await replacePieces(client, id, pieces)) pieces = await piecesOf(client, id);
@@ -107,7 +107,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
     async wrong({ client }, id) {
       await client.send(new BatchWriteCommand({ RequestItems: { Events: eventsOf(id) } }));
     },
-    async mended({ client }, id) {
+    async fixed({ client }, id) {
       let left: BatchWriteCommandInput["RequestItems"] = { Events: eventsOf(id) };
       for (let pauseMs = 10; left !== undefined && Object.keys(left).length > 0; pauseMs *= 2) {
         left = (await client.send(new BatchWriteCommand({ RequestItems: left }))).UnprocessedItems;
@@ -121,7 +121,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
     async wrong({ client }) {
       await client.send(new ScanCommand(unpaid));
     },
-    async mended({ client }) {
+    async fixed({ client }) {
       for await (const _page of paginateScan({ client }, { ...unpaid }));
     },
   },
@@ -134,7 +134,7 @@ export const samples: Readonly<Record<FindingKind, Sample>> = {
         if (await sent.then(() => true, () => false)) return;
       }
     },
-    async mended({ client }, id) {
+    async fixed({ client }, id) {
       await client.send(new PutCommand({ TableName: "Jobs", Item: { id } })).catch(() => undefined);
     },
   },

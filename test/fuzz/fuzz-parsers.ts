@@ -121,7 +121,7 @@ export const parsers: readonly Parser[] = [
     name: "drill file", samples: filesIn("drills"),
     parse(input) {
       const file = readDrillFile(String(input));
-      return file.kind === "mistake" ? file.sentence : undefined;
+      return file.kind === "error" ? file.message : undefined;
     },
   },
   { name: "lab lesson", samples: filesIn("packages/lab/lessons"), refusal: ExperimentError, parse: (input) =>

@@ -53,7 +53,7 @@ test("deeply nested functions and NOT give DynamoDB's error, not a stack overflo
 });
 
 test("YAML that is too long or too deep is refused with the limit", () => {
-  const sentenceFor = (text: string): unknown => (readDrillFile(text) as { readonly sentence?: string }).sentence;
+  const sentenceFor = (text: string): unknown => (readDrillFile(text) as { readonly message?: string }).message;
   assert.equal(sentenceFor("a: 1\n".repeat(100_000)), "the file is longer than the limit of 131072 characters");
   for (const deep of ["[".repeat(20_000), "- ".repeat(20_000)]) {
     assert.equal(sentenceFor(deep), "the file is nested deeper than the limit of 32 levels");

@@ -12,8 +12,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test("a new drill can be run as it is, and is never written over another file", () => {
   assert.equal(writeNewDrill(folder, "my-drill"), "my-drill.yaml");
-  const { name, load, steps, claims } = findDrill(folder, "my-drill.yaml");
-  assert.deepEqual([name, load, steps.length, claims.length], ["my-drill", { name: "shop", perSecond: 20 }, 1, 4]);
+  const { name, load, steps, assertions } = findDrill(folder, "my-drill.yaml");
+  assert.deepEqual([name, load, steps.length, assertions.length], ["my-drill", { name: "shop", perSecond: 20 }, 1, 4]);
   assert.throws(() => writeNewDrill(folder, "my-drill.yaml"), /my-drill\.yaml is there already/);
 });
 
@@ -22,17 +22,21 @@ test("every line that a new drill has as a comment can be used, too", () => {
   const path = join(folder, "all.yaml");
   const text = readFileSync(path, "utf8").replaceAll(/^( +)# (- |  rows)/gm, "$1$2");
   writeFileSync(path, text);
-  const { steps, claims } = findDrill(folder, "all.yaml");
-  assert.deepEqual([steps.length, claims.length], [3, 7]);
+  const { steps, assertions } = findDrill(folder, "all.yaml");
+  assert.deepEqual([steps.length, assertions.length], [3, 7]);
 });
 
 test("a wrong file is told with its line and the document that helps", () => {
   writeFileSync(join(folder, "wrong.yaml"), "name: wrong\nstep: []\n");
-  assert.throws(() => findDrill(folder, "wrong.yaml"), /^CommandError: wrong\.yaml, line 2: .*"step".* docs\/drills\.md/);
+  assert.throws(() => findDrill(folder, "wrong.yaml"), /^CommandError: wrong\.yaml, line 2: .*"step".* docs\/guides\/drills\.md/);
 });
 
 test("a ready drill is found by its name, and an unknown one is told with those that there are", () => {
   assert.ok(readyDrills().length >= 8);
   assert.equal(findDrill(folder, "slow-disk").name, "slow-disk");
   assert.throws(() => findDrill(folder, "slow-dsik"), /no ready drill of that name; there are .*slow-disk/);
+});
+
+test("a built-in drill runs under its old name, which its reports keep", () => {
+  assert.deepEqual(findDrill(folder, "lost-answers"), { ...findDrill(folder, "lost-responses"), name: "lost-answers" });
 });

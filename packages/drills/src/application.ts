@@ -40,7 +40,7 @@ export class Application {
   #isStopping = false;
 
   /** `onExit` is told in a sentence if the application exits by itself. */
-  constructor(clock: Clock, start: StartApplication, command: CommandLine, onExit: (sentence: string) => void) {
+  constructor(clock: Clock, start: StartApplication, command: CommandLine, onExit: (message: string) => void) {
     this.#clock = clock;
     this.#command = commandText(command);
     this.#program = start(command);
@@ -82,7 +82,7 @@ export class Application {
   }
 }
 
-function failure(sentence: string, output: string): LoadError {
+function failure(message: string, output: string): LoadError {
   const lines = lastLines(output, errorLines);
-  return new LoadError(lines === "" ? sentence : `${sentence}:\n${lines}`);
+  return new LoadError(lines === "" ? message : `${message}:\n${lines}`);
 }

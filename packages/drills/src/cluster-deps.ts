@@ -30,9 +30,9 @@ const startMsMax = 60_000;
 const askEveryMs = 200;
 
 /** The ways to a cluster, each with its answers as the operators' tools give them. */
-interface Ways {
+interface ClusterApi {
   status(): Promise<ClusterStatus>;
-  fault(wish: FaultSpec): Promise<HttpReply>;
+  fault(spec: FaultSpec): Promise<HttpReply>;
   faults(): Promise<HttpReply>;
   heal(): Promise<HttpReply>;
   readonly keepRequests: DrillDeps["keepRequests"];
@@ -48,7 +48,7 @@ export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, s
   const recordSources = { ...cluster, timeoutMs: readMs };
   return depsBy(outside, service, {
     status,
-    fault: (wish) => sendFault(faultDeps, faultSources, wish),
+    fault: (spec) => sendFault(faultDeps, faultSources, spec),
     faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusMs }),
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
@@ -61,11 +61,11 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
   const ask = async (path: string, body?: object): Promise<HttpReply> => {
     const method = body === undefined ? "GET" : "POST";
     const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actMs });
-    return reply.kind === "reply" ? reply : failure(502, `The console does not answer: ${reply.reason}.`);
+    return reply.kind === "reply" ? reply : failure(502, `The console does not respond: ${reply.reason}.`);
   };
   return depsBy(outside, service, {
     status: async () => (await ask("status")).body as ClusterStatus,
-    fault: (wish) => ask("faults", wish),
+    fault: (spec) => ask("faults", spec),
     faults: () => ask("faults"),
     heal: () => ask("heal", {}),
     keepRequests: async (forMs) => injectedIn(await ask("record", { forMs })).problems,
@@ -73,19 +73,19 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
   });
 }
 
-function depsBy(outside: OutsideDeps, service: Service, ways: Ways): DrillDeps {
+function depsBy(outside: OutsideDeps, service: Service, api: ClusterApi): DrillDeps {
   const { clock } = outside;
-  const { keepRequests, readRequests } = ways;
+  const { keepRequests, readRequests } = api;
   return {
     ...outside, service, keepRequests, readRequests,
-    async strike(wish) {
-      const { faults, problems } = injectedIn(await ways.fault(wish));
+    async inject(spec) {
+      const { faults, problems } = injectedIn(await api.fault(spec));
       const hasBegun = faults.length > 0 || problems.length === 0;
-      const missing = hasBegun && wish.kind === "restart" ? await untilRunning(clock, ways) : [];
+      const missing = hasBegun && spec.kind === "restart" ? await untilRunning(clock, api) : [];
       return { hasBegun, faults, problems: [...problems, ...missing] };
     },
-    heal: async () => [...injectedIn(await ways.heal()).problems, ...await untilRunning(clock, ways)],
-    listFaults: async () => injectedIn(await ways.faults()).faults,
+    heal: async () => [...injectedIn(await api.heal()).problems, ...await untilRunning(clock, api)],
+    listFaults: async () => injectedIn(await api.faults()).faults,
   };
 }
 
@@ -93,13 +93,13 @@ function depsBy(outside: OutsideDeps, service: Service, ways: Ways): DrillDeps {
  * Waits until every node and router answers: what a process needs for its start is no fault of the service. Gives
  * sentences on those that do not.
  */
-async function untilRunning(clock: Clock, { status }: Pick<Ways, "status">): Promise<readonly string[]> {
+async function untilRunning(clock: Clock, { status }: Pick<ClusterApi, "status">): Promise<readonly string[]> {
   const giveUpAt = clock.now() + startMsMax;
   for (;;) {
     const { nodes = [], routers = [] } = await status();
     const missing = [...nodes, ...routers].filter(({ state }) => state !== "running");
     if (missing.length === 0) return [];
-    if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} does not run again: it is ${state}.`);
+    if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} has not restarted: it is ${state}.`);
     await sleep(clock, askEveryMs);
   }
 }

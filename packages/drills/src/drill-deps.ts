@@ -21,7 +21,7 @@ export interface InjectedSpec extends Injected {
 export interface DrillDeps extends ServiceDeps {
   /** For the built-in loads, and for claims about the data. */
   readonly service: Service;
-  strike(wish: FaultSpec): Promise<InjectedSpec>;
+  inject(spec: FaultSpec): Promise<InjectedSpec>;
   /** Ends every fault and starts again what one has stopped; gives sentences on what is left. */
   heal(): Promise<readonly string[]>;
   /** What strikes now, whoever asked for it. */

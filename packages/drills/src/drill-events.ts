@@ -4,9 +4,9 @@
 export type DrillPhase = "preparing" | "steady" | "faults" | "recovery" | "judging" | "done";
 
 export type DrillEvent =
-  | { readonly kind: "phase"; readonly phase: DrillPhase; readonly sentence: string }
+  | { readonly kind: "phase"; readonly phase: DrillPhase; readonly message: string }
   /** A fault began or ended, or something could not be done. */
-  | { readonly kind: "note"; readonly sentence: string }
+  | { readonly kind: "note"; readonly message: string }
   /** Every second: what the application saw in it. */
   | { readonly kind: "second"; readonly answered: number; readonly failed: number; readonly p99Ms: number | null };
 

@@ -4,11 +4,11 @@ import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
 import type { Finding } from "./findings/finding.ts";
-import type { JudgedAssertion } from "./verdict/assertions.ts";
+import type { AssertionResult } from "./verdict/assertions.ts";
 import type { Guarantee } from "./guarantees/guarantee.ts";
 import type { DrillTimes } from "./verdict/drill-times.ts";
-import type { Sight } from "./verdict/what-it-saw.ts";
-import type { Moment } from "./verdict/moments.ts";
+import type { CallStats } from "./verdict/call-stats.ts";
+import type { TimeBucket } from "./verdict/time-buckets.ts";
 
 export interface InjectedFault {
   /** In words: "kill az-2". */
@@ -31,17 +31,17 @@ export interface DrillVerdict {
   readonly why: string | null;
   readonly times: DrillTimes;
   readonly faults: readonly InjectedFault[];
-  readonly sight: Sight;
+  readonly stats: CallStats;
   /** Findings that certainly happened and changed data. */
-  readonly mistakes: readonly Finding[];
+  readonly findings: readonly Finding[];
   /** Findings that only look suspicious. */
   readonly warnings: readonly Finding[];
   /** Null if the drill did not run the application. */
   readonly application: ApplicationResult | null;
-  readonly debts: readonly Guarantee[];
-  readonly claims: readonly JudgedAssertion[];
-  readonly moments: readonly Moment[];
+  readonly guarantees: readonly Guarantee[];
+  readonly assertions: readonly AssertionResult[];
+  readonly timeline: readonly TimeBucket[];
   readonly events: readonly TimedEvent[];
   /** Sentences on what limits the verdict. */
-  readonly remarks: readonly string[];
+  readonly notes: readonly string[];
 }

@@ -24,7 +24,7 @@ export interface Drill {
   readonly steps: readonly DrillStep[];
   /** How long it is watched after the last fault has ended. */
   readonly recoveryMs: number;
-  readonly claims: readonly Assertion[];
+  readonly assertions: readonly Assertion[];
 }
 
 export interface DrillStep {
@@ -44,7 +44,7 @@ export type Assertion =
   /** From the end of the last fault until calls succeed as before. */
   | { readonly kind: "recovery"; readonly msMax: number }
   /** The detectors report at most this many certain findings, or warnings. */
-  | { readonly kind: "mistakes" | "warnings"; readonly most: number }
+  | { readonly kind: "findings" | "warnings"; readonly max: number }
   /** A PartiQL statement whose rows are these. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
   /** A command that ends with 0. */

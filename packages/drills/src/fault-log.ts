@@ -22,17 +22,17 @@ export class FaultLog {
   readonly #deps: Pick<DrillDeps, "listFaults">;
   readonly #clock: Clock;
   /** Receives a sentence for each fault that the drill did not begin. */
-  readonly #onOther: (sentence: string) => void;
+  readonly #onOther: (message: string) => void;
   readonly #own = new Set<string>();
   readonly #others = new Map<string, LoggedFault>();
   readonly #added: LoggedFault[] = [];
-  #lookedAt: number;
+  #polledAt: number;
 
-  constructor(deps: Pick<DrillDeps, "listFaults">, clock: Clock, onOther: (sentence: string) => void) {
+  constructor(deps: Pick<DrillDeps, "listFaults">, clock: Clock, onOther: (message: string) => void) {
     this.#deps = deps;
     this.#clock = clock;
     this.#onOther = onOther;
-    this.#lookedAt = clock.wallNow();
+    this.#polledAt = clock.wallNow();
   }
 
   /** In the order in which they began. */
@@ -49,9 +49,9 @@ export class FaultLog {
     this.#added.push(fault);
   }
 
-  async look(): Promise<void> {
-    const [before, now] = [this.#lookedAt, this.#clock.wallNow()];
-    this.#lookedAt = now;
+  async poll(): Promise<void> {
+    const [before, now] = [this.#polledAt, this.#clock.wallNow()];
+    this.#polledAt = now;
     const current = (await this.#deps.listFaults()).filter(({ id }) => !this.#own.has(id));
     for (const [key, known] of this.#others) {
       if (known.until > now && !current.some((fault) => keyOf(fault) === key)) {

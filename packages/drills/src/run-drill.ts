@@ -20,7 +20,7 @@ import { startLoad, type RunningLoad } from "./load/run-load.ts";
 import { Ending, sleep } from "./sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { callsOf } from "./verdict/calls.ts";
-import { judge } from "./verdict/judge.ts";
+import { buildVerdict } from "./verdict/build-verdict.ts";
 import { percentileOf } from "./verdict/percentile.ts";
 
 export interface RunningDrill {
@@ -40,12 +40,12 @@ export interface DrillOptions {
 }
 
 /** Added to the time for which routers keep whole requests. */
-const keepingReserveMs = 120_000;
+const recordingReserveMs = 120_000;
 /** Routers keep them no longer. */
-const keepingMsMax = 3_600_000;
+const recordingMsMax = 3_600_000;
 /** Between the end of a fault and the heal that makes sure of it. */
 const healAfterMs = 250;
-const tellEveryMs = 1_000;
+const progressEveryMs = 1_000;
 const firstRequestMsMax = 120_000;
 /** A random seed has at most six digits, so that it is easy to type. */
 const randomSeeds = 1_000_000;
@@ -77,11 +77,11 @@ class DrillRun {
   readonly #options: DrillOptions;
   readonly #traffic: TrafficReader;
   readonly #faults: FaultLog;
-  readonly #remarks: string[] = [];
+  readonly #notes: string[] = [];
   readonly events: TimedEvent[] = [];
   readonly ending = new Ending();
   /** Why a step struck nothing: a drill without its fault proves nothing. */
-  #refusal: string | undefined;
+  #injectionError: string | undefined;
   #setup: RunningProgram | undefined;
   #application: Application | undefined;
   readonly seed: number;
@@ -92,7 +92,7 @@ class DrillRun {
     this.#options = options;
     this.seed = drill.seed ?? deps.random.integer(randomSeeds);
     this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
-    this.#faults = new FaultLog(deps, deps.clock, (sentence) => this.#note(sentence));
+    this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));
   }
 
   async run(): Promise<DrillVerdict> {
@@ -106,15 +106,15 @@ class DrillRun {
       load = await this.#prepare();
       followed = this.#follow(following);
       times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
-      this.#enter("steady", `Watching for ${durationText(this.#drill.steadyMs)} what is normal.`);
+      this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
       await sleep(clock, this.#drill.steadyMs, this.ending);
       times.faultsBegan = clock.wallNow();
       await this.#injectAll();
-      await this.#faults.look();
+      await this.#faults.poll();
       await this.#heal();
       times.faultsEnded = clock.wallNow();
       if (!this.ending.isOver) {
-        this.#enter("recovery", `Watching for ${durationText(this.#drill.recoveryMs)} how it recovers.`);
+        this.#enter("recovery", `Watching the recovery for ${durationText(this.#drill.recoveryMs)}.`);
       }
       await sleep(clock, this.#drill.recoveryMs, this.ending);
     } catch (error) {
@@ -125,17 +125,17 @@ class DrillRun {
       await this.#heal();
     }
     times.ended = clock.wallNow();
-    if (this.ending.isOver) why ??= this.#refusal ?? "It was ended early.";
-    this.#enter("judging", "Waiting for the last answers, and judging.");
+    if (this.ending.isOver) why ??= this.#injectionError ?? "The drill was stopped early.";
+    this.#enter("judging", "Waiting for the last responses, and checking the results.");
     await load?.stop();
     const application = await this.#application?.stop() ?? null;
     following.end();
     await followed;
     const now = clock.wallNow();
-    const verdict = await judge(this.#deps, {
+    const verdict = await buildVerdict(this.#deps, {
       drill: this.#drill, traffic: this.#traffic, faults: this.#faults.faults, why, application, seed: this.seed,
       isOpenEnded: this.#options.meanwhile !== undefined,
-      events: this.events, remarks: this.#remarks,
+      events: this.events, notes: this.#notes,
       audit: why === undefined ? await load?.audit() : undefined,
       times: {
         began: times.began, faultsBegan: Math.min(times.faultsBegan, now),
@@ -149,18 +149,18 @@ class DrillRun {
 
   async #prepare(): Promise<RunningLoad | undefined> {
     const { load, setup, run } = this.#drill;
-    const { clock, startApplication = refuseCommand } = this.#deps;
+    const { clock, startApplication = rejectCommand } = this.#deps;
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       await runSetup((this.#setup = startApplication(setup)), setup, this.ending);
     }
     this.#enter("preparing", run !== undefined ? `Starting ${commandText(run)}, and waiting for its first request.`
-      : load === undefined ? "The load is your application's." : `Starting the load ${load.name}.`);
-    for (const problem of await this.#keepRequests()) this.#remark(problem);
+      : load === undefined ? "Watching your application's traffic." : `Starting the load ${load.name}.`);
+    for (const problem of await this.#keepRequests()) this.#addNote(problem);
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
     if (run === undefined) return load && startLoad(this.#deps, this.#deps.service, load, this.seed);
-    this.#application = new Application(clock, startApplication, run, (sentence) => this.#note(sentence));
+    this.#application = new Application(clock, startApplication, run, (message) => this.#emitNote(message));
     await this.#application.untilFirstRequest(async () => {
       await this.#traffic.read();
       return this.#firstItemRequest() !== undefined;
@@ -176,9 +176,9 @@ class DrillRun {
   /** Has the routers keep whole requests, as the judges need them. */
   #keepRequests(): Promise<readonly string[]> {
     const { steadyMs, steps, recoveryMs } = this.#drill;
-    const lastMs = this.#options.meanwhile === undefined ? lastEndMs(steps) : keepingMsMax;
-    const neededMs = steadyMs + lastMs + recoveryMs + keepingReserveMs;
-    return this.#deps.keepRequests(Math.min(keepingMsMax, neededMs));
+    const lastMs = this.#options.meanwhile === undefined ? lastEndMs(steps) : recordingMsMax;
+    const neededMs = steadyMs + lastMs + recoveryMs + recordingReserveMs;
+    return this.#deps.keepRequests(Math.min(recordingMsMax, neededMs));
   }
 
   /** Resolves when the last fault has ended. */
@@ -187,7 +187,7 @@ class DrillRun {
     const { steps } = this.#drill;
     const { meanwhile } = this.#options;
     if (steps.length > 0) {
-      this.#enter("faults", steps.length === 1 ? "Carrying out the step." : `Carrying out ${steps.length} steps.`);
+      this.#enter("faults", `Injecting ${steps.length} ${steps.length === 1 ? "fault" : "faults"}.`);
     }
     const work = meanwhile?.().catch(() => undefined);
     const began = clock.now();
@@ -196,31 +196,31 @@ class DrillRun {
       const { atMs } = step;
       const turn = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
       const fault = withSeed(step.fault, this.seed, position);
-      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#strike(fault))));
+      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#inject(fault))));
     }));
     if (work !== undefined) await Promise.race([work, this.ending.over]);
   }
 
   /** Resolves when the fault has ended. */
-  async #strike(wish: FaultSpec): Promise<void> {
+  async #inject(spec: FaultSpec): Promise<void> {
     const { clock } = this.#deps;
-    const { forMs = 0, ...fault } = wish;
+    const { forMs = 0, ...fault } = spec;
     const isSingle = fault.kind === "answers" && (fault.nth ?? fault.times) !== undefined;
     const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
     const words = `${describeFault(fault)}${forMs === 0 ? "" : span}`;
     const began = clock.wallNow();
     this.#faults.own(nameOf(fault));
-    const { hasBegun, faults, problems } = await this.#deps.strike(wish);
+    const { hasBegun, faults, problems } = await this.#deps.inject(spec);
     if (!hasBegun) {
-      this.#refusal ??= problems.join(" ");
-      this.#note(problems.join(" "));
+      this.#injectionError ??= problems.join(" ");
+      this.#emitNote(problems.join(" "));
       this.ending.end();
       return;
     }
     const processes = faults.flatMap((begun) => begun.processes);
     const others = processes.filter((name) => name !== fault.target);
-    this.#note(`${words}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
-    for (const problem of problems) this.#remark(problem);
+    this.#emitNote(`${words}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
+    for (const problem of problems) this.#addNote(problem);
     await sleep(clock, forMs - (clock.wallNow() - began), this.ending);
     const ended = clock.wallNow();
     // A sync fails at the next write, whenever that comes.
@@ -230,46 +230,46 @@ class DrillRun {
 
   async #heal(): Promise<void> {
     await sleep(this.#deps.clock, healAfterMs, this.ending);
-    for (const problem of await this.#deps.heal()) this.#remark(problem);
+    for (const problem of await this.#deps.heal()) this.#addNote(problem);
   }
 
   /** Reads the record, and tells each second what was in it. */
   async #follow(ending: Ending): Promise<void> {
     const { clock } = this.#deps;
-    let told = 0;
-    const ticking = clock.every(tellEveryMs, () => {
-      void this.#faults.look();
-      const calls = callsOf(this.#traffic.requests.slice(told));
-      told = this.#traffic.requests.length;
+    let reported = 0;
+    const ticking = clock.every(progressEveryMs, () => {
+      void this.#faults.poll();
+      const calls = callsOf(this.#traffic.requests.slice(reported));
+      reported = this.#traffic.requests.length;
       const failed = calls.filter(({ outcome }) => outcome === "failed").length;
       const p99Ms = percentileOf(calls.map(({ began, ended }) => ended - began), 99) ?? null;
-      this.#tell({ kind: "second", answered: calls.length - failed, failed, p99Ms });
+      this.#emit({ kind: "second", answered: calls.length - failed, failed, p99Ms });
     });
     await this.#traffic.follow(ending);
     ticking.cancel();
   }
 
-  #enter(phase: DrillPhase, sentence: string): void {
-    this.#tell({ kind: "phase", phase, sentence });
+  #enter(phase: DrillPhase, message: string): void {
+    this.#emit({ kind: "phase", phase, message });
   }
 
-  #note(sentence: string): void {
-    this.#tell({ kind: "note", sentence });
+  #emitNote(message: string): void {
+    this.#emit({ kind: "note", message });
   }
 
-  #remark(sentence: string): void {
-    if (this.#remarks.includes(sentence)) return;
-    this.#remarks.push(sentence);
-    this.#note(sentence);
+  #addNote(message: string): void {
+    if (this.#notes.includes(message)) return;
+    this.#notes.push(message);
+    this.#emitNote(message);
   }
 
-  #tell(event: DrillEvent): void {
+  #emit(event: DrillEvent): void {
     const timed: TimedEvent = { at: this.#deps.clock.wallNow(), event };
     this.events.push(timed);
     this.#options.watch?.(timed);
   }
 }
 
-function refuseCommand(): never {
-  throw new LoadError("commands are only run by `azimuth drill run`");
+function rejectCommand(): never {
+  throw new LoadError("commands run only in `azimuth drill run`");
 }

@@ -9,7 +9,7 @@ import { aheadOf, type Reading } from "./traffic/router-clock.ts";
 
 const pollMs = 500;
 /** A router that was broken may need so long until it answers again. */
-const lastWordMsMax = 10_000;
+const finalReadMsMax = 10_000;
 /** The next question comes after `pollMs`, or later on a busy machine. */
 const silenceMsMin = 2_000;
 const requestsMax = 400_000;
@@ -35,12 +35,12 @@ export class TrafficReader {
   /** Requests that a router had forgotten before they were read, or that were too many to keep. */
   missed = 0;
   /** Whether some documents were left out. */
-  isOutlined = false;
-  hasAnswered = false;
+  hasDroppedBodies = false;
+  hasResponded = false;
   /** Times in which requests may have passed that are not noted; milliseconds since 1970, by this process's clock. */
   readonly gaps: Silence[] = [];
   /** When each router was asked last, of those that answered. */
-  readonly #askedOf = new Map<string, number>();
+  readonly #polledAtByRouter = new Map<string, number>();
   /** Times in which no router answered; milliseconds since 1970, by this process's clock. */
   readonly #silences: Silence[] = [];
   #heard = -Infinity;
@@ -111,7 +111,7 @@ export class TrafficReader {
 
   /** Reads once more, and waits for routers that do not answer: the last requests may decide the verdict. */
   async readToEnd(): Promise<void> {
-    const until = this.#clock.now() + lastWordMsMax;
+    const until = this.#clock.now() + finalReadMsMax;
     await this.read();
     while (this.silent.length > 0 && this.#clock.now() < until) {
       await sleep(this.#clock, pollMs);
@@ -120,11 +120,13 @@ export class TrafficReader {
   }
 
   #take({ router, run, now, missed, requests }: RecordedRequests, read: Reading): void {
-    this.hasAnswered = true;
+    this.hasResponded = true;
     const known = this.#runs.get(router);
     const isNew = known !== undefined && known !== run;
-    if (isNew || missed > 0) this.gaps.push({ began: this.#askedOf.get(router) ?? -Infinity, ended: read.heard });
-    this.#askedOf.set(router, read.asked);
+    if (isNew || missed > 0) {
+      this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.heard });
+    }
+    this.#polledAtByRouter.set(router, read.asked);
     this.#runs.set(router, run);
     if (isNew) {
       this.#restarts++;
@@ -148,7 +150,7 @@ export class TrafficReader {
     this.#characters += (request.input?.length ?? 0) + (request.output?.length ?? 0);
     const { input: _input, output: _output, ...outline } = request;
     const isTooMuch = this.#characters > documentCharactersMax;
-    if (isTooMuch) this.isOutlined = true;
+    if (isTooMuch) this.hasDroppedBodies = true;
     const kept = isTooMuch ? outline : request;
     this.requests.push(shift === 0 ? kept : { ...kept, began: kept.began - shift, ended: kept.ended - shift });
   }

@@ -11,14 +11,14 @@ load: { shop: 20 }
 steady: 2s
 steps:
   - { at: 1.5s, fault: kill, target: node-2, for: 10s }
-  - { at: 500ms, fault: answers, disturbance: lost, percent: 30, for: 1min }
+  - { at: 500ms, fault: responses, effect: lost, percent: 30, for: 1min }
 recovery: 3s
-claims:
+assertions:
   - errors: 0.5%
   - latency: p99 2s
   - outage: 5s
   - recovery: 4s
-  - mistakes: 0
+  - findings: 0
   - query: SELECT n FROM "Things"
     rows: [{ n: 1 }]
   - command: "true"
@@ -30,19 +30,19 @@ claims:
       { atMs: 500, fault: { kind: "answers", disturbance: "lost", percent: 30, forMs: 60_000 } },
     ],
     recoveryMs: 3_000,
-    claims: [
+    assertions: [
       { kind: "errors", percentMax: 0.5 }, { kind: "latency", percentile: 99, msMax: 2_000 },
-      { kind: "outage", msMax: 5_000 }, { kind: "recovery", msMax: 4_000 }, { kind: "mistakes", most: 0 },
+      { kind: "outage", msMax: 5_000 }, { kind: "recovery", msMax: 4_000 }, { kind: "findings", max: 0 },
       { kind: "query", statement: 'SELECT n FROM "Things"', rows: [{ n: 1 }] }, { kind: "command", command: "true" },
     ],
   } });
 });
 
-const wrongFiles: readonly (readonly [text: string, line: number, sentence: RegExp])[] = [
+const wrongFiles: readonly (readonly [text: string, line: number, message: RegExp])[] = [
   ["", 1, /a drill must have fields/],
-  ["name: [", 1, /this is no YAML/],
+  ["name: [", 1, /invalid YAML/],
   ["description: x", 1, /a drill needs "name"/],
-  ["name: x\nstepps: []", 2, /a drill has no "stepps"; there are .*steps/],
+  ["name: x\nstepps: []", 2, /unknown field "stepps" in a drill; expected one of .*steps/],
   ["name: x\nload: { shopp: 3 }", 2, /load is one of shop, counter, bank/],
   ["name: x\nload: { shop: lots }", 2, /shop must be a number per second.*not "lots"/],
   ["name: x\nsteps:\n  - { fault: kil, for: 1s }", 3, /There is no fault "kil"/],
@@ -50,19 +50,19 @@ const wrongFiles: readonly (readonly [text: string, line: number, sentence: RegE
   ["name: x\nsteps:\n  - { fault: kill, target: az-1 }", 3, /say how long the fault "kill" lasts/],
   ["name: x\nsteps:\n  - { fault: kill, target: az-1, for: soon }", 3, /for must be a duration.*not "soon"/],
   ["name: x\nsteps: kill", 2, /steps must be a list/],
-  ["name: x\nclaims:\n  - errors: 0%\n  - latency: 2s", 4, /latency is a percentile and a limit/],
-  ["name: x\nclaims:\n  - speed: 1", 3, /there is no claim "speed"/],
-  ["name: x\nclaims:\n  - query: SELECT 1", 3, /a query needs "rows"/],
+  ["name: x\nassertions:\n  - errors: 0%\n  - latency: 2s", 4, /latency is a percentile and a limit/],
+  ["name: x\nassertions:\n  - speed: 1", 3, /unknown assertion "speed"/],
+  ["name: x\nassertions:\n  - query: SELECT 1", 3, /a query needs "rows"/],
   ["name: x\nsteady: 59min\nrecovery: 2min", 1, /an hour at most/],
 ];
 
-for (const [text, line, sentence] of wrongFiles) {
+for (const [text, line, message] of wrongFiles) {
   test(`a wrong file is told in one sentence with its line: ${JSON.stringify(text)}`, () => {
     const read = readDrillFile(text);
-    assert.equal(read.kind, "mistake");
-    if (read.kind !== "mistake") return;
-    assert.match(read.sentence, sentence);
-    assert.doesNotMatch(read.sentence, /\n|\.$/);
+    assert.equal(read.kind, "error");
+    if (read.kind !== "error") return;
+    assert.match(read.message, message);
+    assert.doesNotMatch(read.message, /\n|\.$/);
     assert.equal(read.line, line);
   });
 }
@@ -70,21 +70,22 @@ for (const [text, line, sentence] of wrongFiles) {
 test("a drill names its application, its seed, targeted faults and findings to ignore", () => {
   const read = readDrillFile([
     "name: x", "setup: ./tables.sh", "run: [python, app.py, 3]", "seed: 7",
-    "steps: [{ fault: answers, disturbance: lost, operation: UpdateItem, nth: 3, for: 1s }]",
-    "ignore: [{ kind: retry failed its own condition, table: Locks }, { attribute: views }]", "claims: [warnings: 0]",
+    "steps: [{ fault: responses, effect: lost, operation: UpdateItem, nth: 3, for: 1s }]",
+    "ignore: [{ type: retry failed its own condition, table: Locks }, { attribute: views }]", "assertions: [warnings: 0]",
   ].join("\n"));
   assert.ok(read.kind === "drill");
-  const { setup, run, seed, ignore = [], claims } = read.drill;
-  assert.deepEqual([setup, run, seed, claims], ["./tables.sh", ["python", "app.py", "3"], 7, [{ kind: "warnings", most: 0 }]]);
-  const ignores = (kind: string, table: string, ...attributes: string[]) => isIgnored({ kind, table, attributes } as never, ignore);
+  const { setup, run, seed, ignore = [], assertions } = read.drill;
+  assert.deepEqual([setup, run, seed, assertions], ["./tables.sh", ["python", "app.py", "3"], 7, [{ kind: "warnings", max: 0 }]]);
+  const ignores = (type: string, table: string, ...attributes: string[]) => isIgnored({ type, table, attributes } as never, ignore);
   assert.deepEqual(
-    [ignores("own refusal", "Locks"), ignores("own refusal", "Orders"), ignores("lost update", "Pages", "views")], [true, false, true]);
+    ["Locks", "Orders"].map((table) => ignores("retry failed its own condition", table)), [true, false]);
+  assert.equal(ignores("lost update", "Pages", "views"), true);
   assert.equal(ignores("lost update", "Pages", "views", "likes"), false);
-  for (const [line, sentence] of [
-    ["ignore: [{ kind: typo }]", /no kind of finding "typo"/], ["ignore: [{ tabel: T }]", /has "kind", "table" or "attribute"/],
+  for (const [line, message] of [
+    ["ignore: [{ type: typo }]", /unknown finding type "typo"/], ["ignore: [{ tabel: T }]", /has "type", "table" or "attribute"/],
     ["seed: 1.5", /seed must be a whole number/], ["run: app\nload: { shop: 1 }", /"load" or "run", not both/],
   ] as const) {
     const refused = readDrillFile(`name: x\n${line}`);
-    assert.match(refused.kind === "mistake" ? refused.sentence : "", sentence);
+    assert.match(refused.kind === "error" ? refused.message : "", message);
   }
 });

@@ -3,17 +3,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { detectFindings } from "../src/findings/detect-findings.ts";
-import type { FindingKind } from "../src/findings/finding.ts";
+import type { FindingType } from "../src/findings/finding.ts";
 import type { Traffic } from "../src/traffic/traffic.ts";
-import { item, key, lostThenRepeated, put, request, start, traffic } from "./made-up.ts";
+import { item, key, lostThenRepeated, put, request, start, traffic } from "./fixtures.ts";
 
-function convicted(of: Traffic, kind: FindingKind, sentence: RegExp, level = "error"): void {
-  const mistakes = detectFindings(of);
-  assert.deepEqual(mistakes.map((mistake) => [mistake.kind, mistake.level]), [[kind, level]]);
-  assert.match(mistakes[0]?.sentence ?? "", sentence);
+function assertFinding(of: Traffic, kind: FindingType, message: RegExp, level = "error"): void {
+  const findings = detectFindings(of);
+  assert.deepEqual(findings.map((finding) => [finding.type, finding.level]), [[kind, level]]);
+  assert.match(findings[0]?.message ?? "", message);
 }
 
-const warned = (of: Traffic, kind: FindingKind, sentence: RegExp): void => convicted(of, kind, sentence, "warning");
+const assertWarning = (of: Traffic, kind: FindingType, message: RegExp): void => assertFinding(of, kind, message, "warning");
 const errorsIn = (of: Traffic) => detectFindings(of).filter(({ level }) => level === "error");
 const times = <Each>(count: number, each: (at: number) => Each): Each[] => Array.from({ length: count }, (_, at) => each(at));
 
@@ -26,13 +26,13 @@ const add = { ...key(), UpdateExpression: "ADD n :one", ...one };
 const failed = { status: 400, error: "ConditionalCheckFailedException" };
 
 test("a write that adds, repeated after a lost answer, is applied twice", () => {
-  convicted(traffic(lostThenRepeated(0, "UpdateItem", add)), "applied twice", /UpdateItem on Things \(id a\) counted twice/);
+  assertFinding(traffic(lostThenRepeated(0, "UpdateItem", add)), "applied twice", /UpdateItem on Things \(id a\) counted twice/);
   const sum = { ...key(), UpdateExpression: "SET #n = #n + :one", ExpressionAttributeNames: { "#n": "n" }, ...one };
-  convicted(traffic(lostThenRepeated(0, "UpdateItem", sum)), "applied twice", /counted twice/);
+  assertFinding(traffic(lostThenRepeated(0, "UpdateItem", sum)), "applied twice", /counted twice/);
   const late = lostThenRepeated(0, "UpdateItem", add).map((each) => ({ ...each, status: 200, disturbance: null }));
-  convicted(traffic(late), "applied twice", /no response reached the application/);
+  assertFinding(traffic(late), "applied twice", /no response reached the application/);
   const elsewhere = lostThenRepeated(0, "UpdateItem", add).map((each) => ({ ...each, client: `app by way ${each.attempt}` }));
-  convicted(traffic(elsewhere), "applied twice", /counted twice/);
+  assertFinding(traffic(elsewhere), "applied twice", /counted twice/);
 });
 
 test("a write that says what is to be, a transaction with a token, or a first attempt that failed is no mistake", () => {
@@ -50,8 +50,8 @@ test("a write that says what is to be, a transaction with a token, or a first at
 
 test("a put that is repeated over somebody else's later write is certain only if that write built on the item", () => {
   const retried = lostThenRepeated(0, "PutItem", put(1));
-  warned(traffic(retried, request(20, "PutItem", put(7), { client: "other" })), "applied twice", /last writer is meant to win/);
-  convicted(traffic(retried, request(20, "UpdateItem", add)), "applied twice", /over what another call had written/);
+  assertWarning(traffic(retried, request(20, "PutItem", put(7), { client: "other" })), "applied twice", /last writer is meant to win/);
+  assertFinding(traffic(retried, request(20, "UpdateItem", add)), "applied twice", /overwrote what another call had written/);
 });
 
 test("a repeated ADD to a set overwrites nothing", () => {
@@ -64,10 +64,10 @@ test("the application's own retry of a transaction is applied twice if it has a 
     TransactItems: [{ Update: { ...add, ExpressionAttributeValues: { ":one": { N: String(cents) } } } }], ClientRequestToken: token,
   }, told);
   const lost = transfer(0, 17, "a", { status: 0, disturbance: "lost" });
-  convicted(traffic(lost, transfer(50, 17, "b")), "applied twice", /same request .* with a new ClientRequestToken. Both were applied/);
+  assertFinding(traffic(lost, transfer(50, 17, "b")), "applied twice", /same request .* with a new ClientRequestToken. Both were applied/);
   acquitted(traffic(lost, transfer(50, 17, "a")), traffic(lost, transfer(50, 18, "b")));
   const equalAnyway = times(5, (at) => transfer(100 + at * 100, 17, `token-${at}`));
-  warned(traffic(lost, equalAnyway), "applied twice", /also repeats it without a failure/);
+  assertWarning(traffic(lost, equalAnyway), "applied twice", /also repeats it without a failure/);
 });
 
 test("a version loop that takes its own write for a conflict applies its change twice", () => {
@@ -76,7 +76,7 @@ test("a version loop that takes its own write for a conflict applies its change 
   const write = (Item: object) => ({ TableName: "Things", Item, ConditionExpression: "n = :one", ...one });
   const first = [read(0, cart(1, [])), lostThenRepeated(10, "PutItem", write(cart(2, ["tea"])), failed), read(80, cart(2, ["tea"]))];
   const [finding] = errorsIn(traffic(...first, request(90, "PutItem", write(cart(3, ["tea", "tea"])))));
-  assert.deepEqual([finding?.kind, finding?.attributes], ["applied twice", ["lines"]]);
+  assert.deepEqual([finding?.type, finding?.attributes], ["applied twice", ["lines"]]);
   assert.deepEqual(errorsIn(traffic(...first, request(90, "PutItem", write(cart(3, ["tea", "jam"]))))), []);
 });
 
@@ -91,7 +91,7 @@ test("a repeated update undoes only what it sets itself", () => {
     ...key(), UpdateExpression: `SET ${name} = :v`, ExpressionAttributeValues: { ":v": { S: value } },
   });
   const other = (name: string, value: string) => request(20, "UpdateItem", set(name, value), { client: "other" });
-  warned(traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "2")), "applied twice", /over what/);
+  assertWarning(traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "2")), "applied twice", /overwrote what/);
   acquitted(
     traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("y", "2")),
     traffic(lostThenRepeated(0, "UpdateItem", set("x", "1")), other("x", "1")),
@@ -100,20 +100,23 @@ test("a repeated update undoes only what it sets itself", () => {
 
 test("a retry that fails its own condition is a warning, whatever the application could see", () => {
   const create = { ...put(1), ConditionExpression: "attribute_not_exists(id)" };
-  warned(traffic(lostThenRepeated(0, "PutItem", create, failed)), "own refusal", /the call itself .* cannot know/);
+  assertWarning(traffic(lostThenRepeated(0, "PutItem", create, failed)), "retry failed its own condition",
+    /the call itself .* cannot know/);
   const told = { ...create, ReturnValuesOnConditionCheckFailure: "ALL_OLD" };
   const look = request(200, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item: item(1) } });
-  warned(traffic(lostThenRepeated(0, "PutItem", told, failed)), "own refusal", /check that it recognises/);
-  warned(traffic(lostThenRepeated(0, "PutItem", create, failed), look), "own refusal", /check that it recognises/);
+  assertWarning(traffic(lostThenRepeated(0, "PutItem", told, failed)), "retry failed its own condition", /check that it recognises/);
+  assertWarning(traffic(lostThenRepeated(0, "PutItem", create, failed), look), "retry failed its own condition",
+    /check that it recognises/);
   acquitted(traffic(request(0, "PutItem", create), request(50, "PutItem", create, failed)));
 });
 
 test("a retry that fails its own condition is certain if the write that usually follows is missing", () => {
-  const claim = (id: string) => ({ TableName: "Things", Item: { id: { S: id } }, ConditionExpression: "attribute_not_exists(id)" });
+  const assertion = (id: string) => ({ TableName: "Things", Item: { id: { S: id } }, ConditionExpression: "attribute_not_exists(id)" });
   const book = (at: number, id: string) => request(at, "PutItem", { TableName: "Things", Item: { id: { S: `booking#${id}` } } });
-  const payments = times(4, (at) => [request(at * 100, "PutItem", claim(`p${at}`)), book(at * 100 + 10, `p${at}`)]);
-  const [own, later] = [lostThenRepeated(500, "PutItem", claim("mine"), failed), request(9_000, "GetItem", key("z"))];
-  convicted(traffic(...payments, own, later), "own refusal", /The PutItem on Things that follows a successful call never came/);
+  const payments = times(4, (at) => [request(at * 100, "PutItem", assertion(`p${at}`)), book(at * 100 + 10, `p${at}`)]);
+  const [own, later] = [lostThenRepeated(500, "PutItem", assertion("mine"), failed), request(9_000, "GetItem", key("z"))];
+  assertFinding(traffic(...payments, own, later), "retry failed its own condition",
+    /The PutItem on Things that follows a successful call never came/);
   acquitted(traffic(...payments, own, book(600, "mine"), later));
   assert.deepEqual(errorsIn(traffic(...payments, own)), [], "the drill ended before the booking was due");
 });
@@ -122,7 +125,7 @@ test("an eventual read that misses the client's own write is a stale read", () =
   const read = (n: number, more: object = {}, told = {}) =>
     request(50, "GetItem", { ...key(), ...more }, { output: { Item: item(n) }, ...told });
   const [first, second] = [request(0, "PutItem", put(1)), request(20, "PutItem", put(2))];
-  warned(traffic(first, second, read(1)), "stale read", /GetItem on Things did not show .* 25 ms later/);
+  assertWarning(traffic(first, second, read(1)), "stale read", /GetItem on Things did not show .* 25 ms later/);
   acquitted(
     traffic(first, second, read(2)), traffic(first, second, read(1, {}, { client: "other" })),
     traffic(first, { ...second, ended: second.ended + 100 }, read(1)),
@@ -137,7 +140,7 @@ test("an index that does not yet have the client's own write is a stale read", (
   };
   const owned = put(1, { owner: { S: "me" } });
   const ask = (Items: readonly object[], more: object = {}) => request(50, "Query", query, { keys: [], output: { Items, ...more } });
-  warned(traffic(request(0, "PutItem", owned), ask([])), "stale read", /the index by-owner of Things/);
+  assertWarning(traffic(request(0, "PutItem", owned), ask([])), "stale read", /the index by-owner of Things/);
   acquitted(
     traffic(request(0, "PutItem", owned), ask([owned.Item])),
     traffic(request(0, "PutItem", put(1, { owner: { S: "you" } })), ask([])),
@@ -145,8 +148,8 @@ test("an index that does not yet have the client's own write is a stale read", (
   );
   const second = (at: number, id: string) => request(at, "PutItem", { ...owned, Item: { ...owned.Item, id: { S: id } } });
   const duplicated = [request(0, "PutItem", owned), ask([]), second(60, "b")];
-  convicted(traffic(duplicated), "stale read", /found no item with owner "me" .* then wrote a second one \(id b\)/);
-  assert.match(detectFindings(traffic(duplicated))[0]?.mend ?? "", /TransactWriteItems/);
+  assertFinding(traffic(duplicated), "stale read", /found no item with owner "me" .* then wrote a second one \(id b\)/);
+  assert.match(detectFindings(traffic(duplicated))[0]?.fix ?? "", /TransactWriteItems/);
   assert.deepEqual(errorsIn(traffic(duplicated, second(9_000, "c"))), [], "an owner may have several things");
 });
 
@@ -157,9 +160,9 @@ test("an unconditional write of what was read before somebody else's write loses
     request(at, "PutItem", { ...put(n), ...more }, { client });
   const begin = request(0, "PutItem", put(1), { client: "setup" });
   const both = [begin, read(10, "one", 1), read(20, "two", 1), write(30, "one", 2)];
-  convicted(traffic(both, write(40, "two", 2)), "lost update", /undid what another call had written to "n"/);
+  assertFinding(traffic(both, write(40, "two", 2)), "lost update", /undid what another call had written to "n"/);
   const same = [begin, read(10, "one", 1), read(20, "one", 1), write(30, "one", 2), write(40, "one", 2)];
-  convicted(traffic(same), "lost update", /undid/);
+  assertFinding(traffic(same), "lost update", /undid/);
   const onlyIfOld = { ConditionExpression: "n = :one", ...one };
   acquitted(
     traffic(both, { ...write(40, "two", 2, onlyIfOld), ...failed }),
@@ -174,12 +177,12 @@ test("replicas that look like one client lose each other's updates, and a cache 
   const race = (at: number, seen: object, first: object, second: object) =>
     [read(at, seen), read(at + 10, seen), write(at + 20, first), write(at + 30, second)];
   const cart = (...lines: string[]) => ({ id: { S: "a" }, lines: { L: lines.map((S) => ({ S })) } });
-  convicted(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye"))), "lost update", /written to "lines"/);
+  assertFinding(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye"))), "lost update", /written to "lines"/);
   const next = [read(40, cart("tea", "rye")), write(50, cart("tea", "rye", "oat"))];
-  convicted(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye")), next), "lost update", /written to "lines"/);
+  assertFinding(traffic(race(0, cart("tea"), cart("tea", "jam"), cart("tea", "rye")), next), "lost update", /written to "lines"/);
   const deposits = times(8, (at) => [read(at * 100, item(at * 50)), write(at * 100 + 10, item(at * 50 + 50))]);
-  convicted(traffic(...deposits, race(900, item(400), item(417), item(433))), "lost update", /written to "n"/);
-  warned(traffic(race(0, item(400), item(417), item(383))), "lost update", /may have been computed/);
+  assertFinding(traffic(...deposits, race(900, item(400), item(417), item(433))), "lost update", /written to "n"/);
+  assertWarning(traffic(race(0, item(400), item(417), item(383))), "lost update", /may have been computed/);
   const cached = (rate: string, expires: number) => ({ id: { S: "a" }, rate: { S: rate }, expires: { N: String(start + expires) } });
   acquitted(
     traffic(race(0, cached("1.1", 0), cached("1.2", 500), cached("1.3", 510))),
@@ -193,22 +196,22 @@ test("a page that announces more must be continued, unless it has as many items 
     request(at, "Scan", { TableName: "Things", ...more }, { output, ...told });
   const later = request(9_000, "GetItem", key("z"));
   const first = scan(0, {}, { Count: 2, LastEvaluatedKey });
-  warned(traffic(first, later), "ignored page", /never asked for the next page/);
+  assertWarning(traffic(first, later), "ignored page", /never asked for the next page/);
   const { output: pageEnd = "", ...tooLong } = first;
-  warned(traffic({ ...tooLong, pageEnd }, later), "ignored page", /LastEvaluatedKey/);
+  assertWarning(traffic({ ...tooLong, pageEnd }, later), "ignored page", /LastEvaluatedKey/);
   acquitted(
     traffic(first, scan(20, { ExclusiveStartKey: LastEvaluatedKey }, { Count: 1 }), later), traffic(first),
     traffic(scan(0, { Limit: 2 }, { Count: 2, LastEvaluatedKey }), later),
   );
 });
 
-test("parts of a batch that were handed back must be sent again", () => {
+test("parts of a batch that were returned must be sent again", () => {
   const entries = ["a", "b"].map((id) => ({ PutRequest: { Item: { id: { S: id } } } }));
   const batch = request(0, "BatchWriteItem", { RequestItems: { Things: entries } }, {
     keys: ["a", "b"].map((id) => JSON.stringify({ id: { S: id } })), output: { UnprocessedItems: { Things: [entries[1]] } },
   });
   const later = request(9_000, "GetItem", key("z"));
-  convicted(traffic(batch, later), "left unprocessed", /handed back one part of 2 .* never sent it again.*\(id b\)/);
+  assertFinding(traffic(batch, later), "left unprocessed", /returned 1 item of 2 .* never retried it.*\(id b\)/);
   const again = request(100, "BatchWriteItem", { RequestItems: { Things: [entries[1]] } }, { output: { UnprocessedItems: {} } });
   acquitted(traffic(batch, again, later), traffic(batch));
 });
@@ -219,7 +222,7 @@ test("repeating at once while the service refuses is a mistake, and pausing long
     let at = 0;
     return Array.from({ length: 12 }, (_, number) => request((at += 5 + pauseOf(number)), "PutItem", put(1), throttled));
   };
-  warned(traffic(tries(() => 2)), "no back-off", /PutItem on Things \(id a\) was sent 12 times in a row/);
+  assertWarning(traffic(tries(() => 2)), "no back-off", /PutItem on Things \(id a\) was sent 12 times in a row/);
   const workers = tries(() => 2).flatMap((each) => [each, { ...each, requestId: `${each.requestId}-b`, began: each.began + 1 }]);
   const unread = tries(() => 2).map((each) => ({ ...each, tables: [], keys: [] }));
   acquitted(traffic(tries((number) => 25 * 2 ** number)), traffic(workers), traffic(unread));

@@ -1,33 +1,33 @@
 // What the database owed, judged from made-up traffic.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { judgeGuarantees } from "../src/guarantees/judge-guarantees.ts";
-import { chaptersOf } from "../src/traffic/chapters.ts";
+import { checkGuarantees } from "../src/guarantees/check-guarantees.ts";
+import { segmentsOf } from "../src/traffic/segments.ts";
 import { readTraffic } from "../src/traffic/traffic.ts";
-import { item, key, lostThenRepeated, put, request, start, tables, traffic, type Passed } from "./made-up.ts";
+import { item, key, lostThenRepeated, put, request, start, tables, traffic, type Passed } from "./fixtures.ts";
 
 const read = (at: number, n: number | undefined, told = {}) =>
   request(at, "GetItem", { ...key(), ConsistentRead: true }, { output: n === undefined ? {} : { Item: item(n) }, ...told });
 const one = { ExpressionAttributeValues: { ":one": { N: "1" } } };
 const add = { ...key(), UpdateExpression: "ADD n :one", ...one };
-const verdicts = (...all: readonly Passed[]) => judgeGuarantees([traffic(...all)], 0).map(({ verdict }) => verdict);
+const verdicts = (...all: readonly Passed[]) => checkGuarantees([traffic(...all)], 0).map(({ result }) => result);
 
 test("an acknowledged write that later reads do not show is a broken promise, with a picture", () => {
   const writes = [request(0, "PutItem", put(1)), request(10, "UpdateItem", add)];
-  const [kept] = judgeGuarantees([traffic(writes, read(20, 2))], 0);
-  assert.equal(kept?.verdict, "kept");
-  assert.equal(kept?.sentence, "reads and writes fit together in one order; 3 were looked at, on one item");
-  const [guarantee] = judgeGuarantees([traffic(writes, read(20, 1))], 0);
-  assert.equal(guarantee?.verdict, "broken");
-  assert.match(guarantee?.sentence ?? "", /No order explains read → id "a", n 1 by app/);
+  const [kept] = checkGuarantees([traffic(writes, read(20, 2))], 0);
+  assert.equal(kept?.result, "held");
+  assert.equal(kept?.message, "checked 3 operations on 1 item");
+  const [guarantee] = checkGuarantees([traffic(writes, read(20, 1))], 0);
+  assert.equal(guarantee?.result, "violated");
+  assert.match(guarantee?.message ?? "", /No order explains read → id "a", n 1 by app/);
   assert.match(guarantee?.pictures[0] ?? "", /^<svg/);
 });
 
 test("a write without an answer may have happened or not, but not half", () => {
   const open = request(10, "UpdateItem", add, { status: 500, error: "InternalServerError" });
   const begin = request(0, "PutItem", put(1));
-  assert.deepEqual(verdicts(begin, open, read(20, 1), read(30, 2)), ["kept"]);
-  assert.deepEqual(verdicts(begin, open, read(20, 2), read(30, 1)), ["broken"]);
+  assert.deepEqual(verdicts(begin, open, read(20, 1), read(30, 2)), ["held"]);
+  assert.deepEqual(verdicts(begin, open, read(20, 2), read(30, 1)), ["violated"]);
 });
 
 test("many writes without an answer can be judged as long as nobody has seen them", () => {
@@ -35,9 +35,9 @@ test("many writes without an answer can be judged as long as nobody has seen the
     ...key(), UpdateExpression: "SET n = :n", ExpressionAttributeValues: { ":n": { N: String(n) } },
   }, told);
   const open = Array.from({ length: 60 }, (_, number) => set(10 + number, 100 + number, { status: 0 }));
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, read(200, 1), set(300, 2), read(400, 2)), ["kept"]);
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, read(200, 1), set(300, 2), read(400, 107)), ["kept"]);
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, set(300, 2), read(400, 3)), ["broken"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, read(200, 1), set(300, 2), read(400, 2)), ["held"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, read(200, 1), set(300, 2), read(400, 107)), ["held"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), open, set(300, 2), read(400, 3)), ["violated"]);
 });
 
 test("a transaction that is repeated under its token is carried out once", () => {
@@ -47,29 +47,29 @@ test("a transaction that is repeated under its token is carried out once", () =>
     request(10, "TransactWriteItems", transaction, { ...told, status: 0, disturbance: "lost" }),
     request(50, "TransactWriteItems", transaction, told),
   ];
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated, read(90, 2)), ["kept"]);
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated, read(90, 3)), ["broken"]);
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated.slice(0, 1), read(90, 1)), ["broken"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated, read(90, 2)), ["held"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated, read(90, 3)), ["violated"]);
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), repeated.slice(0, 1), read(90, 1)), ["violated"]);
 });
 
 test("a call whose attempts the router recognises is carried out once", () => {
   const create = { ...put(2), ConditionExpression: "attribute_not_exists(id)" };
   const repeated = lostThenRepeated(10, "PutItem", create);
   const recognised = repeated.map((each) => ({ ...each, isRecognised: true as const }));
-  assert.deepEqual(verdicts(recognised, read(200, 2)), ["kept"]);
-  assert.deepEqual(verdicts(repeated, read(200, 2)), ["broken"], "two puts cannot both find nothing there");
+  assert.deepEqual(verdicts(recognised, read(200, 2)), ["held"]);
+  assert.deepEqual(verdicts(repeated, read(200, 2)), ["violated"], "two puts cannot both find nothing there");
 });
 
 test("what was there before the drill is learned from the first strong read", () => {
-  assert.deepEqual(verdicts(read(0, 5), request(10, "UpdateItem", add), read(20, 6)), ["kept"]);
-  assert.deepEqual(verdicts(read(0, 5), request(10, "UpdateItem", add), read(20, 5)), ["broken"]);
+  assert.deepEqual(verdicts(read(0, 5), request(10, "UpdateItem", add), read(20, 6)), ["held"]);
+  assert.deepEqual(verdicts(read(0, 5), request(10, "UpdateItem", add), read(20, 5)), ["violated"]);
 });
 
 test("a refusal testifies, too", () => {
   const onlyOnce = { ...put(2), ConditionExpression: "attribute_not_exists(id)" };
-  const refusal = request(10, "PutItem", onlyOnce, { status: 400, error: "ConditionalCheckFailedException" });
-  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), refusal), ["kept"]);
-  assert.deepEqual(verdicts(request(0, "DeleteItem", key()), refusal), ["broken"]);
+  const rejection = request(10, "PutItem", onlyOnce, { status: 400, error: "ConditionalCheckFailedException" });
+  assert.deepEqual(verdicts(request(0, "PutItem", put(1)), rejection), ["held"]);
+  assert.deepEqual(verdicts(request(0, "DeleteItem", key()), rejection), ["violated"]);
 });
 
 test("a transaction that is seen in part is no transaction", () => {
@@ -81,22 +81,22 @@ test("a transaction that is seen in part is no transaction", () => {
   });
   const begin = [request(0, "DeleteItem", key("a")), request(0, "DeleteItem", key("b"))];
   const write = request(10, "TransactWriteItems", { TransactItems: both.map((Update) => ({ Update })) }, { keys });
-  assert.deepEqual(verdicts(begin, write, seen("a", "b")), ["kept"]);
-  assert.deepEqual(verdicts(begin, write, seen("a")), ["broken"]);
+  assert.deepEqual(verdicts(begin, write, seen("a", "b")), ["held"]);
+  assert.deepEqual(verdicts(begin, write, seen("a")), ["violated"]);
   const during = { ...write, ended: write.ended + 30 };
-  assert.deepEqual(verdicts(begin, during, seen()), ["kept"]);
-  assert.deepEqual(verdicts(begin, during, seen("b")), ["broken"]);
+  assert.deepEqual(verdicts(begin, during, seen()), ["held"]);
+  assert.deepEqual(verdicts(begin, during, seen("b")), ["violated"]);
 });
 
 test("what happened while nobody took notes breaks no promise, and what is known before and after is judged", () => {
   const early = [request(0, "PutItem", put(1)), read(10, 1), request(45, "PutItem", put(3))];
   const late = [read(200, 7), request(210, "UpdateItem", add), read(220, 8)];
   const gap = { began: start + 40, ended: start + 150 };
-  const judged = (...requests: readonly Passed[]) =>
-    judgeGuarantees(chaptersOf(requests.flat(), [gap]).map((chapter) => readTraffic(chapter, tables)), 0);
-  assert.deepEqual(judged(early, late).map(({ verdict, sentence }) => [verdict, sentence]),
-    [["kept", "reads and writes fit together in one order; 5 were looked at, on one item"]]);
-  assert.deepEqual(verdicts(early, late), ["broken"], "with the notes of all that time");
-  assert.deepEqual(judged(early, late, read(230, 7)).map(({ verdict }) => verdict), ["broken"]);
-  assert.deepEqual(judged(early, read(20, 2), late).map(({ verdict }) => verdict), ["broken"]);
+  const resultOf = (...requests: readonly Passed[]) =>
+    checkGuarantees(segmentsOf(requests.flat(), [gap]).map((segment) => readTraffic(segment, tables)), 0);
+  assert.deepEqual(resultOf(early, late).map(({ result, message }) => [result, message]),
+    [["held", "checked 5 operations on 1 item"]]);
+  assert.deepEqual(verdicts(early, late), ["violated"], "with the notes of all that time");
+  assert.deepEqual(resultOf(early, late, read(230, 7)).map(({ result }) => result), ["violated"]);
+  assert.deepEqual(resultOf(early, read(20, 2), late).map(({ result }) => result), ["violated"]);
 });

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callsOf } from "../src/verdict/calls.ts";
-import { describeSight } from "../src/verdict/what-it-saw.ts";
-import { key, request, start } from "./made-up.ts";
+import { computeCallStats } from "../src/verdict/call-stats.ts";
+import { key, request, start } from "./fixtures.ts";
 
 const times = { began: start, faultsBegan: start + 2_000, faultsEnded: start + 4_000, ended: start + 14_000 };
 
@@ -14,7 +14,7 @@ function recoveryMs(isSlow: (at: number) => boolean, { failedAt = -1, periodMs =
       ...(isSlow(at) ? { ended: start + at + 300 } : {}),
       ...(at === failedAt ? { status: 500, error: "InternalServerError" } : {}),
     }));
-  return describeSight(callsOf(requests), times).recoveryMs;
+  return computeCallStats(callsOf(requests), times).recoveryMs;
 }
 
 test("slow calls that follow the fault are its aftermath, also with good ones between them", () => {
@@ -42,7 +42,7 @@ test("rare calls that are all slow are one spell", () => {
 function sightOf(periodAt: (at: number) => number, tableAt: (at: number) => string = () => "Things") {
   const requests = [];
   for (let at = 0; at < 14_000; at += periodAt(at)) requests.push(request(at, "GetItem", key(), { tables: [tableAt(at)] }));
-  return describeSight(callsOf(requests), times);
+  return computeCallStats(callsOf(requests), times);
 }
 
 test("an application that goes silent has not recovered, and the time of its last call is known", () => {

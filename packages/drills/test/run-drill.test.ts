@@ -12,12 +12,12 @@ import { depsOfConsole } from "../src/cluster-deps.ts";
 import type { Drill } from "../src/drill.ts";
 import type { DrillDeps } from "../src/drill-deps.ts";
 import { startDrill, withSeed, type DrillOptions } from "../src/run-drill.ts";
-import { key, request, start } from "./made-up.ts";
+import { key, request, start } from "./fixtures.ts";
 
 const kill = (target: string, forMs: number): FaultSpec => ({ kind: "kill", target, forMs });
 const drillOf = (...steps: Drill["steps"]): Drill => ({
   name: "test", description: "", load: undefined, steadyMs: 1_000, recoveryMs: 2_000, steps,
-  claims: [{ kind: "errors", percentMax: 0 }],
+  assertions: [{ kind: "errors", percentMax: 0 }],
 });
 
 const counting = {
@@ -34,7 +34,7 @@ const replies: Readonly<Record<string, object>> = {
   DescribeTimeToLive: { TimeToLiveDescription: {} },
 };
 
-interface Troubles {
+interface MockOptions {
   readonly isUsed?: boolean;
   /** The application makes no call after this time. */
   readonly diesAt?: number;
@@ -42,7 +42,7 @@ interface Troubles {
   readonly cutOffAt?: number;
   readonly startApplication?: DrillDeps["startApplication"];
   readonly error?: string | null;
-  readonly refusal?: string;
+  readonly injectionError?: string;
   /** Whether the service fails to answer the judge at this time. */
   readonly failsAt?: (ms: number, operation: string) => boolean;
   /** Whether the router fails to tell of its requests. */
@@ -54,11 +54,11 @@ interface Troubles {
 }
 
 function cluster({
-  isUsed = true, error = null, refusal = "", failsAt = () => false, isMuteAt = () => false,
+  isUsed = true, error = null, injectionError = "", failsAt = () => false, isMuteAt = () => false,
   isGoneAt = () => false, runAt = () => "1", diesAt = Infinity, startApplication, cutOffAt = Infinity,
-}: Troubles = {}) {
+}: MockOptions = {}) {
   const clock = new ManualClock();
-  const deeds: string[] = [];
+  const actions: string[] = [];
   /** When it was asked to keep whole requests. */
   const asked: number[] = [];
   const others: CurrentFault[] = [];
@@ -70,12 +70,12 @@ function cluster({
   const deps: DrillDeps = {
     clock, fetchJson, random: createRealRandom(), runCommand: undefined,
     service, startApplication,
-    async strike({ forMs: _for, ...fault }) {
-      if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [refusal] };
-      deeds.push(`${clock.now()} ${fault.kind} ${fault.target}`);
+    async inject({ forMs: _for, ...fault }) {
+      if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [injectionError] };
+      actions.push(`${clock.now()} ${fault.kind} ${fault.target}`);
       return { hasBegun: true, faults: [{ id: "x", fault, processes: ["node-1"], since: clock.wallNow(), until: null }], problems: [] };
     },
-    heal: async () => (deeds.push(`${clock.now()} heal`), []),
+    heal: async () => (actions.push(`${clock.now()} heal`), []),
     listFaults: async () => others,
     keepRequests: async () => (asked.push(clock.now()), []),
     async readRequests({ "router-1": after = 0 }) {
@@ -100,13 +100,13 @@ function cluster({
     }
     return running.verdict;
   };
-  return { clock, asked, deeds, others, run };
+  return { clock, asked, actions, others, run };
 }
 
 test("a drill strikes at its times, heals when the last fault has ended, and watches on", async () => {
-  const { deeds, run } = cluster();
+  const { actions, run } = cluster();
   const verdict = await run(drillOf({ atMs: 500, fault: kill("az-1", 2_000) }, { atMs: 0, fault: kill("az-2", 1_000) }));
-  assert.deepEqual(deeds.map((deed) => deed.replace(/^\d+ /, "")), ["kill az-2", "kill az-1", "heal", "heal"]);
+  assert.deepEqual(actions.map((action) => action.replace(/^\d+ /, "")), ["kill az-2", "kill az-1", "heal", "heal"]);
   const { began, faultsBegan, faultsEnded, ended } = verdict.times;
   assert.ok(faultsBegan - began >= 1_000 && faultsEnded - faultsBegan >= 2_500 && ended - faultsEnded >= 2_000);
   assert.equal(verdict.outcome, "passed");
@@ -116,54 +116,54 @@ test("a drill strikes at its times, heals when the last fault has ended, and wat
 });
 
 test("a step without a time begins when the one before it has ended", async () => {
-  const { deeds, run } = cluster();
+  const { actions, run } = cluster();
   await run(drillOf({ atMs: undefined, fault: kill("a", 500) }, { atMs: undefined, fault: kill("b", 500) }));
-  const [first = 0, second = 0] = deeds.map((deed) => Number.parseInt(deed, 10));
-  assert.ok(second - first >= 500 && second - first < 700, deeds.join());
+  const [first = 0, second = 0] = actions.map((action) => Number.parseInt(action, 10));
+  assert.ok(second - first >= 500 && second - first < 700, actions.join());
 });
 
 test("a drill that is ended early heals at once and has no verdict", async () => {
-  const { clock, deeds, run } = cluster();
+  const { clock, actions, run } = cluster();
   const verdict = await run(drillOf({ atMs: 0, fault: kill("az-1", 60_000) }), { stopAt: 2_000 });
-  assert.match(deeds.at(-1) ?? "", /^20\d\d heal$/);
+  assert.match(actions.at(-1) ?? "", /^20\d\d heal$/);
   assert.ok(clock.now() < 5_000);
-  assert.deepEqual([verdict.outcome, verdict.why], ["none", "It was ended early."]);
+  assert.deepEqual([verdict.outcome, verdict.why], ["none", "The drill was stopped early."]);
 });
 
 test("a step that strikes nothing ends the drill without a verdict, and its fault is not announced", async () => {
-  const refusal = "There is no node, router or zone az-9; there are az-1.";
-  const { clock, deeds, run } = cluster({ refusal });
+  const injectionError = "There is no node, router or zone az-9; there are az-1.";
+  const { clock, actions, run } = cluster({ injectionError });
   const verdict = await run(drillOf({ atMs: 0, fault: kill("az-9", 60_000) }, { atMs: 5_000, fault: kill("az-1", 1_000) }));
-  assert.deepEqual([verdict.outcome, verdict.why, verdict.faults], ["none", refusal, []]);
-  const notes = verdict.events.flatMap(({ event }) => (event.kind === "note" ? event.sentence : []));
-  assert.deepEqual(notes, [refusal]);
-  assert.deepEqual(deeds.map((deed) => deed.replace(/^\d+ /, "")), ["heal", "heal"]);
+  assert.deepEqual([verdict.outcome, verdict.why, verdict.faults], ["none", injectionError, []]);
+  const notes = verdict.events.flatMap(({ event }) => (event.kind === "note" ? event.message : []));
+  assert.deepEqual(notes, [injectionError]);
+  assert.deepEqual(actions.map((action) => action.replace(/^\d+ /, "")), ["heal", "heal"]);
   assert.ok(clock.now() < 5_000);
 });
 
 test("a cluster that refuses a fault is told from one that does a part of it", async () => {
-  const strike = (body: object) => {
+  const inject = (body: object) => {
     const fetchJson: FetchJson = async (url) =>
       ({ kind: "reply", status: 200, body: url.endsWith("/faults") ? body : { nodes: [], routers: [] } });
     const outside = { clock: new ManualClock(), random: createRealRandom(), fetchJson, runCommand: undefined };
-    return depsOfConsole(outside, "http://console", service).strike({ kind: "restart", target: "az-1" });
+    return depsOfConsole(outside, "http://console", service).inject({ kind: "restart", target: "az-1" });
   };
-  assert.deepEqual(await strike({ error: "No." }), { hasBegun: false, faults: [], problems: ["No."] });
-  assert.equal((await strike({ faults: [], problems: [] })).hasBegun, true);
-  assert.equal((await strike({ faults: [{ id: "x" }], problems: ["Half."] })).hasBegun, true);
+  assert.deepEqual(await inject({ error: "No." }), { hasBegun: false, faults: [], problems: ["No."] });
+  assert.equal((await inject({ faults: [], problems: [] })).hasBegun, true);
+  assert.equal((await inject({ faults: [{ id: "x" }], problems: ["Half."] })).hasBegun, true);
 });
 
 test("calls that fail break the claim that none does", async () => {
   const verdict = await cluster({ error: "InternalServerError" }).run(drillOf());
   assert.equal(verdict.outcome, "failed");
-  assert.deepEqual(verdict.claims.map(({ holds, found }) => [holds, found]), [[false, "100%"]]);
-  assert.match(verdict.remarks.join(), /^The machine was too busy to judge by: \d+ of \d+ calls failed before anything/);
+  assert.deepEqual(verdict.assertions.map(({ result, actual }) => [result, actual]), [["failed", "100%"]]);
+  assert.match(verdict.notes.join(), /^The machine was overloaded, so the result is unreliable: \d+ of \d+ calls failed before the first/);
 });
 
 test("without a request there is nothing to judge", async () => {
   const { outcome, why } = await cluster({ isUsed: false }).run(drillOf());
   assert.equal(outcome, "none");
-  assert.match(why ?? "", /No request came in all the time/);
+  assert.match(why ?? "", /No request arrived during the drill/);
 });
 
 test("what somebody else breaks meanwhile is in the verdict, too", async () => {
@@ -185,58 +185,58 @@ test("the judge waits for what a router, or the service, does not tell at once",
     isMuteAt: (ms) => ms > 2_000 && ms < lateMs, failsAt: (ms, operation) => ms < lateMs + 5_000 && operation !== "GetItem",
   });
   const verdict = await run(drillOf());
-  assert.deepEqual(verdict.remarks, []);
-  assert.ok(verdict.sight.calls >= 28, `${verdict.sight.calls} calls in three seconds`);
-  assert.deepEqual(verdict.debts.map(({ verdict: kept }) => kept), ["kept"]);
+  assert.deepEqual(verdict.notes, []);
+  assert.ok(verdict.stats.calls >= 28, `${verdict.stats.calls} calls in three seconds`);
+  assert.deepEqual(verdict.guarantees.map(({ result }) => result), ["held"]);
 });
 
 test("a verdict tells what it could not look at", async () => {
   const mute = await cluster({ isMuteAt: (ms) => ms > 2_000 }).run(drillOf());
-  assert.match(mute.remarks.join(), /router-1 did not answer in the end, so the last requests that passed there are missing/);
+  assert.match(mute.notes.join(), /router-1 did not respond at the end, so the last requests there are missing/);
   const unread = await cluster({ failsAt: (_ms, operation) => operation === "GetItem" }).run(drillOf());
-  assert.match(unread.remarks.join(), /^1 of 1 written items could not be read again \(InternalServerError: \), so the loss/);
+  assert.match(unread.notes.join(), /^1 of 1 written items could not be read back \(InternalServerError: \), so the loss/);
   const unknown = await cluster({ failsAt: (_ms, operation) => operation === "DescribeTable" }).run(drillOf());
-  assert.match(unknown.remarks.join(), /^The table Things could not be described \(InternalServerError: \), so its requests/);
+  assert.match(unknown.notes.join(), /^The table Things could not be described \(InternalServerError: \), so its requests/);
 });
 
 test("while no router runs, the tables that are in use are out", async () => {
   const { run } = cluster({ isGoneAt: (ms) => ms > 2_000 && ms < 8_000, runAt: (ms) => (ms < 8_000 ? "1" : "2") });
-  const { sight, remarks } = await run(drillOf({ atMs: 0, fault: kill("az-1", 10_000) }));
-  const [outage] = sight.outages;
+  const { stats, notes } = await run(drillOf({ atMs: 0, fault: kill("az-1", 10_000) }));
+  const [outage] = stats.outages;
   assert.ok(outage?.table === "Things" && outage.ms > 5_000 && outage.ms < 8_000, `out for ${outage?.ms} ms`);
-  assert.match(remarks.join(), /^No router ran for [67](\.\d)? s: what your application sent then reached nobody/);
+  assert.match(notes.join(), /^No router ran for [67](\.\d)? s: requests sent in that time are not counted/);
 });
 
 test("a router that was started anew is asked again to keep whole requests", async () => {
   const { asked, run } = cluster({ runAt: (ms) => (ms < 2_000 ? "1" : "2") });
-  const { remarks } = await run(drillOf());
-  assert.match(remarks.join(), /^A router was started anew, or had too much to note\./);
+  const { notes } = await run(drillOf());
+  assert.match(notes.join(), /^A router restarted, or its request log overflowed\./);
   const [first, second, ...more] = asked;
   assert.equal(first, 0);
   assert.ok(second !== undefined && second >= 2_000 && second < 3_000 && more.length === 0, asked.join());
 });
 
 test("a router that is too busy to tell of its requests was not gone", async () => {
-  const { remarks } = await cluster({ isMuteAt: (ms) => ms > 2_000 && ms < 8_000 }).run(drillOf());
-  assert.deepEqual(remarks, []);
+  const { notes } = await cluster({ isMuteAt: (ms) => ms > 2_000 && ms < 8_000 }).run(drillOf());
+  assert.deepEqual(notes, []);
 });
 
-const timeLimits: Drill["claims"] = [{ kind: "outage", msMax: 5_000 }, { kind: "recovery", msMax: 5_000 }];
+const timeLimits: Drill["assertions"] = [{ kind: "outage", msMax: 5_000 }, { kind: "recovery", msMax: 5_000 }];
 
 test("an application that dies at the first fault fails outage and recovery", async () => {
-  const verdict = await cluster({ diesAt: 1_200 }).run({ ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }), claims: timeLimits });
+  const verdict = await cluster({ diesAt: 1_200 }).run({ ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }), assertions: timeLimits });
   assert.equal(verdict.outcome, "failed");
-  assert.deepEqual(verdict.claims.map(({ result }) => result), ["failed", "failed"]);
-  assert.match(verdict.claims[1]?.found ?? "", /traffic stopped; it was last heard from at .* after the first fault began/);
+  assert.deepEqual(verdict.assertions.map(({ result }) => result), ["failed", "failed"]);
+  assert.match(verdict.assertions[1]?.actual ?? "", /traffic stopped; the last call ended at .* after the first fault began/);
 });
 
 test("a fault that touched no request, and a recovery without a fault, are untested and do not pass", async () => {
   const unused: FaultSpec = { kind: "answers", disturbance: "lost", table: "Others", forMs: 1_000 };
   const missed = await cluster().run(drillOf({ atMs: 0, fault: unused }, { atMs: 0, fault: kill("az-1", 1_000) }));
   assert.deepEqual([missed.outcome, missed.faults.map(({ touched }) => touched === 0)], ["none", [true, false]]);
-  assert.match(missed.why ?? "", /^Untested: the fault ".* on Others .*" touched no request\.$/);
-  const calm = await cluster().run({ ...drillOf(), claims: timeLimits });
-  assert.deepEqual([calm.outcome, ...calm.claims.map(({ result }) => result)], ["none", "passed", "untested"]);
+  assert.match(missed.why ?? "", /^Untested: the fault ".* on Others .*" affected no request\.$/);
+  const calm = await cluster().run({ ...drillOf(), assertions: timeLimits });
+  assert.deepEqual([calm.outcome, ...calm.assertions.map(({ result }) => result)], ["none", "passed", "untested"]);
 });
 
 test("a drill gives its seed to the faults that choose by chance", () => {
@@ -252,14 +252,14 @@ test("a drill runs the setup and the application, keeps its output, and fails if
       startApplication(command) {
         started.push(command);
         const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
-        const end = (code: number | null) => resolve({ code, signal: null, stdout: "", output: "last words\n" });
+        const end = (code: number | null) => resolve({ code, signal: null, stdout: "", output: "last output\n" });
         if (command === "setup") end(0);
         else if (exits !== undefined) clock.after(exits.at, () => end(exits.code));
         return { exit, signal: () => end(null) };
       },
     });
     const verdict = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }), setup: "setup", run: ["app"], ...more });
-    assert.deepEqual([started, verdict.application?.output], [["setup", ["app"]], "last words"]);
+    assert.deepEqual([started, verdict.application?.output], [["setup", ["app"]], "last output"]);
     return verdict.outcome;
   };
   assert.equal(await runWith(undefined), "passed");
@@ -273,6 +273,6 @@ test("a call that the drill cuts off by stopping the application has not failed"
   const { promise: exit, resolve } = Promise.withResolvers<ProgramExit>();
   const signal = (): void => resolve({ code: null, signal: "SIGTERM", stdout: "", output: "" });
   const { run } = cluster({ startApplication: () => ({ exit, signal }), cutOffAt: 4_100 });
-  const verdict = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 1_000) }), run: "app", claims: timeLimits });
-  assert.deepEqual([verdict.outcome, verdict.sight.failed], ["passed", 0]);
+  const verdict = await run({ ...drillOf({ atMs: 0, fault: kill("az-1", 1_000) }), run: "app", assertions: timeLimits });
+  assert.deepEqual([verdict.outcome, verdict.stats.failed], ["passed", 0]);
 });

@@ -5,6 +5,7 @@ import { depsOfCluster, type ReachableCluster } from "@azimuth/drills/cluster-de
 import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
 import type { DrillPhase, TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
 import { loadNames } from "@azimuth/drills/load/load-names.ts";
 import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
@@ -159,12 +160,13 @@ export class DrillManager {
     // The first event comes before the run is noted.
     if (this.#run === undefined || event.kind !== "phase") return;
     this.#run.phase = event.phase;
-    this.#run.sentence = event.sentence;
+    this.#run.sentence = event.message;
   }
 
   async #find(name: unknown): Promise<Drill | string> {
     const ready = await this.#ready();
-    return ready.find((one) => one.name === name)?.drill ?? `There is no ready drill "${String(name)}".`;
+    const current = builtInDrillAliases.get(String(name)) ?? name;
+    return ready.find((one) => one.name === current)?.drill ?? `There is no ready drill "${String(name)}".`;
   }
 
   async #ready(): Promise<readonly { readonly name: string; readonly drill: Drill }[]> {
@@ -191,6 +193,6 @@ function drillByHand(load: unknown, perSecond: unknown): Drill | string {
     description: "Somebody broke things at the console while the application ran.",
     load: isOwn ? undefined : { name: String(load), perSecond },
     steps: [],
-    claims: [{ kind: "errors", percentMax: 0 }, { kind: "mistakes", most: 0 }],
+    assertions: [{ kind: "errors", percentMax: 0 }, { kind: "findings", max: 0 }],
   };
 }

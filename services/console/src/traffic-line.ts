@@ -5,13 +5,13 @@
 // followed it for some seconds; if one arrives, even later, it counts as tried again.
 import { aheadOf } from "@azimuth/drills/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/verdict/calls.ts";
-import type { Moment } from "@azimuth/drills/verdict/moments.ts";
-import { judgeName } from "@azimuth/drills/verdict/look-at-data.ts";
+import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
+import { checkerName } from "@azimuth/drills/verdict/read-back.ts";
 import { percentileOf } from "@azimuth/drills/verdict/percentile.ts";
 import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 
 /** One second; the console shows the longest latency too, which is what one who waits remembers. */
-export interface TrafficMoment extends Moment {
+export interface TrafficMoment extends TimeBucket {
   readonly longestMs: number | null;
 }
 
@@ -24,7 +24,7 @@ export interface TrafficSum {
 
 /** How the console's own requests call themselves in their user agent. */
 export const consoleAgent = "azimuth-console";
-const notApplications = [consoleAgent, `azimuth-drill ${judgeName}`];
+const notApplications = [consoleAgent, `azimuth-drill ${checkerName}`];
 
 const momentMs = 1_000;
 export const momentsShown = 180;

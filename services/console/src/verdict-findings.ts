@@ -12,18 +12,18 @@ export interface Finding {
 const groupsShown = 3;
 
 /** The first sentence tells of those already. */
-const isAboutFailures = /calls fail for good/;
+const isAboutFailures = /calls fail after retries/;
 /** What a built-in load found in its tables at the end. */
-const isAboutBooks = /^the books of/;
+const isAboutBooks = /^the invariants of/;
 
 export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
-  const { why, sight, mistakes, warnings, debts, claims, times } = verdict;
-  const { calls, failed, retried, outages, recoveryMs, before, during, after } = sight;
+  const { why, stats, findings, warnings, guarantees, assertions, times } = verdict;
+  const { calls, failed, retried, outages, recoveryMs, before, during, after } = stats;
   const finding = (tone: Finding["tone"], sentence: string): Finding => ({ tone, sentence });
   const reason = why === null ? [] : [finding("plain", why)];
   if (calls === 0) return [...reason, finding("plain", "No application called while it ran.")];
   const longestMs = Math.max(...[before, during, after].map((each) => each.longestMs ?? 0));
-  const groups = [mistakes, warnings].flatMap(groupFindings);
+  const groups = [findings, warnings].flatMap(groupFindings);
   const longest = `, the slowest took ${durationText(longestMs)}`;
   return [
     ...reason,
@@ -35,16 +35,17 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
       return finding("plain", `${table} gave no answer for ${durationText(ms)}${when}.`);
     }),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
-    ...groups.slice(0, groupsShown).map(({ title, members: [{ level, sentence }, ...more] }) => (level === "error"
+    ...groups.slice(0, groupsShown)
+      .map(({ title, members: [{ level, message: sentence }, ...more] }) => (level === "error"
       ? finding("bad", `${title}, ${timesText(more.length + 1)}: ${sentence}`)
       : finding("plain", `Warning: ${title}, ${timesText(more.length + 1)}.`))),
     ...(groups.length > groupsShown
       ? [finding("plain", `${groups.length - groupsShown} more are in the report.`)] : []),
-    ...debts.filter((guarantee) => guarantee.verdict !== "unknown").map(({ promise, verdict: result, sentence }) =>
-      finding(result === "kept" ? "good" : "bad", `${promise}: ${sentence}.`)),
-    ...claims.filter(({ result }) => result !== "untested")
-      .filter(({ claim, holds }) => (holds ? isAboutBooks.test(claim) : !isAboutFailures.test(claim)))
-      .map(({ claim, holds, found }) =>
-        finding(holds ? "good" : "bad", `${holds ? "" : "Not so: "}${claim}: ${found}.`)),
+    ...guarantees.filter((guarantee) => guarantee.result !== "unknown").map(({ name, result, message }) =>
+      finding(result === "held" ? "good" : "bad", `${result === "held" ? "Held" : "Violated"}: ${name}: ${message}.`)),
+    ...assertions.filter(({ result }) => result !== "untested")
+      .filter(({ name, result }) => (result === "passed" ? isAboutBooks.test(name) : !isAboutFailures.test(name)))
+      .map(({ name, result, actual }) =>
+        finding(result === "passed" ? "good" : "bad", `${result === "passed" ? "" : "Failed: "}${name}: ${actual}.`)),
   ];
 }

@@ -10,6 +10,7 @@ import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
 import type { TimedEvent } from "@azimuth/drills/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
+import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
@@ -103,11 +104,11 @@ async function watchDrill(
   const watch = ({ at, event }: TimedEvent): void => {
     const time = `${((at - began) / 1_000).toFixed(0).padStart(4)} s  `;
     const fresh = isTerminal ? "\r\u001b[K" : "";
-    if (event.kind === "phase") return print(`${fresh}${time}${event.sentence}\n`);
-    if (event.kind === "note") return print(`${fresh}${time}  ${event.sentence}\n`);
+    if (event.kind === "phase") return print(`${fresh}${time}${event.message}\n`);
+    if (event.kind === "note") return print(`${fresh}${time}  ${event.message}\n`);
     const { answered, failed, p99Ms } = event;
-    const latency = p99Ms === null ? "" : `, 99% within ${durationText(p99Ms)}`;
-    return isTerminal ? print(`${fresh}${time}  ${answered} answered, ${failed} failed${latency}`) : undefined;
+    const latency = p99Ms === null ? "" : `, p99 ${durationText(p99Ms)}`;
+    return isTerminal ? print(`${fresh}${time}  ${answered} completed, ${failed} failed${latency}`) : undefined;
   };
   const running = startDrill(deps, drill, { watch });
   const forget = onInterrupt(() => {
@@ -127,7 +128,7 @@ function writeReports(folder: string, verdict: DrillVerdict): string {
   const name = verdict.drill.name.replaceAll(/[^\w-]+/g, "-").toLowerCase();
   const page = join(folder, `${name}.html`);
   writeFileSync(page, reportHtml(verdict));
-  writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(verdict, undefined, 2)}\n`);
+  writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(verdictJson(verdict), undefined, 2)}\n`);
   writeFileSync(join(folder, `${name}.xml`), reportJunit(verdict));
   return page;
 }

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
+import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
 import { root } from "../installation.ts";
 import { CommandError } from "../run-command.ts";
 
@@ -20,6 +21,8 @@ export function readyDrills(): readonly { readonly name: string; readonly drill:
 export function findDrill(folder: string, file: string): Drill {
   const own = resolve(folder, file);
   if (existsSync(own)) return parseAt(own, file);
+  const current = builtInDrillAliases.get(file);
+  if (current !== undefined) return { ...parseAt(join(readyFolder, `${current}${ending}`), file), name: file };
   const ready = join(readyFolder, `${file}${ending}`);
   if (/^[\w-]+$/.test(file) && existsSync(ready)) return parseAt(ready, file);
   const names = readyDrills().map(({ name }) => name);
@@ -39,8 +42,8 @@ export function writeNewDrill(folder: string, name: string): string {
 function parseAt(path: string, shown: string): Drill {
   const read = readDrillFile(readFileSync(path, "utf8"));
   if (read.kind === "drill") return read.drill;
-  const { line, sentence } = read;
-  throw new CommandError(`${shown}, line ${line}: ${sentence}. docs/guides/drills.md explains every word.`);
+  const { line, message } = read;
+  throw new CommandError(`${shown}, line ${line}: ${message}. docs/guides/drills.md explains every word.`);
 }
 
 const template = `# A drill: what runs, what breaks meanwhile, and what must hold. This one runs as it is.
@@ -61,17 +64,17 @@ steady: 5s
 steps:
   - { at: 0s, fault: kill, target: az-2, for: 10s }
   # - { fault: pause, target: leader of Orders, for: 5s }
-  # - { fault: answers, disturbance: lost, percent: 20, for: 10s }
+  # - { fault: responses, effect: lost, percent: 20, for: 10s }
 
 # How long it is watched after the last fault.
 recovery: 10s
 
 # What must hold; if anything does not, the drill fails.
-claims:
+assertions:
   - errors: 0%        # of all calls, after their retries
   - outage: 5s        # at most, of any table
   - recovery: 5s      # from the end of the last fault until calls succeed as before
-  - mistakes: 0       # findings that certainly changed data; "warnings: 0" also forbids suspicious ones
+  - findings: 0       # findings that certainly changed data; "warnings: 0" also forbids suspicious ones
   # - latency: p99 2s
   # - query: SELECT total FROM "Orders" WHERE id = 'today'
   #   rows: [{ total: 12 }]

@@ -8,6 +8,7 @@ import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { parseIgnoreRule, type IgnoreRule } from "@azimuth/drills/findings/group-findings.ts";
 import type { Finding as DrillFinding } from "@azimuth/drills/findings/finding.ts";
+import { legacyGuarantee, withLegacyFindingNames } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { startDrill, withSeed } from "@azimuth/drills/run-drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
@@ -26,7 +27,7 @@ export interface WatchedTraffic {
 
 const drill: Drill = {
   name: "Test", description: "A test broke things while its application ran.", load: undefined,
-  steadyMs: 0, steps: [], recoveryMs: 1_500, claims: [{ kind: "mistakes", most: 0 }],
+  steadyMs: 0, steps: [], recoveryMs: 1_500, assertions: [{ kind: "findings", max: 0 }],
 };
 
 /** Resolves when everything that comes will be noted. */
@@ -66,15 +67,15 @@ function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" 
 }
 
 function summaryOf(verdict: DrillVerdict): Verdict {
-  const { outcome, why, seed, sight, faults, mistakes, warnings, debts } = verdict;
-  const finding = ({ kind, table, key, attributes, sentence, mend }: DrillFinding): Finding =>
-    ({ kind, table, key, attributes, sentence, mend });
+  const { outcome, why, seed, stats, faults, findings, warnings, guarantees } = verdict;
+  const finding = ({ type, table, key, attributes, message, fix }: DrillFinding): Finding =>
+    withLegacyFindingNames({ type, table, key, attributes, message, fix });
   return {
-    outcome, why, seed, calls: sight.calls, failed: sight.failed, retried: sight.retried,
-    longestOutageMs: sight.outages[0]?.ms ?? 0,
+    outcome, why, seed, calls: stats.calls, failed: stats.failed, retried: stats.retried,
+    longestOutageMs: stats.outages[0]?.ms ?? 0,
     faults: faults.map(({ fault, touched }) => ({ fault, touched })),
-    mistakes: mistakes.map(finding), warnings: warnings.map(finding),
-    promises: debts.map(({ promise, verdict: kept, sentence }) => ({ promise, verdict: kept, sentence })),
+    mistakes: findings.map(finding), warnings: warnings.map(finding),
+    promises: guarantees.map(legacyGuarantee),
     page: reportHtml(verdict),
   };
 }

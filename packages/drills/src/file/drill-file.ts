@@ -4,6 +4,7 @@ import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
 import { lastEndMs, type Assertion, type Drill, type DrillStep } from "../drill.ts";
+import { assertionAliases, drillAliases } from "../legacy-names.ts";
 import { loadNames } from "../load/load-names.ts";
 import { parseIgnoreRule, type IgnoreRule } from "../findings/group-findings.ts";
 import { parseDuration } from "./duration.ts";
@@ -12,7 +13,7 @@ import { excessOfYaml } from "./yaml-limits.ts";
 
 export type DrillFile =
   | { readonly kind: "drill"; readonly drill: Drill }
-  | { readonly kind: "mistake"; readonly line: number; readonly sentence: string };
+  | { readonly kind: "error"; readonly line: number; readonly message: string };
 
 const steadyMsDefault = 5_000;
 const recoveryMsDefault = 10_000;
@@ -23,37 +24,39 @@ const perSecondMax = 2_000;
 
 export function readDrillFile(text: string): DrillFile {
   const excess = excessOfYaml(text);
-  if (excess !== undefined) return { kind: "mistake", line: 1, sentence: excess };
+  if (excess !== undefined) return { kind: "error", line: 1, message: excess };
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: "error" });
   const [error] = document.errors;
   if (error !== undefined) {
-    const sentence = `this is no YAML: ${error.message.split(/ at line |\n/)[0]}`;
-    return { kind: "mistake", line: lines.linePos(error.pos[0]).line, sentence };
+    const message = `invalid YAML: ${error.message.split(/ at line |\n/)[0]}`;
+    return { kind: "error", line: lines.linePos(error.pos[0]).line, message };
   }
   try {
-    return { kind: "drill", drill: readDrill(new Fields(document.contents, "a drill", lines), lines) };
-  } catch (mistake) {
-    if (!(mistake instanceof DrillFileError)) throw mistake;
-    return { kind: "mistake", line: mistake.line, sentence: mistake.message };
+    const fields = new Fields(document.contents, "a drill", lines).withAliases(drillAliases);
+    return { kind: "drill", drill: readDrill(fields, lines) };
+  } catch (error) {
+    if (!(error instanceof DrillFileError)) throw error;
+    return { kind: "error", line: error.line, message: error.message };
   }
 }
 
 function readDrill(fields: Fields, lines: LineCounter): Drill {
   const drill: Drill = {
-    name: fields.require("name", "a text", readText),
-    description: fields.read("description", "a text", readText) ?? "",
+    name: fields.require("name", "a string", readText),
+    description: fields.read("description", "a string", readText) ?? "",
     load: fields.node("load") === undefined ? undefined : readLoad(new Fields(fields.node("load"), "load", lines)),
     ...readApplication(fields),
     ...readChoices(fields, lines),
     steadyMs: fields.read("steady", durationExample, parseDuration) ?? steadyMsDefault,
     steps: fields.list("steps").map((node) => readStep(new Fields(node, "a step", lines, fields.line))),
     recoveryMs: fields.read("recovery", durationExample, parseDuration) ?? recoveryMsDefault,
-    claims: fields.list("claims").map((node) => readAssertion(new Fields(node, "a claim", lines, fields.line))),
+    assertions: fields.list("assertions").map((node) =>
+      readAssertion(new Fields(node, "an assertion", lines, fields.line).withAliases(assertionAliases))),
   };
   fields.end();
   if (drill.load !== undefined && drill.run !== undefined) {
-    throw fields.mistake("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
+    throw fields.error("run", 'a drill has "load" or "run", not both: the application replaces the built-in load');
   }
   if (drill.steadyMs + lastEndMs(drill.steps) + drill.recoveryMs > drillMsMax) {
     throw new DrillFileError(fields.line, "a drill lasts an hour at most");
@@ -66,8 +69,8 @@ function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit
     (Array.isArray(value) && value.length > 0 && value.every((word) => typeof word !== "object")
       ? value.map(String) : undefined);
   return given({
-    setup: fields.read("setup", "a command for the shell", readText),
-    run: fields.read("run", "a command for the shell, or a list of words", (value) =>
+    setup: fields.read("setup", "a shell command", readText),
+    run: fields.read("run", "a shell command, or a list of words", (value) =>
       readText(value) ?? readWords(value)),
     mayExit: fields.read("mayExit", "true or false", (value) => (typeof value === "boolean" ? value : undefined)),
   });
@@ -75,7 +78,7 @@ function readApplication(fields: Fields): Pick<Drill, "setup" | "run" | "mayExit
 
 function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore"> {
   const ignore = fields.list("ignore").map((node): IgnoreRule => {
-    const own = new Fields(node, "a rule to ignore", lines, fields.line);
+    const own = new Fields(node, "an ignore rule", lines, fields.line);
     const rule = parseIgnoreRule(Object.fromEntries(own.names().map((name) => [name, own.value(name)])));
     if (typeof rule === "string") throw new DrillFileError(own.line, rule);
     return rule;
@@ -94,7 +97,7 @@ function given<Values extends object>(values: Values): Partial<Values> {
 function readLoad(fields: Fields): Drill["load"] {
   const [name = "", ...more] = fields.names();
   if (!(loadNames as readonly string[]).includes(name) || more.length > 0) {
-    throw fields.mistake(name, `load is one of ${loadNames.join(", ")} with its rate, such as "shop: 20"`);
+    throw fields.error(name, `load is one of ${loadNames.join(", ")} with its rate, such as "shop: 20"`);
   }
   const perSecond = fields.require(name, `a number per second, up to ${perSecondMax}`, (value) => {
     const amount = readAmount(value);
@@ -111,33 +114,33 @@ function readStep(fields: Fields): DrillStep {
   const others = fields.names().filter((name) => !["at", "for", "fault"].includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const parsed = parseFault({ ...details, kind, ...(forMs === undefined ? {} : { forMs }) });
-  if (parsed.kind === "invalid") throw fields.mistake("fault", withoutStop(parsed.message));
+  if (parsed.kind === "invalid") throw fields.error("fault", withoutStop(parsed.message));
   if (forMs === undefined && kind !== "restart" && kind !== "failed-sync") {
-    throw fields.mistake("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
+    throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
   return { atMs, fault: parsed.spec };
 }
 
 const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> = {
   errors: (fields) =>
-    ({ kind: "errors", percentMax: fields.require("errors", "a share like 0.5%", readPercent) }),
+    ({ kind: "errors", percentMax: fields.require("errors", "a percentage like 0.5%", readPercent) }),
   latency: (fields) => {
     const [, percentile = "", limit = ""] = /^p(\d{1,2}(?:\.\d+)?) (.+)$/.exec(String(fields.value("latency"))) ?? [];
     const msMax = parseDuration(limit);
-    if (msMax === undefined) throw fields.mistake("latency", "latency is a percentile and a limit, such as p99 2s");
+    if (msMax === undefined) throw fields.error("latency", "latency is a percentile and a limit, such as p99 2s");
     return { kind: "latency", percentile: Number(percentile), msMax };
   },
   outage: (fields) => ({ kind: "outage", msMax: fields.require("outage", durationExample, parseDuration) }),
   recovery: (fields) => ({ kind: "recovery", msMax: fields.require("recovery", durationExample, parseDuration) }),
-  mistakes: (fields) => ({ kind: "mistakes", most: fields.require("mistakes", "a number, such as 0", readAmount) }),
-  warnings: (fields) => ({ kind: "warnings", most: fields.require("warnings", "a number, such as 0", readAmount) }),
+  findings: (fields) => ({ kind: "findings", max: fields.require("findings", "a number, such as 0", readAmount) }),
+  warnings: (fields) => ({ kind: "warnings", max: fields.require("warnings", "a number, such as 0", readAmount) }),
   query: (fields) => {
     const statement = fields.require("query", "a PartiQL statement", readText);
-    if (fields.node("rows") === undefined) throw fields.mistake("query", 'a query needs "rows": what it must find');
+    if (fields.node("rows") === undefined) throw fields.error("query", 'a query needs "rows": its expected result');
     fields.list("rows");
     return { kind: "query", statement, rows: fields.value("rows") as readonly unknown[] };
   },
-  command: (fields) => ({ kind: "command", command: fields.require("command", "a command for the shell", readText) }),
+  command: (fields) => ({ kind: "command", command: fields.require("command", "a shell command", readText) }),
 };
 
 function readAssertion(fields: Fields): Assertion {
@@ -146,11 +149,11 @@ function readAssertion(fields: Fields): Assertion {
   const read = kind === undefined ? undefined : assertionReaders[kind];
   if (read === undefined) {
     const known = Object.keys(assertionReaders).join(", ");
-    throw fields.mistake(names[0] ?? "", `there is no claim "${names[0] ?? ""}"; there are ${known}`);
+    throw fields.error(names[0] ?? "", `unknown assertion "${names[0] ?? ""}"; expected one of ${known}`);
   }
-  const claim = read(fields);
+  const assertion = read(fields);
   fields.end();
-  return claim;
+  return assertion;
 }
 
 function readPercent(value: unknown): number | undefined {
@@ -158,6 +161,6 @@ function readPercent(value: unknown): number | undefined {
   return amount === undefined || Number(amount) > 100 ? undefined : Number(amount);
 }
 
-function withoutStop(sentence: string): string {
-  return sentence.replace(/\.$/, "");
+function withoutStop(message: string): string {
+  return message.replace(/\.$/, "");
 }

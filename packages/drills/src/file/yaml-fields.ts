@@ -1,13 +1,14 @@
 // Reads the fields of a YAML mapping one by one and knows the line of each, so that a mistake in a drill file is told
 // as one sentence with its line. A field that nothing has asked for is a mistake, too: most are misspelt.
 import { isMap, isScalar, isSeq, type LineCounter, type Node, type Pair, type YAMLMap } from "yaml";
+import type { Aliases } from "../legacy-names.ts";
 
 /** Ends the reading of a file; never leaves this folder. */
 export class DrillFileError extends Error {
   readonly line: number;
 
-  constructor(line: number, sentence: string) {
-    super(sentence);
+  constructor(line: number, message: string) {
+    super(message);
     this.line = line;
   }
 }
@@ -18,6 +19,7 @@ export class Fields {
   readonly #lines: LineCounter;
   readonly #map: YAMLMap<Node, Node | null>;
   readonly #what: string;
+  #aliases: Aliases = new Map();
   readonly #asked = new Set<string>();
   readonly line: number;
 
@@ -30,8 +32,18 @@ export class Fields {
     this.#what = what;
   }
 
+  /** Lets fields also be written by their aliases. Throws if a field is given by both of its names. */
+  withAliases(aliases: Aliases): this {
+    for (const [alias, name] of aliases) {
+      if (this.#entry(alias) && this.#entry(name)) throw this.error(alias, `give "${name}" or "${alias}", not both`);
+    }
+    this.#aliases = aliases;
+    return this;
+  }
+
   names(): readonly string[] {
-    return (this.#map.items as Entry[]).map(({ key }) => String(isScalar(key) ? key.value : key));
+    return (this.#map.items as Entry[]).map(({ key }) => String(isScalar(key) ? key.value : key))
+      .map((name) => this.#aliases.get(name) ?? name);
   }
 
   /** The plain value; undefined when the field is not there. */
@@ -51,7 +63,7 @@ export class Fields {
     if (value === undefined) return undefined;
     const result = read(value);
     if (result === undefined) {
-      throw this.mistake(name, `${name} must be ${expected}, not ${JSON.stringify(value)}`);
+      throw this.error(name, `${name} must be ${expected}, not ${JSON.stringify(value)}`);
     }
     return result;
   }
@@ -65,13 +77,13 @@ export class Fields {
   list(name: string): readonly unknown[] {
     const node = this.node(name);
     if (node === undefined || node === null) return [];
-    if (!isSeq(node)) throw this.mistake(name, `${name} must be a list: lines that begin with "- "`);
+    if (!isSeq(node)) throw this.error(name, `${name} must be a list: lines that begin with "- "`);
     return node.items;
   }
 
-  mistake(name: string, sentence: string): DrillFileError {
+  error(name: string, message: string): DrillFileError {
     const key = this.#entry(name)?.key;
-    return new DrillFileError(key === undefined ? this.line : lineOf(this.#lines, key), sentence);
+    return new DrillFileError(key === undefined ? this.line : lineOf(this.#lines, key), message);
   }
 
   /** To be called when everything known was asked for. */
@@ -79,11 +91,11 @@ export class Fields {
     const unknown = this.names().find((name) => !this.#asked.has(name));
     if (unknown === undefined) return;
     const known = [...this.#asked].join(", ");
-    throw this.mistake(unknown, `${this.#what} has no "${unknown}"; there are ${known}`);
+    throw this.error(unknown, `unknown field "${unknown}" in ${this.#what}; expected one of ${known}`);
   }
 
   #entry(name: string): Entry | undefined {
-    return (this.#map.items as Entry[]).find(({ key }) => isScalar(key) && key.value === name);
+    return (this.#map.items as Entry[])[this.names().indexOf(name)];
   }
 }
 

@@ -7,26 +7,26 @@ import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { identityOf } from "../traffic/repetitions.ts";
 import type { Traffic } from "../traffic/traffic.ts";
-import type { ItemPart, Understood } from "../traffic/understood.ts";
+import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
 import { wasApplied, type Call } from "../verdict/calls.ts";
 import { accumulatedBy, assignedBy, changedBy, replacedBy, writeShape } from "../traffic/written-attributes.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
 
 export function findAppliedTwice(traffic: Traffic): readonly Finding[] {
-  return traffic.calls.filter(({ attempts }) => attempts.length > 1).flatMap((call) => judge(call, traffic) ?? []);
+  return traffic.calls.filter(({ attempts }) => attempts.length > 1).flatMap((call) => detect(call, traffic) ?? []);
 }
 
-function judge({ attempts }: Call, traffic: Traffic): Finding | undefined {
+function detect({ attempts }: Call, traffic: Traffic): Finding | undefined {
   const done = attempts.filter(wasApplied);
   const [first, second] = done;
-  const understood = first && traffic.understood.get(first);
-  if (first === undefined || second === undefined || understood === undefined || identityOf(understood) !== undefined) {
+  const parsed = first && traffic.parsed.get(first);
+  if (first === undefined || second === undefined || parsed === undefined || identityOf(parsed) !== undefined) {
     return undefined;
   }
-  const added = understood.parts.find(({ command }) => accumulatedBy(command as WriteCommand).length > 0);
+  const added = parsed.parts.find(({ command }) => accumulatedBy(command as WriteCommand).length > 0);
   if (added !== undefined) return addedTwice(added, done, attempts);
-  return overwritten(understood, first, second, attempts, traffic);
+  return overwritten(parsed, first, second, attempts, traffic);
 }
 
 function addedTwice(
@@ -35,11 +35,11 @@ function addedTwice(
   const [first, second] = done as [RequestRecord, RequestRecord];
   const [times, again] = done.length === 2 ? ["twice", "once more"] : [`${done.length} times`, "each time"];
   return {
-    kind: "applied twice", level: "error", table: table.name, key, attributes: accumulatedBy(command as WriteCommand),
-    sentence: `${first.operation} on ${table.name} (${keyText(key)}) counted ${times}. The first attempt was ` +
+    type: "applied twice", level: "error", table: table.name, key, attributes: accumulatedBy(command as WriteCommand),
+    message: `${first.operation} on ${table.name} (${keyText(key)}) counted ${times}. The first attempt was ` +
       `applied at ${timeText(first.ended)}, but no response reached the application, so its SDK retried ` +
-      `${laterText(first.ended, second.began)}, and the service added ${again}.`,
-    mend: "Send the update in a TransactWriteItems, whose ClientRequestToken makes a retry harmless; or record an " +
+      `${laterText(first.ended, second.began)}, and the database added ${again}.`,
+    fix: "Send the update in a TransactWriteItems, whose ClientRequestToken makes a retry idempotent; or record an " +
       "operation id in the item, and make the update conditional on its absence.",
     requests: attempts.map((attempt) => showRequest(attempt, attempts.length)),
   };
@@ -63,7 +63,7 @@ function undoneBy(command: WriteCommand, other: WriteCommand): readonly string[]
  * Whether the overwritten write built on the item, or wrote other attributes. Otherwise both may be blind writes of the
  * same kind, of which the application lets the last one win.
  */
-function buildsOnItem(other: Understood, command: WriteCommand, retried: Understood): boolean {
+function buildsOnItem(other: ParsedRequest, command: WriteCommand, retried: ParsedRequest): boolean {
   if (command.operation === "DeleteItem") return false;
   const isConditional = typeof command["condition"] === "string";
   return isConditional || accumulatedBy(command).length > 0 ||
@@ -72,25 +72,25 @@ function buildsOnItem(other: Understood, command: WriteCommand, retried: Underst
 
 /** A put or a plain update that is repeated over what another call has written since. */
 function overwritten(
-  retried: Understood, first: RequestRecord, second: RequestRecord, attempts: readonly RequestRecord[],
-  { items, understood }: Traffic,
+  retried: ParsedRequest, first: RequestRecord, second: RequestRecord, attempts: readonly RequestRecord[],
+  { items, parsed }: Traffic,
 ): Finding | undefined {
   for (const { item, table, key, command } of retried.parts) {
     if (command.kind !== "write") continue;
     for (const { request, isCertain, part } of items.get(item)?.writes ?? []) {
       const isBetween = isCertain && request.status === 200 && request.began > first.ended &&
         request.ended < second.began;
-      const other = understood.get(request);
+      const other = parsed.get(request);
       const attributes = isBetween ? undoneBy(command as WriteCommand, part.command as WriteCommand) : undefined;
       if (attributes === undefined || attempts.includes(request)) continue;
       const isLoss = other !== undefined && buildsOnItem(other, part.command as WriteCommand, retried);
       return {
-        kind: "applied twice", level: isLoss ? "error" : "warning", table: table.name, key, attributes,
-        sentence: `${first.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(first.ended)} ` +
+        type: "applied twice", level: isLoss ? "error" : "warning", table: table.name, key, attributes,
+        message: `${first.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(first.ended)} ` +
           `and, because no response had reached the application, again ${laterText(first.ended, second.ended)}: ` +
-          `over what another call had written in between, at ${timeText(request.ended)}.` +
+          `it overwrote what another call had written in between, at ${timeText(request.ended)}.` +
           (isLoss ? "" : " That is harmless if the last writer is meant to win."),
-        mend: "Write on condition that the item is still as it was read, for example with a version number.",
+        fix: "Use optimistic locking: make the write conditional on the version number that was read.",
         requests: [...attempts, request].toSorted((one, later) => one.began - later.began)
           .map((each) => showRequest(each, each === request ? 1 : attempts.length)),
       };

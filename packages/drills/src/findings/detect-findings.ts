@@ -7,17 +7,17 @@ import { findLeftUnprocessed } from "./left-unprocessed.ts";
 import { findLostUpdates } from "./lost-update.ts";
 import type { Finding } from "./finding.ts";
 import { findMissingBackOff } from "./no-back-off.ts";
-import { findOwnRefusals } from "./retry-failed-own-condition.ts";
+import { findRetriesFailingOwnCondition } from "./retry-failed-own-condition.ts";
 import { findRepeatedByApplication } from "./repeated-by-application.ts";
 import { findStaleReads } from "./stale-read.ts";
 
-const judges: readonly ((traffic: Traffic) => readonly Finding[])[] = [
-  findAppliedTwice, findRepeatedByApplication, findOwnRefusals, findStaleReads, findLostUpdates, findLeftUnprocessed,
-  findMissingBackOff, findIgnoredPages,
+const detectors: readonly ((traffic: Traffic) => readonly Finding[])[] = [
+  findAppliedTwice, findRepeatedByApplication, findRetriesFailingOwnCondition, findStaleReads, findLostUpdates,
+  findLeftUnprocessed, findMissingBackOff, findIgnoredPages,
 ];
 
-/** By kind, and within each in the order of time. `chapters`: parts of the drill that are judged each by itself. */
-export function detectFindings(...chapters: readonly Traffic[]): readonly Finding[] {
-  return judges.flatMap((judge) =>
-    chapters.flatMap(judge).toSorted((one, other) => (one.requests[0]?.began ?? 0) - (other.requests[0]?.began ?? 0)));
+/** By kind, and within each in the order of time. `segments`: parts of the drill that are judged each by itself. */
+export function detectFindings(...segments: readonly Traffic[]): readonly Finding[] {
+  return detectors.flatMap((detect) =>
+    segments.flatMap(detect).toSorted((one, other) => (one.requests[0]?.began ?? 0) - (other.requests[0]?.began ?? 0)));
 }

@@ -1,18 +1,11 @@
 // The type of a finding ("mistake") about the application under test, with its fix and the requests that show it. The
 // files of this folder are the detectors; the reports print what they find.
 
-/** The names in JSON, and their titles in reports. */
-export const kindTitles = {
-  "applied twice": "applied twice",
-  "own refusal": "retry failed its own condition",
-  "stale read": "stale read",
-  "lost update": "lost update",
-  "left unprocessed": "left unprocessed",
-  "no back-off": "no back-off",
-  "ignored page": "ignored page",
-} as const;
-export type FindingKind = keyof typeof kindTitles;
-export const findingKinds = Object.keys(kindTitles) as readonly FindingKind[];
+export const findingTypes = [
+  "applied twice", "retry failed its own condition", "stale read", "lost update", "left unprocessed", "no back-off",
+  "ignored page",
+] as const;
+export type FindingType = (typeof findingTypes)[number];
 
 /** A request as a report shows it. */
 export interface ShownRequest {
@@ -28,7 +21,7 @@ export interface ShownRequest {
 }
 
 export interface Finding {
-  readonly kind: FindingKind;
+  readonly type: FindingType;
   /** "error": it certainly happened and changed data. "warning": it only looks suspicious. */
   readonly level: "error" | "warning";
   readonly table: string;
@@ -37,8 +30,8 @@ export interface Finding {
   /** As in the record; empty when it is not about one item. */
   readonly key: string;
   /** What happened and why that is wrong, in a sentence or two. */
-  readonly sentence: string;
-  readonly mend: string;
+  readonly message: string;
+  readonly fix: string;
   /** In the order in which they began. */
   readonly requests: readonly ShownRequest[];
 }

@@ -46,10 +46,10 @@ function describe(request: RequestRecord, { NextToken }: Page): Finding {
   const [table = ""] = request.tables;
   const cursor = NextToken === undefined ? "LastEvaluatedKey" : "NextToken";
   return {
-    kind: "ignored page", level: "warning", table, key: "", attributes: [],
-    sentence: `${request.operation} on ${table} at ${timeText(request.began)} returned a page with ${cursor}, ` +
+    type: "ignored page", level: "warning", table, key: "", attributes: [],
+    message: `${request.operation} on ${table} at ${timeText(request.began)} returned a page with ${cursor}, ` +
       "and the application never asked for the next page, so it may have seen only a part of the items.",
-    mend: `Repeat the read until the response has no ${cursor}, or use the SDK's paginator.`,
+    fix: `Repeat the read until the response has no ${cursor}, or use the SDK's paginator.`,
     requests: [showRequest(request)],
   };
 }

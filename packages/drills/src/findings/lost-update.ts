@@ -42,7 +42,7 @@ export function findLostUpdates({ items }: Traffic): readonly Finding[] {
   const blind = [...items.values()].flatMap(blindWritesOf);
   return [...Map.groupBy(blind, ({ write }) => write.part.table.name).values()].flatMap((ofTable) => {
     const accumulating = accumulatingAttributes(ofTable);
-    return ofTable.flatMap((each) => judge(each, accumulating) ?? []);
+    return ofTable.flatMap((each) => detect(each, accumulating) ?? []);
   });
 }
 
@@ -78,7 +78,7 @@ function accumulatingAttributes(writes: readonly BlindWrite[]): ReadonlySet<stri
   }).map(([name]) => name));
 }
 
-function judge(blind: BlindWrite, accumulating: ReadonlySet<string>): Finding | undefined {
+function detect(blind: BlindWrite, accumulating: ReadonlySet<string>): Finding | undefined {
   const findings = blind.reads.flatMap((basis, age) => blind.earlier.flatMap((other) => {
     const isConsistent = basis.part.command["consistent"] === true;
     if (other.request.ended < basis.request.began - (isConsistent ? 0 : staleMsMax)) return [];
@@ -169,12 +169,12 @@ function describe(write: ItemWrite, other: ItemWrite, basis: ItemRead, attribute
   const names = attributes.map((name) => `"${name}"`).join(" and ");
   const cause = level === "error" ? "it was computed from the read" : "it may have been computed from the read";
   return {
-    kind: "lost update", level, table: table.name, key, attributes,
-    sentence: `${request.operation} on ${table.name} (${keyText(key)}) at ${timeText(request.began)} undid what ` +
+    type: "lost update", level, table: table.name, key, attributes,
+    message: `${request.operation} on ${table.name} (${keyText(key)}) at ${timeText(request.began)} undid what ` +
       `another call had written to ${names} at ${timeText(other.request.ended)}: ${cause} at ` +
       `${timeText(basis.request.ended)}, which lacked that write, and it had no condition.`,
-    mend: "Write on condition that the item is still as it was read (a version number), and start again if it is " +
-      "not; or let DynamoDB make the change: ADD, list_append.",
+    fix: "Use optimistic locking: make the write conditional on the version that was read, and start again if " +
+      "that fails. Or let DynamoDB make the change: ADD, list_append.",
     requests: [basis.request, other.request, request].map((each) => showRequest(each)),
   };
 }

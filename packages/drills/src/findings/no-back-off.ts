@@ -23,10 +23,10 @@ export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
   const requests = calls.flatMap(({ attempts }) => attempts).filter(({ tables }) => tables.length > 0);
   const alike = Map.groupBy(requests, ({ client, operation, tables, keys, input = "" }) =>
     JSON.stringify([client, operation, tables, keys, input]));
-  return [...alike.values()].flatMap((same) => judge(same) ?? []);
+  return [...alike.values()].flatMap((same) => detect(same) ?? []);
 }
 
-function judge(same: readonly RequestRecord[]): Finding | undefined {
+function detect(same: readonly RequestRecord[]): Finding | undefined {
   if (same.length < triesMin) return undefined;
   const ordered = same.toSorted((one, other) => one.began - other.began);
   // Several workers that do the same at once look like one that does not pause.
@@ -41,14 +41,13 @@ function judge(same: readonly RequestRecord[]): Finding | undefined {
   const [table = ""] = first.tables;
   const what = first.keys.length === 1 ? ` (${keyText(first.keys[0] as string)})` : "";
   return {
-    kind: "no back-off", level: "warning", attributes: [],
+    type: "no back-off", level: "warning", attributes: [],
     table, key: first.keys.length === 1 ? (first.keys[0] as string) : "",
-    sentence: `${first.operation} on ${table}${what} was sent ${storm.length} times in a row from ` +
+    message: `${first.operation} on ${table}${what} was sent ${storm.length} times in a row from ` +
       `${timeText(first.began)} to ${timeText(last.ended)}, each time ${durationText(pauseMs)} after ` +
       `${first.error ?? "a failure"}: that keeps an overloaded service busy, and uses up ` +
       "all attempts before it has recovered.",
-    mend: "Leave retries to the SDK (retryMode standard or adaptive), or wait between attempts: twice as " +
-      "long each time, with a random part.",
+    fix: "Leave retries to the SDK (retryMode standard or adaptive), or use exponential backoff with jitter.",
     requests: [...storm.slice(0, requestsShown - 1), last].map((request) => showRequest(request)),
   };
 }

@@ -15,7 +15,7 @@ import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
 import { identityOf } from "../traffic/repetitions.ts";
 import { seenItem } from "../traffic/seen-item.ts";
 import type { Traffic } from "../traffic/traffic.ts";
-import type { Understood } from "../traffic/understood.ts";
+import type { ParsedRequest } from "../traffic/parsed-request.ts";
 import { accumulatedBy, assignedBy, writeShape } from "../traffic/written-attributes.ts";
 import { wasApplied } from "../verdict/calls.ts";
 import type { Finding } from "./finding.ts";
@@ -33,14 +33,14 @@ export function findRepeatedByApplication(traffic: Traffic): readonly Finding[] 
 }
 
 interface AppliedCall {
-  readonly write: Understood;
+  readonly write: ParsedRequest;
   readonly attempts: readonly RequestRecord[];
   readonly isAcknowledged: boolean;
 }
 
-function findRepeatedRequests({ calls, understood }: Traffic): readonly Finding[] {
+function findRepeatedRequests({ calls, parsed }: Traffic): readonly Finding[] {
   const applied = calls.flatMap(({ attempts, outcome }): readonly AppliedCall[] => {
-    const write = understood.get(attempts.find(wasApplied) as RequestRecord);
+    const write = parsed.get(attempts.find(wasApplied) as RequestRecord);
     const accumulates = write?.parts.some(({ command }) => accumulatedBy(command as WriteCommand).length > 0) === true;
     return write !== undefined && accumulates ? [{ write, attempts, isAcknowledged: outcome === "answered" }] : [];
   });
@@ -62,7 +62,7 @@ function isRepetition(first: AppliedCall, second: AppliedCall): boolean {
   return waitedMs > 0 && waitedMs < retryWithinMs && (identity === undefined || identity !== identityOf(second.write));
 }
 
-function bodyOf({ request }: Understood): string {
+function bodyOf({ request }: ParsedRequest): string {
   return (request.input ?? "").replace(/"ClientRequestToken":\s*"[^"]*"/, "");
 }
 
@@ -72,14 +72,14 @@ function describeRequest(first: AppliedCall, second: AppliedCall, isCertain: boo
   const { table, key } = own[0] as (typeof own)[number];
   const isTransaction = plan.kind === "transact-write";
   return {
-    kind: "applied twice", level: isCertain ? "error" : "warning", table: table.name, key,
+    type: "applied twice", level: isCertain ? "error" : "warning", table: table.name, key,
     attributes: [...new Set(own.flatMap(({ command }) => accumulatedBy(command as WriteCommand)))].sort(),
-    sentence: `${request.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(request.ended)}, ` +
+    message: `${request.operation} on ${table.name} (${keyText(key)}) was applied at ${timeText(request.ended)}, ` +
       "but failed for the application, which sent the same request " +
       laterText(request.ended, second.write.request.began) +
       `${isTransaction ? " with a new ClientRequestToken" : ""}. ` +
       (isCertain ? "Both were applied." : "Both were applied, but the application also repeats it without a failure."),
-    mend: isTransaction
+    fix: isTransaction
       ? "Create one ClientRequestToken for the operation, and send it with every retry of your own."
       : "Send the update in a TransactWriteItems, with one ClientRequestToken for all retries of the operation.",
     requests: [...first.attempts, ...second.attempts].map((attempt) => showRequest(attempt)),
@@ -145,11 +145,11 @@ function additionsTo(
 function describeChange(first: ItemWrite, second: ItemWrite, { attribute, text }: Addition): Finding {
   const { request, part: { table, key } } = first;
   return {
-    kind: "applied twice", level: "error", table: table.name, key, attributes: [attribute],
-    sentence: `${request.operation} on ${table.name} (${keyText(key)}) added ${text} to "${attribute}" at ` +
+    type: "applied twice", level: "error", table: table.name, key, attributes: [attribute],
+    message: `${request.operation} on ${table.name} (${keyText(key)}) added ${text} to "${attribute}" at ` +
       `${timeText(request.ended)}, but its response was lost and its retry failed the condition. The application ` +
       `took that for a conflict, and added ${text} again ${laterText(request.ended, second.request.began)}.`,
-    mend: "Give each change a unique id that is stored with it. After a failed condition, look for that id in the " +
+    fix: "Give each change a unique id that is stored with it. After a failed condition, look for that id in the " +
       "item before you apply the change again.",
     requests: [first, second].map((write) => showRequest(write.request)),
   };

@@ -8,15 +8,15 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { FollowUps } from "../traffic/follow-ups.ts";
 import type { Traffic } from "../traffic/traffic.ts";
-import type { ItemPart, Understood } from "../traffic/understood.ts";
-import { wasDoneUnheard, type Call } from "../verdict/calls.ts";
+import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
+import { wasAppliedBeforeRetry, type Call } from "../verdict/calls.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
 
 export interface OwnFailure {
   readonly call: Call;
   /** The attempt that was applied. */
-  readonly applied: Understood;
+  readonly applied: ParsedRequest;
   /** The attempt that failed its condition. */
   readonly rejected: RequestRecord;
   readonly part: ItemPart;
@@ -25,19 +25,19 @@ export interface OwnFailure {
 const rejections: ReadonlySet<string> =
   new Set(["ConditionalCheckFailedException", "DuplicateItemException", "TransactionCanceledException"]);
 
-export function findOwnRefusals(traffic: Traffic): readonly Finding[] {
+export function findRetriesFailingOwnCondition(traffic: Traffic): readonly Finding[] {
   const failures = findOwnFailures(traffic);
   if (failures.length === 0) return [];
   const followUps = new FollowUps(traffic);
-  return failures.flatMap((failure) => judge(failure, followUps, traffic) ?? []);
+  return failures.flatMap((failure) => detect(failure, followUps, traffic) ?? []);
 }
 
-export function findOwnFailures({ calls, understood }: Traffic): readonly OwnFailure[] {
+export function findOwnFailures({ calls, parsed }: Traffic): readonly OwnFailure[] {
   return calls.flatMap((call) => {
     const { attempts } = call;
     const rejected = attempts.at(-1) as RequestRecord;
-    const first = attempts.find((attempt, at) => wasDoneUnheard(attempt, attempts[at + 1]));
-    const applied = first && understood.get(first);
+    const first = attempts.find((attempt, at) => wasAppliedBeforeRetry(attempt, attempts[at + 1]));
+    const applied = first && parsed.get(first);
     const part = applied?.parts.find(({ command }) => typeof command["condition"] === "string");
     if (applied === undefined || part === undefined || !rejections.has(rejected.error ?? "")) return [];
     // A transaction may have been cancelled by a conflict with another one.
@@ -46,7 +46,7 @@ export function findOwnFailures({ calls, understood }: Traffic): readonly OwnFai
   });
 }
 
-function judge(failure: OwnFailure, followUps: FollowUps, traffic: Traffic): Finding | undefined {
+function detect(failure: OwnFailure, followUps: FollowUps, traffic: Traffic): Finding | undefined {
   const { call: { attempts }, applied, rejected, part } = failure;
   const followUp = followUps.after(applied, rejected);
   if (followUp.kind === "present") return undefined;
@@ -55,15 +55,15 @@ function judge(failure: OwnFailure, followUps: FollowUps, traffic: Traffic): Fin
   const consequence = followUp.kind === "missing"
     ? `The ${followUp.usual} that follows a successful call never came, so the application abandoned its work.`
     : couldKnow ? "The application received the item afterwards; check that it recognises its own write."
-      : "The application did not look at the item, so it cannot know that the write succeeded.";
+      : "The application did not read the item, so it cannot know that the write succeeded.";
   return {
-    kind: "own refusal", table: part.table.name, key: part.key, attributes: [],
+    type: "retry failed its own condition", table: part.table.name, key: part.key, attributes: [],
     level: followUp.kind === "missing" ? "error" : "warning",
-    sentence: `${rejected.operation} on ${part.table.name} (${keyText(part.key)}) failed with ${rejected.error}, ` +
+    message: `${rejected.operation} on ${part.table.name} (${keyText(part.key)}) failed with ${rejected.error}, ` +
       "but it was the call itself that had made its condition false. Its first attempt was applied at " +
       `${timeText(applied.request.ended)}; no response reached the application, so its SDK retried ` +
       `${laterText(applied.request.ended, rejected.began)}. ${consequence}`,
-    mend: "Store a unique id of the operation in the item. When the condition fails, look at the item " +
+    fix: "Store a unique id of the operation in the item. When the condition fails, read the item " +
       "(ReturnValuesOnConditionCheckFailure: ALL_OLD, or a consistent read), and treat your own id as success.",
     requests: attempts.map((attempt) => showRequest(attempt, attempts.length)),
   };

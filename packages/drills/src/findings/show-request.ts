@@ -10,9 +10,9 @@ export function showRequest(request: RequestRecord, attempts = 1): ShownRequest 
 }
 
 function endOf({ status, error, disturbance }: RequestRecord): string {
-  if (disturbance === "lost") return error === null ? "applied, response lost" : `${error}, which was lost`;
-  if (status === 0) return "its client was gone before the answer";
-  return error ?? (status === 200 ? "done" : `HTTP ${status}`);
+  if (disturbance === "lost") return error === null ? "applied, response lost" : `${error}, response lost`;
+  if (status === 0) return "client disconnected before the response";
+  return error ?? (status === 200 ? "succeeded" : `HTTP ${status}`);
 }
 
 /** "12:00:01.250", in UTC. */

@@ -12,7 +12,7 @@ import type { ItemHistory, ItemWrite } from "../traffic/item-histories.ts";
 import { itemText, type ItemText } from "../traffic/item-text.ts";
 import type { ItemImage } from "../traffic/single-copy.ts";
 import type { Traffic } from "../traffic/traffic.ts";
-import type { Understood } from "../traffic/understood.ts";
+import type { ParsedRequest } from "../traffic/parsed-request.ts";
 import type { Finding } from "./finding.ts";
 import { findDuplicate } from "./unique-through-index.ts";
 import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
@@ -28,17 +28,17 @@ export function findStaleReads(traffic: Traffic): readonly Finding[] {
   }
   return traffic.requests.filter(isEventual).flatMap((read) => {
     const own = writtenByClient.get(read.request.client);
-    return own === undefined ? [] : judge(read, own, traffic) ?? [];
+    return own === undefined ? [] : detect(read, own, traffic) ?? [];
   });
 }
 
-function isEventual({ request, range, parts }: Understood): boolean {
+function isEventual({ request, range, parts }: ParsedRequest): boolean {
   if (request.status !== 200 || request.output === undefined) return false;
   if (range !== undefined) return !range.consistent;
   return request.operation === "GetItem" && parts[0]?.command["consistent"] === false;
 }
 
-function judge(read: Understood, own: ReadonlySet<string>, traffic: Traffic): Finding | undefined {
+function detect(read: ParsedRequest, own: ReadonlySet<string>, traffic: Traffic): Finding | undefined {
   const { items } = traffic;
   const { range, parts } = read;
   const candidates = range === undefined ? parts.map(({ item }) => item).filter((item) => own.has(item)) : own;
@@ -46,7 +46,7 @@ function judge(read: Understood, own: ReadonlySet<string>, traffic: Traffic): Fi
     const history = items.get(item) as ItemHistory;
     if (range !== undefined && !isInIndex(history, range)) continue;
     const write = missedWrite(read, history);
-    if (write !== undefined) return findDuplicate(read, write, traffic) ?? convict(read, write);
+    if (write !== undefined) return findDuplicate(read, write, traffic) ?? describe(read, write);
   }
   return undefined;
 }
@@ -56,7 +56,7 @@ function isInIndex({ writes: [write] }: ItemHistory, { indexId }: RangeReadComma
 }
 
 /** The client's own last write before the read, if the read shows neither it nor anything later. */
-function missedWrite(read: Understood, { writes }: ItemHistory): ItemWrite | undefined {
+function missedWrite(read: ParsedRequest, { writes }: ItemHistory): ItemWrite | undefined {
   const { began, ended, client } = read.request;
   const earlier = writes.filter(({ request }) => request.began < ended);
   const at = earlier.findLastIndex(({ request, isCertain }) =>
@@ -71,7 +71,7 @@ function missedWrite(read: Understood, { writes }: ItemHistory): ItemWrite | und
 }
 
 /** What the read would show if the item were so; undefined when that cannot be said. */
-function shownOf({ plan, range }: Understood, image: ItemImage, table: TableDefinition): ItemText | undefined {
+function shownOf({ plan, range }: ParsedRequest, image: ItemImage, table: TableDefinition): ItemText | undefined {
   if (plan.kind === "point-read") {
     const operation = nodeOperations.get(plan.command.operation) as PointReadOperation;
     const outcome = operation.read(plan.command as never, table, image ?? undefined);
@@ -101,35 +101,35 @@ function entryIn(
 }
 
 /** What the answer shows of the item that was written; undefined when a further page might show it. */
-function seenIn({ plan, request, range }: Understood, { part }: ItemWrite): ItemText | undefined {
-  const answer = JSON.parse(request.output as string) as {
+function seenIn({ plan, request, range }: ParsedRequest, { part }: ItemWrite): ItemText | undefined {
+  const response = JSON.parse(request.output as string) as {
     readonly Item?: JsonObject; readonly Items?: readonly JsonObject[]; readonly LastEvaluatedKey?: object;
     readonly NextToken?: string;
   };
-  if (plan.kind === "point-read") return itemText(answer.Item);
+  if (plan.kind === "point-read") return itemText(response.Item);
   const isOfIndex = part.table.indexes?.some(({ indexId }) => indexId === range?.indexId) ?? false;
-  if (!isOfIndex || answer.Items === undefined) return undefined;
+  if (!isOfIndex || response.Items === undefined) return undefined;
   const key = JSON.parse(part.key === "" ? "{}" : part.key) as JsonObject;
   const names = keyNames(part.table.key);
-  const found = answer.Items.find((item) =>
+  const found = response.Items.find((item) =>
     names.every((name) => JSON.stringify(item[name]) === JSON.stringify(key[name])));
   if (found !== undefined) return itemText(found);
-  return answer.LastEvaluatedKey === undefined && answer.NextToken === undefined ? itemText(null) : undefined;
+  return response.LastEvaluatedKey === undefined && response.NextToken === undefined ? itemText(null) : undefined;
 }
 
-function convict({ request, range }: Understood, write: ItemWrite): Finding {
+function describe({ request, range }: ParsedRequest, write: ItemWrite): Finding {
   const { table, key } = write.part;
   const index = table.indexes?.find(({ indexId }) => indexId === range?.indexId);
   const where = index === undefined ? table.name : `the index ${index.name} of ${table.name}`;
   return {
-    kind: "stale read", level: "warning", table: table.name, key, attributes: [],
-    sentence: `${request.operation} on ${where} did not show what the same client had written to ` +
+    type: "stale read", level: "warning", table: table.name, key, attributes: [],
+    message: `${request.operation} on ${where} did not show what the same client had written to ` +
       `${keyText(key)} at ${timeText(write.request.ended)}, ${laterText(write.request.ended, request.began)}: ` +
-      (index === undefined ? "without ConsistentRead any replica answers, also one that lags."
-        : "an index follows its table with a delay."),
-    mend: index?.kind !== "global" ? "Read your own writes with ConsistentRead: true."
+      (index === undefined ? "without ConsistentRead any replica may respond, even one that lags."
+        : "the read of the index is eventually consistent."),
+    fix: index?.kind !== "global" ? "Read your own writes with ConsistentRead: true."
       : "Do not look for your own writes in a global index: read the item by its key with ConsistentRead, or " +
-        "go on with what you have just written.",
+        "continue with the values that you have just written.",
     requests: [showRequest(write.request), showRequest(request)],
   };
 }

@@ -6,7 +6,7 @@ import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { ItemWrite } from "../traffic/item-histories.ts";
 import { valueText } from "../traffic/item-text.ts";
 import type { Traffic } from "../traffic/traffic.ts";
-import type { Understood } from "../traffic/understood.ts";
+import type { ParsedRequest } from "../traffic/parsed-request.ts";
 import { assignedBy } from "../traffic/written-attributes.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
@@ -23,7 +23,7 @@ interface IndexUse {
 const usesByTraffic = new WeakMap<Traffic, Map<number, IndexUse>>();
 
 /** `missed` is the write that the read of an index lacked. */
-export function findDuplicate(read: Understood, missed: ItemWrite, traffic: Traffic): Finding | undefined {
+export function findDuplicate(read: ParsedRequest, missed: ItemWrite, traffic: Traffic): Finding | undefined {
   const { table, key, item } = missed.part;
   const index = table.indexes?.find(({ indexId }) => indexId === read.range?.indexId);
   const attribute = index?.key.partition[0]?.name;
@@ -36,11 +36,11 @@ export function findDuplicate(read: Understood, missed: ItemWrite, traffic: Traf
     write.part.item !== item && follows(write, read));
   if (value === undefined || second === undefined || !use.isMeantUnique) return undefined;
   return {
-    kind: "stale read", level: "error", table: table.name, key, attributes: [attribute],
-    sentence: `Query on the index ${index.name} of ${table.name} found no item with ${attribute} ` +
+    type: "stale read", level: "error", table: table.name, key, attributes: [attribute],
+    message: `Query on the index ${index.name} of ${table.name} found no item with ${attribute} ` +
       `${valueText(value)} at ${timeText(read.request.began)}, although one had been written (${keyText(key)}). ` +
       `The application then wrote a second one (${keyText(second.part.key)}).`,
-    mend: "A global index cannot keep a value unique, and has no consistent reads. Write a marker item whose key is " +
+    fix: "A global index cannot keep a value unique, and has no consistent reads. Write a marker item whose key is " +
       "the value, with attribute_not_exists, in one TransactWriteItems with the item itself.",
     requests: [missed.request, read.request, second.request].map((request) => showRequest(request)),
   };
@@ -66,10 +66,10 @@ function describeUse({ items, requests }: Traffic, table: string, indexId: numbe
   return { insertsByValue, isMeantUnique };
 }
 
-function follows({ request: write }: ItemWrite, { request: read }: Understood): boolean {
+function follows({ request: write }: ItemWrite, { request: read }: ParsedRequest): boolean {
   return write.began >= read.ended && write.began - read.ended < decidedWithinMs;
 }
 
-function isEmpty({ request }: Understood): boolean {
+function isEmpty({ request }: ParsedRequest): boolean {
   return request.status === 200 && /"Count":0\b|"Items":\[\]/.test(request.output ?? "");
 }

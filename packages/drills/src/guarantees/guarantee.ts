@@ -1,11 +1,10 @@
-// The type of a "debt" in a drill's verdict: a promise that the database makes to every application, such as "no
-// acknowledged write is lost", and whether it was kept during the drill. judge-guarantees.ts finds that out.
+// A consistency guarantee of the database, and whether it held during a drill. check-guarantees.ts checks them.
 
 export interface Guarantee {
-  readonly promise: string;
-  /** "unknown": there was too much to judge, or nothing. */
-  readonly verdict: "kept" | "broken" | "unknown";
-  readonly sentence: string;
-  /** SVG pictures of the proofs that it was broken. */
+  readonly name: "reads and writes are linearizable" | "transactions are serializable";
+  /** "unknown": the checker reached its step limit. */
+  readonly result: "held" | "violated" | "unknown";
+  readonly message: string;
+  /** SVG timelines of the counterexamples. */
   readonly pictures: readonly string[];
 }

@@ -1,4 +1,4 @@
-// The model by which judge-guarantees.ts checks the requests of a drill: a single copy of some items, on which the
+// The model by which check-guarantees.ts checks the requests of a drill: a single copy of some items, on which the
 // requests are carried out one after the other. It computes the answers with the code of the storage nodes
 // (packages/operations). So it cannot find mistakes in DynamoDB's semantics, only in replication, failover and
 // transactions.
@@ -8,29 +8,30 @@ import type { Outcome, PointReadOperation, WriteCommand } from "@azimuth/operati
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { itemText, type ItemText } from "../traffic/item-text.ts";
 import { writeItem, type ItemImage, type Written } from "../traffic/single-copy.ts";
-import type { ItemPart } from "../traffic/understood.ts";
+import type { ItemPart } from "../traffic/parsed-request.ts";
 import type { HistoryOperation } from "./history-operations.ts";
 
 /** By the position of the item in the model; undefined: nobody knows, as it was there before the drill. */
 export type ItemsState = readonly (ItemImage | undefined)[];
 
 export function createItemsModel(
-  items: readonly string[], initial: ItemsState, deeds: readonly HistoryOperation[],
+  items: readonly string[], initial: ItemsState, history: readonly HistoryOperation[],
 ): Model<ItemsState> {
   const positionOf = new Map(items.map((item, at) => [item, at]));
-  const operationById = new Map(deeds.map((deed) => [deed.operation.id, deed]));
+  const operationById = new Map(history.map((entry) => [entry.operation.id, entry]));
   const at = ({ item }: ItemPart): number => positionOf.get(item) as number;
   const once = createWriter();
   return {
     name: "items",
     initial,
     step(state, operation) {
-      const deed = operationById.get(operation.id) as HistoryOperation;
-      const { parts, told } = deed;
-      if (deed.isRead) {
-        return parts.every((part, number) => agrees(shownOf(part, state[at(part)]), told[number])) ? state : illegal;
+      const entry = operationById.get(operation.id) as HistoryOperation;
+      const { parts, returned } = entry;
+      if (entry.isRead) {
+        const isLegal = parts.every((part, number) => agrees(shownOf(part, state[at(part)]), returned[number]));
+        return isLegal ? state : illegal;
       }
-      return write(state, deed, operation, { at, once });
+      return write(state, entry, operation, { at, once });
     },
     isPure: ({ id, outcome }) => outcome === "refused" || (operationById.get(id) as HistoryOperation).isRead,
     encode: (state) => state.map(imageText).join("\n"),
@@ -45,7 +46,8 @@ interface WriteDeps {
 }
 
 function write(
-  state: ItemsState, { parts, told, refused }: HistoryOperation, { outcome }: Operation, { at, once }: WriteDeps,
+  state: ItemsState, { parts, returned, failedConditions }: HistoryOperation, { outcome }: Operation,
+  { at, once }: WriteDeps,
 ): ItemsState | typeof illegal {
   const next = [...state];
   for (const [number, part] of parts.entries()) {
@@ -56,11 +58,11 @@ function write(
       continue;
     }
     const written = once(command, before, part.table);
-    const isRefused = written.outcome.refused !== undefined;
+    const isRejected = written.outcome.refused !== undefined;
     if (outcome === "refused") {
-      const isSeen = !isRefused || agrees(itemText(written.outcome.refused?.item), told[number]);
-      if (isRefused !== refused[number] || !isSeen) return illegal;
-    } else if (isRefused || !agrees(toldBy(written.outcome), told[number])) return illegal;
+      const isSeen = !isRejected || agrees(itemText(written.outcome.refused?.item), returned[number]);
+      if (isRejected !== failedConditions[number] || !isSeen) return illegal;
+    } else if (isRejected || !agrees(returnedBy(written.outcome), returned[number])) return illegal;
     next[at(part)] = written.after;
   }
   return outcome === "refused" ? state : next;
@@ -92,7 +94,7 @@ function afterUnknown(command: WriteCommand): ItemImage | undefined {
   return command.operation === "DeleteItem" ? null : undefined;
 }
 
-function toldBy(outcome: Outcome): ItemText {
+function returnedBy(outcome: Outcome): ItemText {
   return itemText(outcome["attributes"] as Uint8Array | undefined);
 }
 

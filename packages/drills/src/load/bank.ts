@@ -19,9 +19,9 @@ export function createBankLoad(deps: ServiceDeps): Load {
   /** Undefined when others held an account, or nobody answered. */
   async function balances(client: ServiceClient): Promise<readonly number[] | undefined> {
     const TransactItems = all.map((account) => ({ Get: nameAccount(account) }));
-    const answer = await client.call("TransactGetItems", { TransactItems });
-    if (answer.kind !== "ok") return undefined;
-    const responses = answer.body["Responses"] as readonly { readonly Item?: { readonly balance: { N: string } } }[];
+    const response = await client.call("TransactGetItems", { TransactItems });
+    if (response.kind !== "ok") return undefined;
+    const responses = response.body["Responses"] as readonly { readonly Item?: { readonly balance: { N: string } } }[];
     const found = responses.map(({ Item }) => Number(Item?.balance.N));
     const total = found.reduce((sum, balance) => sum + balance, 0);
     if (total !== accounts * initial || found.some((balance) => balance < 0)) wrong ??= found.join(", ");
@@ -52,9 +52,9 @@ export function createBankLoad(deps: ServiceDeps): Load {
     },
     async audit(client) {
       const found = await balances(client);
-      if (wrong !== undefined) return { holds: false, sentence: `at one moment the accounts held ${wrong}` };
-      if (found === undefined) return { holds: false, sentence: "the accounts cannot be read" };
-      return { holds: true, sentence: `the accounts held ${accounts * initial} together whenever they were read` };
+      if (wrong !== undefined) return { passed: false, message: `one read returned the balances ${wrong}` };
+      if (found === undefined) return { passed: false, message: "the accounts cannot be read" };
+      return { passed: true, message: `the balances added up to ${accounts * initial} in every read` };
     },
   };
 }

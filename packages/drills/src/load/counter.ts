@@ -18,9 +18,9 @@ export function createCounterLoad({ clock, random }: ServiceDeps): Load {
   const views = { least: 0, most: 0 };
 
   async function read(client: ServiceClient, counter: number): Promise<number | undefined> {
-    const answer = await client.call("GetItem", { TableName: table, Key: keyOf(counter), ConsistentRead: true });
-    if (answer.kind !== "ok") return undefined;
-    const item = (answer.body["Item"] ?? {}) as Counter;
+    const response = await client.call("GetItem", { TableName: table, Key: keyOf(counter), ConsistentRead: true });
+    if (response.kind !== "ok") return undefined;
+    const item = (response.body["Item"] ?? {}) as Counter;
     return Object.values(item).reduce((sum, { N }) => sum + Number(N ?? 0), 0);
   }
 
@@ -38,7 +38,7 @@ export function createCounterLoad({ clock, random }: ServiceDeps): Load {
       const mine = (countByWriter.get(`${counter} ${writer}`) ?? 0) + 1;
       countByWriter.set(`${counter} ${writer}`, mine);
       views.most++;
-      const answer = await client.call("UpdateItem", {
+      const response = await client.call("UpdateItem", {
         TableName: table,
         Key: keyOf(counter),
         UpdateExpression: "SET #mine = :mine",
@@ -48,14 +48,14 @@ export function createCounterLoad({ clock, random }: ServiceDeps): Load {
         ExpressionAttributeValues: { ":mine": { N: String(mine) } },
         ReturnValuesOnConditionCheckFailure: "ALL_OLD",
       });
-      if (answer.kind !== "failed") views.least++;
+      if (response.kind !== "failed") views.least++;
     },
     async audit(client) {
       let counted = 0;
       for (let counter = 0; counter < counters; counter++) counted += (await read(client, counter)) ?? NaN;
       const expected = views.least === views.most ? String(views.most) : `${views.least} to ${views.most}`;
-      const holds = counted >= views.least && counted <= views.most;
-      return { holds, sentence: `the pages count ${counted} views, and there were ${expected}` };
+      const passed = counted >= views.least && counted <= views.most;
+      return { passed, message: `${counted} views counted, ${expected} expected` };
     },
   };
 }

@@ -14,14 +14,14 @@ export interface Load {
 }
 
 export interface LoadAudit {
-  readonly holds: boolean;
-  readonly sentence: string;
+  readonly passed: boolean;
+  readonly message: string;
 }
 
 /** The body of an answer; throws for what nothing can go on after. */
-export function bodyOf(answer: Answer): Readonly<Record<string, unknown>> {
-  if (answer.kind === "ok") return answer.body;
-  throw new LoadError(answer.kind === "refused" ? `${answer.error}: ${answer.message}` : answer.reason);
+export function bodyOf(response: Answer): Readonly<Record<string, unknown>> {
+  if (response.kind === "ok") return response.body;
+  throw new LoadError(response.kind === "refused" ? `${response.error}: ${response.message}` : response.reason);
 }
 
 export class LoadError extends Error {
@@ -55,12 +55,12 @@ export async function transact(
 ): Promise<"done" | "refused" | "unknown"> {
   const ClientRequestToken = Buffer.from(random.bytes(16)).toString("hex");
   for (let round = 1; ; round++) {
-    const answer = await client.call("TransactWriteItems", { TransactItems, ClientRequestToken });
-    if (answer.kind === "ok") return "done";
-    if (answer.kind === "failed") return "unknown";
-    const isConflict = /TransactionConflict|TransactionInProgress/.test(`${answer.error} ${answer.message}`);
+    const response = await client.call("TransactWriteItems", { TransactItems, ClientRequestToken });
+    if (response.kind === "ok") return "done";
+    if (response.kind === "failed") return "unknown";
+    const isConflict = /TransactionConflict|TransactionInProgress/.test(`${response.error} ${response.message}`);
     if (!isConflict) return "refused";
-    if (round === conflictRoundsMax) return answer.error === "TransactionInProgressException" ? "unknown" : "refused";
+    if (round === conflictRoundsMax) return response.error === "TransactionInProgressException" ? "unknown" : "refused";
     await sleep(clock, random.next() * conflictPauseMs * 2 ** round);
   }
 }

@@ -6,7 +6,7 @@ import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 const tables = { products: "drill-products", stock: "drill-stock", orders: "drill-orders" } as const;
 const products = 20;
 const stocked = 1_000_000;
-const lookShare = 0.6;
+const browseShare = 0.6;
 const orderShare = 0.25;
 
 const keyOf = (product: number): object => ({ id: { S: `product-${product}` } });
@@ -40,13 +40,13 @@ export function createShopLoad(deps: ServiceDeps): Load {
   }
 
   async function countOrders(client: ServiceClient, customer: string): Promise<number> {
-    const answer = await client.call("Query", {
+    const response = await client.call("Query", {
       TableName: tables.orders, ConsistentRead: true, Select: "COUNT",
       KeyConditionExpression: "customer = :customer AND begins_with(#order, :run)",
       ExpressionAttributeNames: { "#order": "order" },
       ExpressionAttributeValues: { ":customer": { S: customer }, ":run": { S: run } },
     });
-    return answer.kind === "ok" ? Number(answer.body["Count"]) : NaN;
+    return response.kind === "ok" ? Number(response.body["Count"]) : NaN;
   }
 
   return {
@@ -63,9 +63,9 @@ export function createShopLoad(deps: ServiceDeps): Load {
     },
     async act(client) {
       const choice = random.next();
-      if (choice < lookShare) {
+      if (choice < browseShare) {
         await client.call("GetItem", { TableName: tables.products, Key: keyOf(random.integer(products)) });
-      } else if (choice < lookShare + orderShare) await order(client);
+      } else if (choice < browseShare + orderShare) await order(client);
       else await countOrders(client, client.name);
     },
     async audit(client) {
@@ -76,10 +76,10 @@ export function createShopLoad(deps: ServiceDeps): Load {
         taken += stocked - Number((Item as { readonly pieces: { readonly N: string } }).pieces.N);
       }
       for (const buyer of buyers) ordered += await countOrders(client, buyer);
-      const holds = taken === ordered && ordered >= orders.least && ordered <= orders.most;
-      const sentence = `there are ${ordered} orders and ${taken} pieces have left the stock; ` +
-        `${orders.least} orders were acknowledged`;
-      return { holds, sentence };
+      const passed = taken === ordered && ordered >= orders.least && ordered <= orders.most;
+      const message = `${ordered} orders stored, ${taken} units taken from stock, ` +
+        `${orders.least} orders acknowledged`;
+      return { passed, message };
     },
   };
 }

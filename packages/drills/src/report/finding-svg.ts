@@ -4,7 +4,7 @@ import type { Operation } from "@azimuth/history/history.ts";
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import type { Finding } from "../findings/finding.ts";
 
-export function findingSvg({ kind, requests }: Finding): string {
+export function findingSvg({ type: kind, requests }: Finding): string {
   const operations = requests.map(({ client, what, end, began, ended }, id): Operation => ({
     id, process: client.split(" ").at(-1) ?? client, key: undefined,
     f: what, input: undefined, output: end, outcome: "ok",

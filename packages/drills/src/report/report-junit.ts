@@ -4,17 +4,17 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import { junitXml, type JunitCase } from "./junit-xml.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
-  const { drill, seed, claims, debts, faults, outcome, why, times, application } = verdict;
+  const { drill, seed, assertions, guarantees, faults, outcome, why, times, application } = verdict;
   const cases: readonly JunitCase[] = [
-    ...(outcome === "none" ? [{ name: "verdict", failure: why ?? "There is none." }] : []),
-    ...claims.map(({ claim, result, found }): JunitCase => ({
-      name: claim, failure: result === "failed" ? found : undefined, skipped: result === "untested" ? found : undefined,
+    ...(outcome === "none" ? [{ name: "verdict", failure: why ?? "The drill has no verdict." }] : []),
+    ...assertions.map(({ name, result, actual }): JunitCase => ({
+      name, failure: result === "failed" ? actual : undefined, skipped: result === "untested" ? actual : undefined,
     })),
     ...faults.filter(({ touched }) => touched === 0)
-      .map(({ fault }) => ({ name: fault, skipped: "it touched no request" })),
-    ...debts.map(({ promise, verdict: result, sentence }): JunitCase => ({
-      name: promise, failure: result === "broken" ? sentence : undefined,
-      skipped: result === "unknown" ? sentence : undefined,
+      .map(({ fault }) => ({ name: fault, skipped: "affected no request" })),
+    ...guarantees.map(({ name, result, message }): JunitCase => ({
+      name, failure: result === "violated" ? message : undefined,
+      skipped: result === "unknown" ? message : undefined,
     })),
   ];
   return junitXml({

@@ -62,9 +62,9 @@ export const reportStyle = `
   details { border: 1px solid var(--line); border-radius: .5rem; padding: .75rem 1rem; margin: .5rem 0; }
   summary { cursor: pointer; }
   img { max-width: 100%; margin: .75rem 0; display: block; border-radius: .5rem; }
-  .judged { list-style: none; padding: 0; }
-  .judged li { padding: .35rem 0; overflow-wrap: anywhere; }
-  .judged span { display: inline-block; min-width: 5rem; font-weight: 650; }
+  .results { list-style: none; padding: 0; }
+  .results li { padding: .35rem 0; overflow-wrap: anywhere; }
+  .results span { display: inline-block; min-width: 5rem; font-weight: 650; }
   pre, .why { white-space: pre-wrap; overflow-wrap: anywhere; }
   .good { color: var(--green); }
   .bad { color: var(--red); }

@@ -4,7 +4,7 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import { groupFindings } from "../findings/group-findings.ts";
 import type { Finding } from "../findings/finding.ts";
-import type { Latency } from "../verdict/what-it-saw.ts";
+import type { Latency } from "../verdict/call-stats.ts";
 import { recoveryText, timesText, touchedText } from "./report-wording.ts";
 import { painter } from "./terminal-colours.ts";
 
@@ -18,50 +18,53 @@ const outputLines = 15;
 export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): string {
   const paint = painter(colour);
   const marks = {
-    passed: paint("ok      ", "green"), failed: paint("FAILED  ", "red"), untested: paint("untested", "yellow"),
+    passed: paint("passed  ", "green"), failed: paint("FAILED  ", "red"), untested: paint("untested", "yellow"),
   };
-  const { sight, faults, mistakes, warnings, debts, claims, remarks, application, outcome, why, drill, seed } = verdict;
+  const { stats, faults, findings, warnings, guarantees, assertions, notes, application } = verdict;
+  const { outcome, why, drill, seed } = verdict;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     (lines.length === 0 ? [] : [`\n${paint(title, "bold")}`, ...lines.map((line) => `  ${line}`)]);
-  const findings = (all: readonly Finding[], tone: "red" | "yellow"): readonly string[] => {
+  const findingLines = (all: readonly Finding[], tone: "red" | "yellow"): readonly string[] => {
     const groups = groupFindings(all);
     return [
       ...groups.slice(0, groupsShown).flatMap(({ title, members: [first, ...more] }) =>
-        [`${paint(title, tone)}, ${timesText(more.length + 1)}`, `  ${first.sentence}`, `  Fix: ${first.mend}`]),
+        [`${paint(title, tone)}, ${timesText(more.length + 1)}`, `  ${first.message}`, `  Fix: ${first.fix}`]),
       ...(groups.length > groupsShown ? [`and ${groups.length - groupsShown} more, in the report`] : []),
     ];
   };
-  const guarantees = { kept: marks.passed, broken: marks.failed, unknown: marks.untested };
+  const guaranteeMarks = {
+    held: paint("held    ", "green"), violated: paint("VIOLATED", "red"), unknown: marks.untested,
+  };
   const output = typeof application?.exitedAt === "number" ? lastLines(application.output, outputLines) : "";
   const lines = [
-    ...section("What your application saw", sightLines(verdict)),
-    ...section("Its last output", output === "" ? [] : output.split("\n")),
+    ...section("Application traffic", trafficLines(verdict)),
+    ...section("Last output of the application", output === "" ? [] : output.split("\n")),
     ...section("Faults", faults.map((each) =>
       `${each.touched === 0 ? `${marks.untested} ` : ""}${each.fault}: ${touchedText(each)}`)),
-    ...section("Findings", findings(mistakes, "red")),
-    ...section("Warnings (suspicious, but the traffic does not prove any damage)", findings(warnings, "yellow")),
+    ...section("Findings", findingLines(findings, "red")),
+    ...section("Warnings (suspicious, but the traffic does not prove any damage)", findingLines(warnings, "yellow")),
     ...section("Database guarantees",
-      debts.map((each) => `${guarantees[each.verdict]} ${each.promise}: ${each.sentence}`)),
-    ...section("Assertions", claims.map(({ claim, result, found }) => `${marks[result]} ${claim}: ${found}`)),
-    ...section("Notes", remarks),
+      guarantees.map((each) => `${guaranteeMarks[each.result]} ${each.name}: ${each.message}`)),
+    ...section("Assertions", assertions.map(({ name, result, actual }) => `${marks[result]} ${name}: ${actual}`)),
+    ...section("Notes", notes),
   ];
   const ends = {
     passed: paint("passed", "green"), failed: paint("FAILED", "red"), none: paint("no verdict", "yellow"),
   };
-  const seen = sight.calls === 0 ? [] : lines;
+  const seen = stats.calls === 0 ? [] : lines;
   const end = `${drill.name}: ${ends[outcome]}${why === null ? "" : `. ${why}`}`;
   return `${[...seen, "", `Seed: ${seed}`, end].join("\n")}\n`;
 }
 
-function sightLines(verdict: DrillVerdict): readonly string[] {
-  const { calls, failed, retried, outages, before, during, after } = verdict.sight;
+function trafficLines(verdict: DrillVerdict): readonly string[] {
+  const { calls, failed, retried, outages, before, during, after } = verdict.stats;
   const table = (name: string, { calls: count, medianMs, p99Ms, longestMs }: Latency): string =>
     `${name.padEnd(8)}${String(count).padStart(7)} ${[medianMs, p99Ms, longestMs].map(padded).join("")}`;
   return [
-    `${calls} calls: ${failed} failed after retries, ${retried} were retried.`,
-    ...outages.map(({ table: name, ms }) => `${name} was out for ${durationText(ms)}.`),
+    `${calls} calls: ${failed} failed after retries, ${retried} retried.`,
+    ...outages.map(({ table: name, ms }) => `${name} was unavailable for ${durationText(ms)}.`),
     ...recoveryText(verdict),
-    `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "longest"].map((name) => name.padStart(9)).join("")}`,
+    `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "max"].map((name) => name.padStart(9)).join("")}`,
     table("before", before), table("during", during), table("after", after),
   ];
 }

@@ -3,17 +3,17 @@ import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import { lossText } from "../verdict/assertions.ts";
 
-export function recoveryText({ sight, times, faults }: DrillVerdict): readonly string[] {
-  const { trafficLosses, recoveryMs, after } = sight;
-  if (trafficLosses.length > 0) return trafficLosses.map((loss) => `It did not recover: ${lossText(loss, times)}.`);
+export function recoveryText({ stats, times, faults }: DrillVerdict): readonly string[] {
+  const { trafficLosses, recoveryMs, after } = stats;
+  if (trafficLosses.length > 0) return trafficLosses.map((loss) => `Not recovered: ${lossText(loss, times)}.`);
   if (faults.every(({ touched }) => touched === 0)) return [];
-  if (recoveryMs !== null) return [`It recovered ${durationText(recoveryMs)} after the last fault had ended.`];
-  return [after.calls === 0 ? "No call came after the last fault." : "It had not recovered when the drill ended."];
+  if (recoveryMs !== null) return [`Recovered ${durationText(recoveryMs)} after the last fault ended.`];
+  return [after.calls === 0 ? "No call came after the last fault." : "Not recovered when the drill ended."];
 }
 
 export function touchedText({ touched }: InjectedFault): string {
-  if (touched === null) return "not judged";
-  return touched === 0 ? "it touched no request" : `it touched ${touched} ${touched === 1 ? "request" : "requests"}`;
+  if (touched === null) return "not checked";
+  return touched === 0 ? "affected no request" : `affected ${touched} ${touched === 1 ? "request" : "requests"}`;
 }
 
 export function timesText(count: number): string {

@@ -3,7 +3,7 @@
 // its colours from the page.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
-import type { Moment } from "../verdict/moments.ts";
+import type { TimeBucket } from "../verdict/time-buckets.ts";
 import { escaped } from "./escape.ts";
 
 const width = 1_000;
@@ -18,9 +18,10 @@ const labelWidth = 7;
 const latencyMarksMs = [1, 10, 100, 1_000, 10_000];
 const timeMarksMs = [1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 300_000, 600_000];
 const timeMarksMax = 12;
+const barLabels = { answered: "completed", retries: "retried", failed: "failed after retries" };
 
 export function timelineSvg(verdict: DrillVerdict): string {
-  const { times, moments, faults } = verdict;
+  const { times, timeline, faults } = verdict;
   const duration = Math.max(1, times.ended - times.began);
   const x = (time: number): number =>
     round(left + ((width - left - right) * Math.min(1, Math.max(0, (time - times.began) / duration))));
@@ -34,16 +35,16 @@ export function timelineSvg(verdict: DrillVerdict): string {
     text("name", 0, 26, "faults"),
     ...faults.flatMap(({ fault, began, ended }, at) =>
       faultBar(fault, { from: x(began), to: x(ended), y: 10 + at * faultHeight })),
-    ...callBars(moments, x, callsTop),
-    ...latencyLines(moments, x, latencyTop),
+    ...callBars(timeline, x, callsTop),
+    ...latencyLines(timeline, x, latencyTop),
     ...timeMarks(duration, (ms) => x(times.began + ms), bottom),
     "</svg>",
   ].join("\n");
 }
 
-function inWords({ sight, faults }: DrillVerdict): string {
-  return `Time line: ${faults.map(({ fault }) => fault).join(", ") || "no fault"}; ${sight.calls} calls, ` +
-    `${sight.failed} failed, ${sight.retried} tried again.`;
+function inWords({ stats, faults }: DrillVerdict): string {
+  return `Timeline: ${faults.map(({ fault }) => fault).join(", ") || "no fault"}; ${stats.calls} calls, ` +
+    `${stats.failed} failed, ${stats.retried} retried.`;
 }
 
 interface Bar {
@@ -64,38 +65,38 @@ function faultBar(fault: string, { from, to, y }: Bar): readonly string[] {
   ];
 }
 
-function callBars(moments: readonly Moment[], x: (time: number) => number, top: number): readonly string[] {
-  const most = Math.max(1, ...moments.map(({ answered, failed, retries }) => answered + failed + retries));
+function callBars(timeline: readonly TimeBucket[], x: (time: number) => number, top: number): readonly string[] {
+  const most = Math.max(1, ...timeline.map(({ answered, failed, retries }) => answered + failed + retries));
   const height = (count: number): number => round((callsHeight * count) / most);
   const bottom = top + callsHeight;
   return [
     text("name", 0, top + 12, "calls"),
-    ...moments.flatMap((moment, at) => {
-      const from = x(moment.from);
-      const next = moments[at + 1];
+    ...timeline.flatMap((bucket, at) => {
+      const from = x(bucket.from);
+      const next = timeline[at + 1];
       const wide = Math.max(1, (next === undefined ? width - right : x(next.from)) - from - 0.6);
       let y = bottom;
-      return (["answered", "retries", "failed"] as const).filter((kind) => moment[kind] > 0).map((kind) => {
-        y -= height(moment[kind]);
-        const title = `${moment[kind]} ${kind === "retries" ? "tried again" : kind}`;
+      return (["answered", "retries", "failed"] as const).filter((kind) => bucket[kind] > 0).map((kind) => {
+        y -= height(bucket[kind]);
+        const title = `${bucket[kind]} ${barLabels[kind]}`;
         return `<rect class="${kind}" x="${from}" y="${round(y)}" width="${round(wide)}" ` +
-          `height="${height(moment[kind])}"><title>${title}</title></rect>`;
+          `height="${height(bucket[kind])}"><title>${title}</title></rect>`;
       });
     }),
     line("axis", left, bottom, width - right, bottom),
   ];
 }
 
-function latencyLines(moments: readonly Moment[], x: (time: number) => number, top: number): readonly string[] {
-  const all = moments.flatMap(({ p99Ms }) => p99Ms ?? []);
+function latencyLines(timeline: readonly TimeBucket[], x: (time: number) => number, top: number): readonly string[] {
+  const all = timeline.flatMap(({ p99Ms }) => p99Ms ?? []);
   const highest = latencyMarksMs.find((mark) => mark >= Math.max(10, ...all)) ?? 100_000;
   const y = (ms: number): number =>
     round(top + latencyHeight * (1 - Math.log10(Math.max(1, ms)) / Math.log10(highest)));
   const path = (member: "medianMs" | "p99Ms"): string => {
     let isDrawing = false;
-    return moments.map((moment) => {
-      const ms = moment[member];
-      const step = ms === null ? "" : `${isDrawing ? "L" : "M"}${x(moment.from)} ${y(ms)}`;
+    return timeline.map((bucket) => {
+      const ms = bucket[member];
+      const step = ms === null ? "" : `${isDrawing ? "L" : "M"}${x(bucket.from)} ${y(ms)}`;
       isDrawing = ms !== null;
       return step;
     }).join("");

@@ -3,7 +3,7 @@
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { writeShape } from "./written-attributes.ts";
 import type { Traffic } from "./traffic.ts";
-import type { Understood } from "./understood.ts";
+import type { ParsedRequest } from "./parsed-request.ts";
 
 export type FollowUp =
   | { readonly kind: "present" | "unknown" }
@@ -19,8 +19,8 @@ const waitMsMin = 1_000;
 
 export class FollowUps {
   readonly #traffic: Traffic;
-  readonly #writes: readonly Understood[];
-  readonly #writesById = new Map<string, Understood[]>();
+  readonly #writes: readonly ParsedRequest[];
+  readonly #writesById = new Map<string, ParsedRequest[]>();
   readonly #usualByShape = new Map<string, { readonly name: string; readonly waitMs: number } | undefined>();
 
   constructor(traffic: Traffic) {
@@ -34,7 +34,7 @@ export class FollowUps {
   }
 
   /** Says whether the usual follow-up of `write` came after the end of the request `last`. */
-  after(write: Understood, last: RequestRecord): FollowUp {
+  after(write: ParsedRequest, last: RequestRecord): FollowUp {
     const shape = writeShape(write);
     if (!this.#usualByShape.has(shape)) this.#usualByShape.set(shape, this.#usualFor(shape));
     const usual = this.#usualByShape.get(shape);
@@ -61,7 +61,7 @@ export class FollowUps {
   }
 
   /** Returns the later writes of other shapes that share an id with `write`, whatever became of them. */
-  #followers(write: Understood, since: number): readonly Understood[] {
+  #followers(write: ParsedRequest, since: number): readonly ParsedRequest[] {
     const shape = writeShape(write);
     return idsOf(write).map((id) => this.#writesById.get(id) ?? []).filter(({ length }) => length <= writesPerIdMax)
       .flat().filter((other) => other.request.began >= since && writeShape(other) !== shape);
@@ -69,7 +69,7 @@ export class FollowUps {
 }
 
 /** Returns the string values of a request, and the last part of a composite one such as ORDER#17. */
-function idsOf({ request }: Understood): readonly string[] {
+function idsOf({ request }: ParsedRequest): readonly string[] {
   const texts = [...(request.input ?? "").matchAll(/"S":\s*"((?:[^"\\]|\\.){1,200})"/g)].map(([, text = ""]) => text);
   return [...new Set(texts.flatMap((text) => [text, text.split("#").at(-1) as string]))];
 }

@@ -7,7 +7,7 @@ import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operati
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ItemImage } from "./single-copy.ts";
 import { writeItem } from "./single-copy.ts";
-import type { ItemPart, Understood } from "./understood.ts";
+import type { ItemPart, ParsedRequest } from "./parsed-request.ts";
 
 export interface ItemWrite {
   readonly part: ItemPart;
@@ -36,7 +36,7 @@ const lateWriteMs = 10_000;
 
 /** Of items in blind tables it is never known what they held. */
 export function writeHistories(
-  requests: readonly Understood[], blindTables: ReadonlySet<string>,
+  requests: readonly ParsedRequest[], untrackedTables: ReadonlySet<string>,
 ): ReadonlyMap<string, ItemHistory> {
   const byItem = new Map<string, { part: ItemPart; request: RequestRecord }[]>();
   for (const { request, parts } of requests) {
@@ -47,21 +47,21 @@ export function writeHistories(
     }
   }
   return new Map([...byItem].map(([item, touches]) => {
-    const isBlind = blindTables.has((touches[0] as ItemRead).part.table.name);
-    return [item, historyOf(touches, isBlind)];
+    const isUntracked = untrackedTables.has((touches[0] as ItemRead).part.table.name);
+    return [item, historyOf(touches, isUntracked)];
   }));
 }
 
 type Happened = "yes" | "no" | "maybe";
 
-function historyOf(touches: readonly ItemRead[], isBlind: boolean): ItemHistory {
+function historyOf(touches: readonly ItemRead[], isUntracked: boolean): ItemHistory {
   const ordered = touches.toSorted((one, other) => one.request.began - other.request.began);
   const isWrite = ({ part: { command } }: ItemRead): boolean =>
     command.kind === "write" && command.operation !== "ConditionCheck";
   const writes = ordered.filter((touch) => isWrite(touch) && happened(touch) !== "no");
-  const reads = ordered.filter(({ part: { command, isLeft }, request }) =>
-    command.kind === "point-read" && request.status === 200 && !isLeft);
-  const alone = isBlind ? new Set() : findAlone(writes);
+  const reads = ordered.filter(({ part: { command, isUnprocessed }, request }) =>
+    command.kind === "point-read" && request.status === 200 && !isUnprocessed);
+  const alone = isUntracked ? new Set() : findAlone(writes);
   let held: ItemImage | undefined;
   let next = 0;
   /** What strong reads tell before the given write. */
@@ -87,7 +87,7 @@ function historyOf(touches: readonly ItemRead[], isBlind: boolean): ItemHistory 
 
 /** Whether a part of a request that was to write did so. */
 export function happened({ part, request: { status, error, disturbance } }: ItemRead): Happened {
-  if (part.isLeft) return "maybe";
+  if (part.isUnprocessed) return "maybe";
   if (status === 200 || (disturbance === "lost" && error === null)) return "yes";
   return status >= 500 || status === 0 ? "maybe" : "no";
 }

@@ -15,14 +15,14 @@ export function seenItem(read: ItemRead): Item | undefined {
 
 function parseSeen({ request, part }: ItemRead): Item | undefined {
   if (request.output === undefined) return undefined;
-  const answer = JSON.parse(request.output) as {
+  const response = JSON.parse(request.output) as {
     readonly Item?: JsonObject;
     readonly Responses?: Readonly<Record<string, readonly JsonObject[]>>;
   };
-  if (request.operation === "GetItem") return answer.Item === undefined ? nothing : parseItem(answer.Item);
+  if (request.operation === "GetItem") return response.Item === undefined ? nothing : parseItem(response.Item);
   if (request.operation !== "BatchGetItem" || part.key === "") return undefined;
   const key = Object.entries(JSON.parse(part.key) as JsonObject);
-  const found = answer.Responses?.[part.table.name]?.find((item) =>
+  const found = response.Responses?.[part.table.name]?.find((item) =>
     key.every(([name, value]) => JSON.stringify(item[name]) === JSON.stringify(value)));
   return found === undefined ? nothing : parseItem(found);
 }

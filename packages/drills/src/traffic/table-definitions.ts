@@ -1,5 +1,5 @@
 // Makes the definitions of tables from the answers to DescribeTable. A drill's judges need them to parse the recorded
-// requests as the routers did (understood.ts).
+// requests as the routers did (parsed-request.ts).
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { IndexDefinition, KeyAttribute, Projection, TableDefinition } from "@azimuth/model/table.ts";
 

@@ -1,21 +1,21 @@
 // Prepares the requests recorded during a drill for its judges (mistakes/, owed/): as requests whose items are known
-// (understood.ts), as calls of the application (verdict/calls.ts), and as the history of each item
+// (parsed-request.ts), as calls of the application (verdict/calls.ts), and as the history of each item
 // (item-histories.ts).
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { callsOf, type Call } from "../verdict/calls.ts";
 import { writeHistories, type ItemHistory } from "./item-histories.ts";
 import { withoutRepetitions } from "./repetitions.ts";
-import { RequestReader, type Understood } from "./understood.ts";
+import { RequestReader, type ParsedRequest } from "./parsed-request.ts";
 
 export interface Traffic {
   readonly calls: readonly Call[];
   /** Writes that were repeated and carried out once (repetitions.ts) are there once. */
-  readonly requests: readonly Understood[];
-  readonly understood: ReadonlyMap<RequestRecord, Understood>;
+  readonly requests: readonly ParsedRequest[];
+  readonly parsed: ReadonlyMap<RequestRecord, ParsedRequest>;
   readonly items: ReadonlyMap<string, ItemHistory>;
   /** Tables whose items change without a request that can be read: what they hold is not known. */
-  readonly blindTables: ReadonlySet<string>;
+  readonly untrackedTables: ReadonlySet<string>;
   /** When the last request ended, or watching did; milliseconds since 1970. */
   readonly ended: number;
 }
@@ -28,18 +28,18 @@ export function readTraffic(
   records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, watchedUntil = -Infinity,
 ): Traffic {
   const reader = new RequestReader(tables);
-  const understood = new Map(records.flatMap((record) => {
+  const parsed = new Map(records.flatMap((record) => {
     const read = reader.read(record);
     return read === undefined ? [] : [[record, read] as const];
   }));
-  const unread = records.filter((record) => writing.test(record.operation) && !understood.has(record) &&
+  const unread = records.filter((record) => writing.test(record.operation) && !parsed.has(record) &&
     (record.status === 200 || record.status === 0 || record.status >= 500));
   const expiring = [...tables.values()].filter(({ timeToLive }) => timeToLive !== undefined);
-  const blindTables = new Set([...unread.flatMap((record) => record.tables), ...expiring.map(({ name }) => name)]);
-  const requests = withoutRepetitions([...understood.values()]);
+  const untrackedTables = new Set([...unread.flatMap((record) => record.tables), ...expiring.map(({ name }) => name)]);
+  const requests = withoutRepetitions([...parsed.values()]);
   return {
-    calls: callsOf(records), requests, understood, blindTables,
-    items: writeHistories(requests, blindTables),
+    calls: callsOf(records), requests, parsed, untrackedTables,
+    items: writeHistories(requests, untrackedTables),
     ended: records.reduce((latest, { ended }) => Math.max(latest, ended), watchedUntil),
   };
 }

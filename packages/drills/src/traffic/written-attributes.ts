@@ -9,7 +9,7 @@ import { forEachOperand, type PathOperand, type UpdateAction } from "@azimuth/ex
 import { compileAnyUpdate } from "@azimuth/expression/update.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import { bindPlaceholders, type CarriedPlaceholders } from "@azimuth/operations/request/expressions.ts";
-import type { Understood } from "./understood.ts";
+import type { ParsedRequest } from "./parsed-request.ts";
 
 const none: Item = new Map();
 
@@ -46,7 +46,7 @@ export function accumulatedBy(command: WriteCommand): readonly string[] {
 }
 
 /** Writes that the same line of a program makes have the same shape. */
-export function writeShape({ request, parts }: Understood): string {
+export function writeShape({ request, parts }: ParsedRequest): string {
   const texts =
     parts.map(({ table, command }) => [table.name, command.operation, command["update"], command["condition"]]);
   return JSON.stringify([request.operation, ...new Set(texts.map((text) => text.join(" ")))]);

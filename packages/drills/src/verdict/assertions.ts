@@ -6,143 +6,142 @@ import type { Assertion } from "../drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { durationText } from "../file/duration.ts";
 import type { ServiceClient } from "../load/service-client.ts";
-import { kindTitles, findingKinds, type Finding } from "../findings/finding.ts";
+import { findingTypes, type Finding } from "../findings/finding.ts";
 import type { Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import { plainRow, sameRows } from "./plain-rows.ts";
-import type { TrafficLoss } from "./silence.ts";
+import type { TrafficLoss } from "./traffic-loss.ts";
 import type { DrillTimes } from "./drill-times.ts";
-import type { Sight } from "./what-it-saw.ts";
+import type { CallStats } from "./call-stats.ts";
 
-export interface JudgedAssertion {
-  /** "at most 1% of calls fail" */
-  readonly claim: string;
+export interface AssertionResult {
+  /** For example "no findings". */
+  readonly name: string;
   readonly result: "passed" | "failed" | "untested";
-  /** Whether the result is "passed". */
-  readonly holds: boolean;
-  /** What was measured, or why nothing was: a few words. */
-  readonly found: string;
+  /** The measured value, or the reason why there is none. */
+  readonly actual: string;
 }
 
 export interface Evidence {
-  readonly sight: Sight;
+  readonly stats: CallStats;
   readonly times: DrillTimes;
   readonly calls: readonly Call[];
   readonly hasFaults: boolean;
-  readonly mistakes: readonly Finding[];
+  readonly findings: readonly Finding[];
   readonly warnings: readonly Finding[];
   /** The requests whose items the detectors could read. */
   readonly analysed: number;
 }
 
-export function judged(claim: string, holds: boolean, found: string): JudgedAssertion {
-  return { claim, result: holds ? "passed" : "failed", holds, found };
+export function resultOf(name: string, passed: boolean, actual: string): AssertionResult {
+  return { name, result: passed ? "passed" : "failed", actual };
 }
 
-function untested(claim: string, found: string): JudgedAssertion {
-  return { claim, result: "untested", holds: false, found };
+function untested(name: string, actual: string): AssertionResult {
+  return { name, result: "untested", actual };
 }
 
-export async function judgeAssertion(
-  claim: Assertion, evidence: Evidence, client: ServiceClient, runCommand: DrillDeps["runCommand"],
-): Promise<JudgedAssertion> {
-  const { sight, calls, times } = evidence;
-  const [loss] = sight.trafficLosses;
-  switch (claim.kind) {
+export async function checkAssertion(
+  assertion: Assertion, evidence: Evidence, client: ServiceClient, runCommand: DrillDeps["runCommand"],
+): Promise<AssertionResult> {
+  const { stats, calls, times } = evidence;
+  const [loss] = stats.trafficLosses;
+  switch (assertion.kind) {
     case "errors": {
-      const percent = sight.calls === 0 ? 0 : (100 * sight.failed) / sight.calls;
-      const words = `at most ${claim.percentMax}% of calls fail for good`;
-      return judged(words, percent <= claim.percentMax, `${Number(percent.toFixed(2))}%`);
+      const percent = stats.calls === 0 ? 0 : (100 * stats.failed) / stats.calls;
+      const name = `at most ${assertion.percentMax}% of calls fail after retries`;
+      return resultOf(name, percent <= assertion.percentMax, `${Number(percent.toFixed(2))}%`);
     }
     case "latency": {
-      const ms = percentileOf(calls.map(({ began, ended }) => ended - began), claim.percentile) ?? 0;
-      return judged(`${claim.percentile}% of calls end within ${durationText(claim.msMax)}`, ms <= claim.msMax,
-        durationText(ms));
+      const ms = percentileOf(calls.map(({ began, ended }) => ended - began), assertion.percentile) ?? 0;
+      return resultOf(`p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`,
+        ms <= assertion.msMax, durationText(ms));
     }
     case "outage": {
-      const words = `no table is out for more than ${durationText(claim.msMax)}`;
-      if (loss !== undefined) return judged(words, false, lossText(loss, times));
-      if (calls.every(({ tables }) => tables.length === 0)) return untested(words, "no call named a table");
-      const ms = sight.outages[0]?.ms ?? 0;
-      return judged(words, ms <= claim.msMax, durationText(ms));
+      const name = `no table is unavailable for more than ${durationText(assertion.msMax)}`;
+      if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
+      if (calls.every(({ tables }) => tables.length === 0)) return untested(name, "no call named a table");
+      const ms = stats.outages[0]?.ms ?? 0;
+      return resultOf(name, ms <= assertion.msMax, durationText(ms));
     }
     case "recovery":
-      return judgeRecovery(claim.msMax, evidence);
-    case "mistakes":
+      return checkRecovery(assertion.msMax, evidence);
+    case "findings":
     case "warnings":
-      return judgeFindings(claim.kind, claim.most, evidence);
+      return checkFindings(assertion.kind, assertion.max, evidence);
     case "query":
-      return judgeQuery(claim, client);
+      return checkQuery(assertion, client);
     case "command": {
-      const words = `\`${claim.command}\` succeeds`;
-      if (runCommand === undefined) return judged(words, false, "no commands are run here");
-      const { exitCode, output } = await runCommand(claim.command);
-      const found = exitCode === 0 ? "it does" : `it ended with ${exitCode}${output === "" ? "" : `: ${output}`}`;
-      return judged(words, exitCode === 0, found);
+      const name = `\`${assertion.command}\` succeeds`;
+      if (runCommand === undefined) return resultOf(name, false, "commands run only in `azimuth drill run`");
+      const { exitCode, output } = await runCommand(assertion.command);
+      const found = `exit code ${exitCode}${exitCode === 0 || output === "" ? "" : `: ${output}`}`;
+      return resultOf(name, exitCode === 0, found);
     }
   }
 }
 
 /** `mayExit`: the application is a job that may finish during the drill. */
-export function judgeExit(application: ApplicationResult, mayExit: boolean, times: DrillTimes): JudgedAssertion {
+export function checkExit(application: ApplicationResult, mayExit: boolean, times: DrillTimes): AssertionResult {
   const { exitedAt, code } = application;
-  const words = mayExit ? "the application does not fail" : "the application runs until the drill ends";
-  if (exitedAt === null) return judged(words, true, "it does");
-  const found = `it ${exitText(application)}, ${momentText(exitedAt, times)}`;
-  if (code !== 0 || mayExit) return judged(words, code === 0, found);
+  const name = mayExit ? "the application does not fail" : "the application runs until the drill ends";
+  if (exitedAt === null) return resultOf(name, true, "it was still running");
+  const found = `it ${exitText(application)}, ${relativeTimeText(exitedAt, times)}`;
+  if (code !== 0 || mayExit) return resultOf(name, code === 0, found);
   const hint = "; if it is a job that finishes, add --may-exit";
-  return exitedAt < times.faultsBegan ? untested(words, found) : judged(words, false, `${found}${hint}`);
+  return exitedAt < times.faultsBegan ? untested(name, found) : resultOf(name, false, `${found}${hint}`);
 }
 
-/** For example "the application went silent; it was last heard from at 12:00:05 UTC, 0.3 s after the first fault". */
+/** For example "the application went silent; the last call ended at 12:00:05 UTC, 0.3 s after the first fault". */
 export function lossText(
   { kind, table, since, lastHeard, rateBefore, rateAfter }: TrafficLoss, times: DrillTimes,
 ): string {
   const subject = table === null ? "the application's traffic" : `the traffic to ${table}`;
   const clockTime = `${new Date(lastHeard).toISOString().slice(11, 19)} UTC`;
   if (kind === "stopped") {
-    return `${subject} stopped; it was last heard from at ${clockTime}, ${momentText(since, times)}`;
+    return `${subject} stopped; the last call ended at ${clockTime}, ${relativeTimeText(since, times)}`;
   }
   const [from, to] = [rateBefore, rateAfter].map((rate) => Number(rate.toPrecision(2)));
-  return `${subject} collapsed from ${from} to ${to} requests/s, ${momentText(since, times)}, and did not return; ` +
-    `it was last heard from at ${clockTime}`;
+  return `${subject} collapsed from ${from} to ${to} requests/s, ${relativeTimeText(since, times)}, ` +
+    `and did not recover; the last call ended at ${clockTime}`;
 }
 
-function momentText(at: number, { faultsBegan }: DrillTimes): string {
+function relativeTimeText(at: number, { faultsBegan }: DrillTimes): string {
   return `${durationText(Math.abs(at - faultsBegan))} ${at < faultsBegan ? "before" : "after"} the first fault began`;
 }
 
-function judgeRecovery(msMax: number, { sight, times, hasFaults }: Evidence): JudgedAssertion {
-  const words = `after the last fault all is as before within ${durationText(msMax)}`;
-  const { trafficLosses: [loss], recoveryMs, after } = sight;
-  if (!hasFaults) return untested(words, "there was no fault to recover from");
-  if (loss !== undefined) return judged(words, false, lossText(loss, times));
-  if (recoveryMs !== null) return judged(words, recoveryMs <= msMax, durationText(recoveryMs));
-  return after.calls === 0 ? untested(words, "no call came after the last fault")
-    : judged(words, false, "not until the drill ended");
+function checkRecovery(msMax: number, { stats, times, hasFaults }: Evidence): AssertionResult {
+  const name = `calls recover within ${durationText(msMax)} of the last fault`;
+  const { trafficLosses: [loss], recoveryMs, after } = stats;
+  if (!hasFaults) return untested(name, "there was no fault to recover from");
+  if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
+  if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs));
+  return after.calls === 0 ? untested(name, "no call came after the last fault")
+    : resultOf(name, false, "not recovered when the drill ended");
 }
 
-function judgeFindings(kind: "mistakes" | "warnings", most: number, evidence: Evidence): JudgedAssertion {
-  const noun = kind === "mistakes" ? "findings" : "warnings";
-  const words = most === 0 ? `the detectors report no ${noun}` : `the detectors report at most ${most} ${noun}`;
+function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evidence): AssertionResult {
+  const name = max === 0 ? `no ${kind}` : `at most ${max} ${kind}`;
   const { [kind]: { length }, analysed } = evidence;
-  if (analysed === 0) return untested(words, "no request could be analysed");
-  const checked = `none in ${analysed} requests; checked: ${findingKinds.map((each) => kindTitles[each]).join(", ")}`;
-  return judged(words, length <= most, length === 0 ? checked : String(length));
+  if (analysed === 0) return untested(name, "no request could be analysed");
+  const checked = `none in ${analysed} requests; checked: ${findingTypes.join(", ")}`;
+  return resultOf(name, length <= max, length === 0 ? checked : `${length} found`);
 }
 
-async function judgeQuery(
+async function checkQuery(
   { statement, rows }: Extract<Assertion, { readonly kind: "query" }>, client: ServiceClient,
-): Promise<JudgedAssertion> {
-  const claim = `${statement} gives ${JSON.stringify(rows)}`;
+): Promise<AssertionResult> {
+  const name = `${statement} returns ${JSON.stringify(rows)}`;
   const found: unknown[] = [];
   let NextToken: unknown;
   do {
     const input = { Statement: statement, ConsistentRead: true, ...(NextToken === undefined ? {} : { NextToken }) };
-    const answer = await client.call("ExecuteStatement", input);
-    if (answer.kind !== "ok") return judged(claim, false, answer.kind === "refused" ? answer.message : answer.reason);
-    found.push(...((answer.body["Items"] ?? []) as readonly object[]).map(plainRow));
-    NextToken = answer.body["NextToken"];
+    const response = await client.call("ExecuteStatement", input);
+    if (response.kind !== "ok") {
+      return resultOf(name, false, response.kind === "refused" ? response.message : response.reason);
+    }
+    found.push(...((response.body["Items"] ?? []) as readonly object[]).map(plainRow));
+    NextToken = response.body["NextToken"];
   } while (NextToken !== undefined);
-  return judged(claim, sameRows(rows, found), JSON.stringify(found).slice(0, 500));
+  return resultOf(name, sameRows(rows, found), JSON.stringify(found).slice(0, 500));
 }

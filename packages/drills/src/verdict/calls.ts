@@ -55,7 +55,7 @@ export function isThrottled(error: string | null): boolean {
  * Whether the service did what the request asked for, and its client had not heard so when it sent the next attempt:
  * the answer was lost, or came too late.
  */
-export function wasDoneUnheard(request: RequestRecord, next: RequestRecord | undefined): boolean {
+export function wasAppliedBeforeRetry(request: RequestRecord, next: RequestRecord | undefined): boolean {
   return next !== undefined && wasApplied(request);
 }
 

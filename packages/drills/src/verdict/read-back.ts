@@ -9,12 +9,12 @@ import type { ServiceClient } from "../load/service-client.ts";
 import { defineTables, type TableDescription } from "../traffic/table-definitions.ts";
 
 /** Part of the user agent of all that a drill's judge sends. */
-export const judgeName = "judge";
+export const checkerName = "judge";
 
 const itemsMax = 2_000;
-const readsAtOnce = 16;
+const readConcurrency = 16;
 
-export interface LookedAt<Found> {
+export interface ReadBack<Found> {
   readonly found: Found;
   /** Sentences on what could not be found out. */
   readonly gaps: readonly string[];
@@ -23,7 +23,7 @@ export interface LookedAt<Found> {
 /** `until`: by the stopwatch. */
 export async function describeTables(
   client: ServiceClient, records: readonly RequestRecord[], until: number,
-): Promise<LookedAt<ReadonlyMap<string, TableDefinition>>> {
+): Promise<ReadBack<ReadonlyMap<string, TableDefinition>>> {
   const descriptions: TableDescription[] = [];
   const gaps: string[] = [];
   for (const TableName of new Set(records.flatMap(({ tables }) => tables))) {
@@ -31,7 +31,7 @@ export async function describeTables(
     const expiry = await client.callWithRetries("DescribeTimeToLive", { TableName }, until);
     const failed = [table, expiry].find(({ kind }) => kind === "failed");
     if (failed?.kind === "failed") {
-      gaps.push(`The table ${TableName} could not be described (${failed.reason}), so its requests were not judged.`);
+      gaps.push(`The table ${TableName} could not be described (${failed.reason}), so its requests were not checked.`);
     }
     // One that was deleted meanwhile cannot be judged.
     if (table.kind !== "ok" || expiry.kind !== "ok") continue;
@@ -44,7 +44,7 @@ export async function describeTables(
 /** The items that were written last, each read once; gives how many were. `until`: by the stopwatch. */
 export async function readWrittenItems(
   client: ServiceClient, records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, until: number,
-): Promise<LookedAt<number>> {
+): Promise<ReadBack<number>> {
   const written = new Map<string, object>();
   for (const { operation, tables: [TableName = "", ...more], keys } of records.toReversed()) {
     if (!/^(Put|Update|Delete)Item$|^Batch|^Transact|^Execute/.test(operation) || more.length > 0) continue;
@@ -58,12 +58,12 @@ export async function readWrittenItems(
   const failures: string[] = [];
   const read = async (): Promise<void> => {
     for (let input = waiting.pop(); input !== undefined; input = waiting.pop()) {
-      const answer = await client.callWithRetries("GetItem", input, until);
-      if (answer.kind === "failed") failures.push(answer.reason);
+      const response = await client.callWithRetries("GetItem", input, until);
+      if (response.kind === "failed") failures.push(response.reason);
     }
   };
-  await Promise.all(Array.from({ length: readsAtOnce }, read));
-  const gap = `${failures.length} of ${written.size} written items could not be read again (${failures[0]}), so the ` +
+  await Promise.all(Array.from({ length: readConcurrency }, read));
+  const gap = `${failures.length} of ${written.size} written items could not be read back (${failures[0]}), so the ` +
     "loss of one of their last writes would not have been seen.";
   return { found: written.size - failures.length, gaps: failures.length === 0 ? [] : [gap] };
 }

@@ -4,7 +4,7 @@ import { isFailure, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import type { DrillTimes } from "./drill-times.ts";
 
-export interface Moment {
+export interface TimeBucket {
   /** Milliseconds since 1970. */
   readonly from: number;
   /** Calls that ended in it. */
@@ -17,26 +17,26 @@ export interface Moment {
   readonly p99Ms: number | null;
 }
 
-const requestedMoments = 240;
-const momentMsMin = 250;
+const bucketsWanted = 240;
+const bucketMsMin = 250;
 
-export function describeMoments(calls: readonly Call[], { began, ended }: DrillTimes): readonly Moment[] {
-  const momentMs = Math.max(momentMsMin, Math.ceil((ended - began) / requestedMoments));
-  const count = Math.max(1, Math.ceil((ended - began) / momentMs));
-  const indexOf = (time: number): number => Math.min(count - 1, Math.floor((time - began) / momentMs));
+export function computeTimeline(calls: readonly Call[], { began, ended }: DrillTimes): readonly TimeBucket[] {
+  const bucketMs = Math.max(bucketMsMin, Math.ceil((ended - began) / bucketsWanted));
+  const count = Math.max(1, Math.ceil((ended - began) / bucketMs));
+  const indexOf = (time: number): number => Math.min(count - 1, Math.floor((time - began) / bucketMs));
   const inside = calls.filter((call) => call.ended >= began && call.began <= ended);
-  const byMoment = Map.groupBy(inside, (call) => indexOf(call.ended));
+  const byBucket = Map.groupBy(inside, (call) => indexOf(call.ended));
   const retries = new Map<number, number>();
   for (const attempt of inside.flatMap(({ attempts }) => attempts.slice(0, -1).filter(isFailure))) {
     const at = indexOf(Math.max(began, attempt.ended));
     retries.set(at, (retries.get(at) ?? 0) + 1);
   }
-  return Array.from({ length: count }, (_, at): Moment => {
-    const own = byMoment.get(at) ?? [];
+  return Array.from({ length: count }, (_, at): TimeBucket => {
+    const own = byBucket.get(at) ?? [];
     const durations = own.map((call) => call.ended - call.began);
     const failed = own.filter(({ outcome }) => outcome === "failed").length;
     return {
-      from: began + at * momentMs,
+      from: began + at * bucketMs,
       answered: own.length - failed,
       failed,
       retries: retries.get(at) ?? 0,

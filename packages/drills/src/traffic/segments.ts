@@ -5,15 +5,15 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Silence } from "../traffic-reader.ts";
 
 /** Without the requests that were under way in a gap. */
-export function chaptersOf(
+export function segmentsOf(
   requests: readonly RequestRecord[], gaps: readonly Silence[],
 ): readonly (readonly RequestRecord[])[] {
-  const chapters: (readonly RequestRecord[])[] = [];
+  const segments: (readonly RequestRecord[])[] = [];
   let since = -Infinity;
   for (const { began, ended } of gaps.toSorted((one, other) => one.began - other.began)) {
-    chapters.push(requests.filter((request) => request.began >= since && request.ended <= began));
+    segments.push(requests.filter((request) => request.began >= since && request.ended <= began));
     since = Math.max(since, ended);
   }
-  chapters.push(requests.filter((request) => request.began >= since));
-  return chapters.filter((chapter) => chapter.length > 0);
+  segments.push(requests.filter((request) => request.began >= since));
+  return segments.filter((segment) => segment.length > 0);
 }

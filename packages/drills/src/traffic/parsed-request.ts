@@ -16,10 +16,10 @@ export interface ItemPart {
   readonly key: string;
   readonly command: WriteCommand | PointReadCommand;
   /** The answer handed this part of a batch back as unprocessed, or told an error of it. */
-  readonly isLeft: boolean;
+  readonly isUnprocessed: boolean;
 }
 
-export interface Understood {
+export interface ParsedRequest {
   readonly request: RequestRecord;
   readonly plan: Plan;
   /** Empty for queries and scans. */
@@ -41,7 +41,7 @@ export class RequestReader {
   }
 
   /** Undefined for operations on tables, for requests that are wrong in themselves, and without documents. */
-  read(request: RequestRecord): Understood | undefined {
+  read(request: RequestRecord): ParsedRequest | undefined {
     const operation = routerOperations.get(request.operation);
     if (operation === undefined || request.input === undefined) return undefined;
     if (request.status === 400 && !conditionErrors.has(request.error ?? "")) return undefined;
@@ -66,7 +66,7 @@ export class RequestReader {
     const mayHaveFailed = operation === "BatchExecuteStatement" && (output?.includes('"Error"') ?? true);
     return {
       item, table: this.#tableById.get(command.tableId) as TableDefinition, key: keys[at] ?? "", command,
-      isLeft: mayHaveFailed || left.has(item),
+      isUnprocessed: mayHaveFailed || left.has(item),
     };
   }
 

@@ -5,7 +5,7 @@ import { isFailure, type Call } from "./calls.ts";
 import type { Silence } from "../traffic-reader.ts";
 import type { DrillTimes } from "./drill-times.ts";
 import { percentileOf } from "./percentile.ts";
-import { findReturn, findTrafficLosses, type TrafficLoss } from "./silence.ts";
+import { findReturn, findTrafficLosses, type TrafficLoss } from "./traffic-loss.ts";
 
 export interface Latency {
   readonly calls: number;
@@ -21,7 +21,7 @@ export interface Outage {
   readonly since: number;
 }
 
-export interface Sight {
+export interface CallStats {
   readonly calls: number;
   /** After all their retries. */
   readonly failed: number;
@@ -49,9 +49,9 @@ const quietMs = 1_000;
  * `unserved`: when no router ran, so that requests reached nobody and are in no record. `expectsTraffic` is false if
  * the application may end its work before the drill ends.
  */
-export function describeSight(
+export function computeCallStats(
   calls: readonly Call[], times: DrillTimes, unserved: readonly Silence[] = [], expectsTraffic = true,
-): Sight {
+): CallStats {
   const seen = calls.filter(({ began }) => began >= times.began && began <= times.ended);
   // A call that was under way when the fault struck may have felt it.
   const before = seen.filter(({ ended }) => ended < times.faultsBegan);
@@ -120,9 +120,9 @@ function recoveryOf(calls: readonly Call[], before: readonly Call[], times: Dril
   const usual = percentileOf(before.map(({ began, ended }) => ended - began), 99) ?? 0;
   const limit = Math.max(slowMsMin, usual * slowTimes);
   const isBad = ({ began, ended, outcome }: Call): boolean => outcome === "failed" || ended - began > limit;
-  const isOfFault = ({ began, ended, hasFailure }: Spell): boolean =>
+  const isOfFault = ({ began, ended, hasFailure }: Degradation): boolean =>
     hasFailure || began < times.faultsEnded + quietMs || ended - began >= quietMs;
-  const last = spellsOf(calls.filter(({ ended }) => ended > times.faultsEnded), isBad).findLast(isOfFault);
+  const last = degradationsOf(calls.filter(({ ended }) => ended > times.faultsEnded), isBad).findLast(isOfFault);
   if (last === undefined) return 0;
   return last.ended + quietMs > times.ended ? null : last.ended - times.faultsEnded;
 }
@@ -131,30 +131,31 @@ function recoveryOf(calls: readonly Call[], before: readonly Call[], times: Dril
  * Bad calls that follow each other without a quiet time of good ones. A short spell of slow calls after such a time
  * says nothing of the fault: any machine stands still for a moment now and then.
  */
-interface Spell {
+interface Degradation {
   readonly began: number;
   ended: number;
   hasFailure: boolean;
 }
 
 /** `calls` are in the order in which they began. */
-function spellsOf(calls: readonly Call[], isBad: (call: Call) => boolean): readonly Spell[] {
-  const spells: Spell[] = [];
+function degradationsOf(calls: readonly Call[], isBad: (call: Call) => boolean): readonly Degradation[] {
+  const degradations: Degradation[] = [];
   let wasGood = false;
   for (const call of calls) {
     const { began, ended } = call;
-    const last = spells.at(-1);
+    const last = degradations.at(-1);
     const hasFailure = call.outcome === "failed";
     if (!isBad(call)) {
       wasGood = true;
       continue;
     }
-    if (last === undefined || (wasGood && began >= last.ended + quietMs)) spells.push({ began, ended, hasFailure });
-    else {
+    if (last === undefined || (wasGood && began >= last.ended + quietMs)) {
+      degradations.push({ began, ended, hasFailure });
+    } else {
       last.ended = Math.max(last.ended, ended);
       last.hasFailure ||= hasFailure;
     }
     wasGood = false;
   }
-  return spells;
+  return degradations;
 }

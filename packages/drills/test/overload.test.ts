@@ -2,19 +2,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callsOf } from "../src/verdict/calls.ts";
-import { describeOverload } from "../src/verdict/too-busy.ts";
-import { key, request, start } from "./made-up.ts";
+import { describeOverload } from "../src/verdict/overload.ts";
+import { key, request, start } from "./fixtures.ts";
 
-type Told = Parameters<typeof request>[3];
+type Overrides = Parameters<typeof request>[3];
 
 /** 20 requests, one each 100 ms; the first fault comes after ten of them. */
-const overload = (toldOf: (number: number) => Told) => describeOverload(
-  callsOf(Array.from({ length: 20 }, (_, number) => request(number * 100, "GetItem", key(), toldOf(number)))), start + 1_000,
+const overload = (overridesOf: (number: number) => Overrides) => describeOverload(
+  callsOf(Array.from({ length: 20 }, (_, number) => request(number * 100, "GetItem", key(), overridesOf(number)))), start + 1_000,
 );
 const throttled = { status: 400, error: "ThrottlingException" };
 
 test("a machine is too busy when many requests are turned away for want of turns", () => {
-  assert.match(overload((number) => (number >= 18 ? throttled : {})) ?? "", /turned away 2 of 20 requests/);
+  assert.match(overload((number) => (number >= 18 ? throttled : {})) ?? "", /shed 2 of 20 requests/);
   assert.equal(overload((number) => (number === 19 ? throttled : {})), undefined);
 });
 
@@ -26,7 +26,7 @@ test("throttling that a fault or a table's limit brings is no sign of a busy mac
 
 test("a machine is too busy when calls fail or crawl before the first fault, not after it", () => {
   const failed = { status: 500, error: "InternalServerError" };
-  assert.match(overload((number) => (number === 3 ? failed : {})) ?? "", /1 of 10 calls failed before anything was broken/);
+  assert.match(overload((number) => (number === 3 ? failed : {})) ?? "", /1 of 10 calls failed before the first fault/);
   assert.equal(overload((number) => (number >= 10 ? failed : {})), undefined);
   const slow = (number: number) => ({ began: start + number, ended: start + number + 600 });
   assert.match(overload((number) => (number < 10 ? slow(number) : {})) ?? "", /a quarter of the calls took 600 ms or more/);

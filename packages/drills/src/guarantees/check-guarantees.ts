@@ -17,20 +17,20 @@ const picturesMax = 5;
 interface Group {
   readonly traffic: Traffic;
   readonly items: readonly string[];
-  readonly deeds: readonly HistoryOperation[];
+  readonly history: readonly HistoryOperation[];
 }
 
-/** `chapters`: parts of the drill between which something may have happened that nobody knows (chapters.ts). */
-export function judgeGuarantees(chapters: readonly Traffic[], slackMs: number): readonly Guarantee[] {
-  const groups = chapters.flatMap((traffic) => {
+/** `segments`: parts of the drill between which something may have happened that nobody knows (segments.ts). */
+export function checkGuarantees(segments: readonly Traffic[], slackMs: number): readonly Guarantee[] {
+  const groups = segments.flatMap((traffic) => {
     const known = traffic.requests.filter(({ parts }) =>
-      parts.every(({ table }) => !traffic.blindTables.has(table.name)));
+      parts.every(({ table }) => !traffic.untrackedTables.has(table.name)));
     return groupOperations(historyOperationsOf(known, slackMs)).map((group) => ({ ...group, traffic }));
   });
   const [transacted, single] = [groups.filter(isTransacted), groups.filter((group) => !isTransacted(group))];
   return [
-    judge("no acknowledged write is lost, and strong reads see every write before them", single),
-    judge("transactions are serializable", transacted),
+    checkGuarantee("reads and writes are linearizable", single),
+    checkGuarantee("transactions are serializable", transacted),
   ].filter((guarantee) => guarantee !== undefined);
 }
 
@@ -38,7 +38,7 @@ function isTransacted({ items }: Group): boolean {
   return items.length > 1;
 }
 
-function judge(promise: string, groups: readonly Group[]): Guarantee | undefined {
+function checkGuarantee(name: Guarantee["name"], groups: readonly Group[]): Guarantee | undefined {
   if (groups.length === 0) return undefined;
   const anomalies: Anomaly[] = [];
   const steps = { left: stepsMax };
@@ -46,7 +46,7 @@ function judge(promise: string, groups: readonly Group[]): Guarantee | undefined
   const undecided = new Set<string>();
   let count = 0;
   for (const group of groups) {
-    count += group.deeds.length;
+    count += group.history.length;
     const result = findOrder(group, steps);
     if (result.verdict === "unknown") for (const item of group.items) undecided.add(item);
     anomalies.push(...result.anomalies);
@@ -54,44 +54,42 @@ function judge(promise: string, groups: readonly Group[]): Guarantee | undefined
   const [first] = anomalies;
   if (first !== undefined) {
     const pictures = anomalies.slice(0, picturesMax).map(explainAsSvg);
-    return { promise, verdict: "broken", sentence: first.explanation, pictures };
+    return { name, result: "violated", message: first.explanation, pictures };
   }
-  const all = itemCount === 1 ? "one item" : `${itemCount} items`;
+  const all = itemCount === 1 ? "1 item" : `${itemCount} items`;
   if (undecided.size === 0) {
-    const sentence = "reads and writes fit together in one order; " +
-      `${count === 1 ? "one was" : `${count} were`} looked at, on ${all}`;
-    return { promise, verdict: "kept", sentence, pictures: [] };
+    const message = `checked ${count} ${count === 1 ? "operation" : "operations"} on ${all}`;
+    return { name, result: "held", message, pictures: [] };
   }
   const open = undecided.size === itemCount ? all : `${undecided.size} of ${all}`;
-  const sentence = `too much happened at once to judge ${open}; ` +
-    "a lower rate or a shorter drill can be judged";
-  return { promise, verdict: "unknown", sentence, pictures: [] };
+  const message = `too many concurrent operations to check ${open}; lower the rate or shorten the drill`;
+  return { name, result: "unknown", message, pictures: [] };
 }
 
 /**
  * Each write without an answer doubles the orders to be tried. An order without those that nobody has seen is as good
  * a proof as any; only if there is none, they are considered.
  */
-function findOrder({ items, deeds, traffic }: Group, steps: { left: number }): Verdict {
+function findOrder({ items, history, traffic }: Group, steps: { left: number }): Verdict {
   const initial = items.map((item) => heldAtFirst(item, traffic));
-  const model = createItemsModel(items, initial, deeds);
+  const model = createItemsModel(items, initial, history);
   const step = (...words: Parameters<typeof model.step>): ReturnType<typeof model.step> => {
     steps.left--;
     return model.step(...words);
   };
   const check = (some: readonly HistoryOperation[], stepsMax: number): Verdict => {
-    const operations = new Map([[nameOf(deeds, items), some.map(({ operation }) => operation)]]);
+    const operations = new Map([[nameOf(history, items), some.map(({ operation }) => operation)]]);
     return checkLinearizable(operations, { ...model, step }, { stepsMax: Math.max(1, stepsMax) });
   };
-  const few = withoutUnseen(deeds);
-  if (few.length === deeds.length) return check(deeds, steps.left);
+  const few = withoutUnseen(history);
+  if (few.length === history.length) return check(history, steps.left);
   // A search that fails also looks for the reason, at several times its cost.
   const verdict = check(few, steps.left / 4);
-  return verdict.verdict === "ok" ? verdict : check(deeds, steps.left);
+  return verdict.verdict === "ok" ? verdict : check(history, steps.left);
 }
 
 /** Items that some transaction names together are in one group. */
-function groupOperations(deeds: readonly HistoryOperation[]): readonly Omit<Group, "traffic">[] {
+function groupOperations(history: readonly HistoryOperation[]): readonly Omit<Group, "traffic">[] {
   const parent = new Map<string, string>();
   const rootOf = (item: string): string => {
     let root = item;
@@ -99,14 +97,14 @@ function groupOperations(deeds: readonly HistoryOperation[]): readonly Omit<Grou
     parent.set(item, root);
     return root;
   };
-  for (const { parts } of deeds) {
+  for (const { parts } of history) {
     for (const { item } of parts) if (!parent.has(item)) parent.set(item, item);
     const [first] = parts;
     if (first !== undefined) for (const { item } of parts) parent.set(rootOf(item), rootOf(first.item));
   }
   const itemsByRoot = Map.groupBy(parent.keys(), rootOf);
-  const operationsByRoot = Map.groupBy(deeds, ({ parts }) => rootOf(parts[0]?.item ?? ""));
-  return [...operationsByRoot].map(([root, own]) => ({ items: itemsByRoot.get(root) ?? [], deeds: own }));
+  const operationsByRoot = Map.groupBy(history, ({ parts }) => rootOf(parts[0]?.item ?? ""));
+  return [...operationsByRoot].map(([root, own]) => ({ items: itemsByRoot.get(root) ?? [], history: own }));
 }
 
 /** What an item was before its first write, if a strong read showed it. */
@@ -114,8 +112,8 @@ function heldAtFirst(item: string, { items }: Traffic): ItemsState[number] {
   return items.get(item)?.writes[0]?.before;
 }
 
-function nameOf(deeds: readonly HistoryOperation[], items: readonly string[]): string {
-  const part = deeds[0]?.parts[0];
+function nameOf(history: readonly HistoryOperation[], items: readonly string[]): string {
+  const part = history[0]?.parts[0];
   const name = `${part?.table.name ?? ""} ${part?.key ?? ""}`;
   return items.length === 1 ? name : `${name} and ${items.length - 1} more`;
 }

@@ -1,0 +1,162 @@
+// Makes the verdict of a drill from its traffic: what the application saw, what it probably got wrong, what the
+// database owed, and what was claimed.
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { ApplicationResult } from "../application.ts";
+import type { Drill } from "../drill.ts";
+import type { DrillDeps } from "../drill-deps.ts";
+import type { TimedEvent } from "../drill-events.ts";
+import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
+import type { LoggedFault } from "../fault-log.ts";
+import type { LoadAudit } from "../load/load.ts";
+import { ServiceClient } from "../load/service-client.ts";
+import { detectFindings } from "../findings/detect-findings.ts";
+import { isIgnored } from "../findings/group-findings.ts";
+import { checkGuarantees } from "../guarantees/check-guarantees.ts";
+import { segmentsOf } from "../traffic/segments.ts";
+import { readTraffic, type Traffic } from "../traffic/traffic.ts";
+import type { TrafficReader } from "../traffic-reader.ts";
+import { callsOf, type Call } from "./calls.ts";
+import { checkAssertion, resultOf, checkExit, type Evidence, type AssertionResult } from "./assertions.ts";
+import { countTouched } from "./fault-effects.ts";
+import { describeTables, checkerName, readWrittenItems } from "./read-back.ts";
+import { computeTimeline } from "./time-buckets.ts";
+import { durationText } from "../file/duration.ts";
+import { describeOverload } from "./overload.ts";
+import type { DrillTimes } from "./drill-times.ts";
+import { computeCallStats } from "./call-stats.ts";
+
+export interface DrillRecord {
+  readonly drill: Drill;
+  readonly traffic: TrafficReader;
+  readonly seed: number;
+  readonly faults: readonly LoggedFault[];
+  readonly application: ApplicationResult | null;
+  /** A test or a person decides how long the faults last. */
+  readonly isOpenEnded: boolean;
+  readonly events: readonly TimedEvent[];
+  readonly notes: readonly string[];
+  readonly times: DrillTimes;
+  /** Why there can be no verdict. */
+  readonly why: string | undefined;
+  readonly audit: LoadAudit | undefined;
+}
+
+/** How long the judge asks for what it needs to know. */
+const readBackMsMax = 30_000;
+/** A call that began earlier than this before the end has been waiting, and still counts. */
+const cutOffMs = 1_000;
+
+export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<DrillVerdict> {
+  const { drill, traffic, events, application, seed } = run;
+  // Somebody may break things by hand long after the steady time.
+  const faultsBegan = run.faults[0]?.began ?? run.times.faultsBegan;
+  const times = { ...run.times, faultsBegan };
+  await traffic.readToEnd();
+  const records = [...traffic.requests];
+  // When the drill stops the application, a call that is under way loses its client. That is no failure.
+  const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
+    began > times.ended - cutOffMs && attempts.every(({ status, disturbance }) => status === 0 && disturbance === null);
+  const calls = callsOf(records).filter((call) => call.began >= times.began && !isCutOff(call));
+  const hasFinished = application?.code === 0 && application.exitedAt !== null &&
+    (drill.mayExit === true || application.exitedAt < faultsBegan);
+  const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
+  const stats = computeCallStats(calls, times, traffic.unserved, expectsTraffic);
+  const skipReason = run.why ?? missingTrafficReason(traffic, stats.calls);
+  const { findings, warnings, guarantees, assertions, touched, notes } = skipReason === undefined
+    ? await examine(deps, run, { records, calls, stats, times }) : unexamined;
+  const faults = run.faults.map(({ fault, processes, began, ended }, at): InjectedFault =>
+    ({ fault, processes, began, ended, touched: touched[at] ?? null }));
+  const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
+  const hasFailed = hasFailedAssertion || guarantees.some(({ result }) => result === "violated");
+  const why = skipReason ?? (hasFailed ? undefined : untestedText(faults, assertions));
+  // A broken promise of the database is one on any machine.
+  const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
+  return {
+    version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,
+    times, faults, stats, findings, warnings, guarantees, assertions, application, events,
+    timeline: computeTimeline(calls, times),
+    notes: [...run.notes, ...limitsOf(traffic), ...notes, ...(overload === undefined ? [] : [overload])],
+  };
+}
+
+interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guarantees" | "assertions" | "notes"> {
+  /** For each fault, how many requests it touched. */
+  readonly touched: readonly number[];
+}
+
+const unexamined: Examination = { findings: [], warnings: [], guarantees: [], assertions: [], touched: [], notes: [] };
+
+async function examine(
+  deps: DrillDeps, { drill, traffic, faults, audit, application }: DrillRecord,
+  { records, ...seen }: Pick<Evidence, "calls" | "stats" | "times"> & { readonly records: readonly RequestRecord[] },
+): Promise<Examination> {
+  const client = new ServiceClient(deps, deps.service, checkerName);
+  const until = deps.clock.now() + readBackMsMax;
+  const { found: tables, gaps: undescribed } = await describeTables(client, records, until);
+  const watched = segmentsOf(records, traffic.gaps).map((segment) => readTraffic(segment, tables, seen.times.ended));
+  const all = detectFindings(...watched);
+  const kept = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
+  const { gaps: unread } = await readWrittenItems(client, records, tables, until);
+  await traffic.read();
+  const segments = segmentsOf(traffic.requests, traffic.gaps).map((segment) => readTraffic(segment, tables));
+  const evidence: Evidence = {
+    ...seen, hasFaults: faults.length > 0,
+    findings: kept.filter(({ level }) => level === "error"),
+    warnings: kept.filter(({ level }) => level === "warning"),
+    analysed: watched.flatMap(({ requests }) => requests)
+      .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
+  };
+  const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
+  for (const assertion of drill.assertions) {
+    assertions.push(await checkAssertion(assertion, evidence, client, deps.runCommand));
+  }
+  if (audit !== undefined) {
+    assertions.push(resultOf(`the invariants of the ${drill.load?.name} load hold`, audit.passed, audit.message));
+  }
+  const ignored = all.length - kept.length;
+  return {
+    findings: evidence.findings, warnings: evidence.warnings, assertions,
+    guarantees: checkGuarantees(segments, traffic.clockErrorMs),
+    touched: faults.map((fault) => countTouched(fault, { requests: records, tables })),
+    notes: [
+      ...undescribed, ...unread, ...describeUntracked(segments),
+      ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
+    ],
+  };
+}
+
+function untestedText(faults: readonly InjectedFault[], assertions: readonly AssertionResult[]): string | undefined {
+  const untested = [
+    ...faults.filter(({ touched }) => touched === 0).map(({ fault }) => `the fault "${fault}" affected no request`),
+    ...assertions.filter(({ result }) => result === "untested").map(({ name, actual }) => `"${name}" (${actual})`),
+  ];
+  return untested.length === 0 ? undefined : `Untested: ${untested.join("; ")}.`;
+}
+
+function missingTrafficReason({ hasResponded, requests }: TrafficReader, calls: number): string | undefined {
+  if (!hasResponded) return "No router returned its request log.";
+  if (calls > 0) {
+    return requests.some(({ input }) => input !== undefined) ? undefined : "The routers recorded no request bodies.";
+  }
+  return "No request arrived during the drill: run your application, or give the drill a load.";
+}
+
+function describeUntracked(segments: readonly Traffic[]): readonly string[] {
+  const untracked = [...new Set(segments.flatMap(({ untrackedTables }) => [...untrackedTables]))];
+  return untracked.length === 0 ? [] : [
+    `Not every change to ${untracked.join(" and ")} is known, so the database guarantees were not checked there.`,
+  ];
+}
+
+function limitsOf({ missed, hasDroppedBodies, silent, unserved, gaps }: TrafficReader): readonly string[] {
+  const unservedMs = unserved.reduce((sum, { began, ended }) => sum + ended - began, 0);
+  const limits: readonly (readonly [applies: boolean, note: string])[] = [
+    [unserved.length > 0, `No router ran for ${durationText(unservedMs)}: requests sent in that time are not counted.`],
+    [missed > 0, `${missed} requests exceeded the recording limit, and were not checked.`],
+    [hasDroppedBodies, "The traffic exceeded the memory limit, so some requests were checked without their bodies."],
+    [silent.length > 0, `${silent.join(" and ")} did not respond at the end, so the last requests there are missing.`],
+    [gaps.length > 0, "A router restarted, or its request log overflowed. The requests just before that are missing, " +
+      "so the periods before and after were checked separately."],
+  ];
+  return limits.flatMap(([applies, note]) => (applies ? [note] : []));
+}

@@ -11,7 +11,7 @@ export type StartApplication = (command: CommandLine) => RunningProgram;
 
 export interface ApplicationResult {
   readonly command: string;
-  /** When it exited by itself, in milliseconds since 1970; null if it ran until the drill stopped it. */
+  /** When the application exited by itself, in milliseconds since 1970; null if the drill stopped it. */
   readonly exitedAt: number | null;
   readonly code: number | null;
   readonly signal: string | null;
@@ -39,7 +39,7 @@ export class Application {
   #exited: { readonly at: number; readonly exit: ProgramExit } | undefined;
   #isStopping = false;
 
-  /** `onExit` is told in a sentence if the application exits by itself. */
+  /** `onExit` receives a message if the application exits by itself. */
   constructor(clock: Clock, start: StartApplication, command: CommandLine, onExit: (message: string) => void) {
     this.#clock = clock;
     this.#command = commandText(command);
@@ -51,7 +51,7 @@ export class Application {
     });
   }
 
-  /** Resolves when `hasRequest` says so. Throws a LoadError if the application exits first, or stays silent. */
+  /** Resolves when `hasRequest` returns true. Throws a LoadError if the application exits first, or on timeout. */
   async untilFirstRequest(hasRequest: () => Promise<boolean>, waitMsMax: number, ending: Ending): Promise<void> {
     const giveUpAt = this.#clock.now() + waitMsMax;
     while (!ending.isOver) {

@@ -1,5 +1,4 @@
-// Opens the doors of a drill to a cluster whose agents and routers can be reached from here: for the command line, the
-// console and `startCluster()`.
+// Implements DrillDeps for a real cluster. The command line, the console and `startCluster()` use it.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
@@ -29,7 +28,7 @@ const statusMs = 2_000;
 const startMsMax = 60_000;
 const askEveryMs = 200;
 
-/** The ways to a cluster, each with its answers as the operators' tools give them. */
+/** The cluster's admin operations, with their raw HTTP responses. */
 interface ClusterApi {
   status(): Promise<ClusterStatus>;
   fault(spec: FaultSpec): Promise<HttpReply>;
@@ -39,7 +38,7 @@ interface ClusterApi {
   readonly readRequests: DrillDeps["readRequests"];
 }
 
-/** For whoever reaches its agents, nodes and routers. */
+/** Returns dependencies that connect directly to the cluster's agents, nodes and routers. */
 export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, service: Service): DrillDeps {
   const { fetchJson, clock } = outside;
   const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, clock.wallNow());
@@ -56,7 +55,7 @@ export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, s
   });
 }
 
-/** For whoever reaches only its console, as that of a cluster in containers: http://host:port. */
+/** Returns dependencies that go through the console at http://host:port, as a cluster in containers requires. */
 export function depsOfConsole(outside: OutsideDeps, console: string, service: Service): DrillDeps {
   const ask = async (path: string, body?: object): Promise<HttpReply> => {
     const method = body === undefined ? "GET" : "POST";
@@ -90,8 +89,8 @@ function depsBy(outside: OutsideDeps, service: Service, api: ClusterApi): DrillD
 }
 
 /**
- * Waits until every node and router answers: what a process needs for its start is no fault of the service. Gives
- * sentences on those that do not.
+ * Waits until every node and router responds, so that start-up time does not count as recovery time. Returns a message
+ * for each process that is still down at the timeout.
  */
 async function untilRunning(clock: Clock, { status }: Pick<ClusterApi, "status">): Promise<readonly string[]> {
   const giveUpAt = clock.now() + startMsMax;

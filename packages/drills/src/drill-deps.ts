@@ -1,43 +1,42 @@
-// The interface by which a running drill reaches the cluster: it begins and ends faults, sends requests, and reads
-// the records that routers keep of the application's requests. cluster-deps.ts implements it for a real cluster;
-// tests bring their own.
+// The dependencies of a running drill: fault injection, a DynamoDB endpoint, and the routers' request logs.
+// cluster-deps.ts implements them for a real cluster; tests use mocks.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { StartApplication } from "./application.ts";
 import type { Service, ServiceDeps } from "./load/service-client.ts";
 
 export interface Injected {
-  /** Those that began; none when the wish was done at once, as a restart is. */
+  /** The faults that began. The list is empty for a fault without a duration, such as a restart. */
   readonly faults: readonly CurrentFault[];
-  /** Sentences: what was not done. */
+  /** A message for each part that could not be done. */
   readonly problems: readonly string[];
 }
 
 export interface InjectedSpec extends Injected {
-  /** False: nothing was done, and `problems` says why. */
+  /** False if nothing was injected; `problems` then says why. */
   readonly hasBegun: boolean;
 }
 
 export interface DrillDeps extends ServiceDeps {
-  /** For the built-in loads, and for claims about the data. */
+  /** The endpoint for the built-in loads, and for assertions about the data. */
   readonly service: Service;
   inject(spec: FaultSpec): Promise<InjectedSpec>;
-  /** Ends every fault and starts again what one has stopped; gives sentences on what is left. */
+  /** Ends every fault and restarts the stopped processes. Returns a message for each problem that remains. */
   heal(): Promise<readonly string[]>;
-  /** What strikes now, whoever asked for it. */
+  /** Returns all active faults, including those that the drill did not inject. */
   listFaults(): Promise<readonly CurrentFault[]>;
-  /** Has the routers keep whole requests for so long; gives sentences on those that do not. */
+  /** Makes the routers record request and response bodies for this long. Returns a message for each failure. */
   keepRequests(forMs: number): Promise<readonly string[]>;
-  /** What each router noted after the request with this number. */
+  /** Returns the requests that each router recorded after the given request number. */
   readRequests(after: Readonly<Record<string, number>>): Promise<readonly RecordedRequests[]>;
   /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */
   readonly startApplication?: StartApplication | undefined;
-  /** For claims; undefined where no commands are run. */
+  /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
 }
 
 export interface CommandResult {
   readonly exitCode: number;
-  /** The last lines that it wrote. */
+  /** The end of the command's output. */
   readonly output: string;
 }

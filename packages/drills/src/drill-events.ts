@@ -1,5 +1,4 @@
-// The events by which a running drill (run-drill.ts) reports its progress to the terminal or the console: the phase
-// that it is in, what began or ended, and each second how the application's calls went.
+// The events by which a running drill (run-drill.ts) reports its progress to the terminal or the console.
 
 export type DrillPhase = "preparing" | "steady" | "faults" | "recovery" | "judging" | "done";
 
@@ -7,7 +6,7 @@ export type DrillEvent =
   | { readonly kind: "phase"; readonly phase: DrillPhase; readonly message: string }
   /** A fault began or ended, or something could not be done. */
   | { readonly kind: "note"; readonly message: string }
-  /** Every second: what the application saw in it. */
+  /** The calls of the last second. `answered` counts those that did not fail. */
   | { readonly kind: "second"; readonly answered: number; readonly failed: number; readonly p99Ms: number | null };
 
 export interface TimedEvent {

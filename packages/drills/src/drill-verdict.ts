@@ -1,5 +1,5 @@
-// The type of a drill's verdict: everything that was found out, with passed or failed. verdict/judge.ts makes it, the
-// files in report/ show it as text, HTML and JUnit's XML, and as JSON it is a report of its own.
+// The result of a drill. verdict/build-verdict.ts computes it, the files in report/ render it as text, HTML and JUnit
+// XML, and legacy-names.ts turns it into the JSON report.
 import type { ApplicationResult } from "./application.ts";
 import type { Drill } from "./drill.ts";
 import type { TimedEvent } from "./drill-events.ts";
@@ -11,13 +11,13 @@ import type { CallStats } from "./verdict/call-stats.ts";
 import type { TimeBucket } from "./verdict/time-buckets.ts";
 
 export interface InjectedFault {
-  /** In words: "kill az-2". */
+  /** A description, for example "az-2 is killed for 10 s". */
   readonly fault: string;
   readonly processes: readonly string[];
   /** Milliseconds since 1970. */
   readonly began: number;
   readonly ended: number;
-  /** How many requests it affected. With 0 the fault is untested; null if the drill was not judged. */
+  /** The number of requests that the fault affected. With 0 it is untested; null if the drill was not checked. */
   readonly touched: number | null;
 }
 
@@ -26,7 +26,7 @@ export interface DrillVerdict {
   readonly drill: Drill;
   /** The same seed repeats the drill's random choices. */
   readonly seed: number;
-  /** "none": the drill was ended early, or a fault or an assertion is untested; `why` says what. */
+  /** "none" means that the drill was stopped early, or a fault or an assertion is untested; `why` has the reason. */
   readonly outcome: "passed" | "failed" | "none";
   readonly why: string | null;
   readonly times: DrillTimes;
@@ -42,6 +42,6 @@ export interface DrillVerdict {
   readonly assertions: readonly AssertionResult[];
   readonly timeline: readonly TimeBucket[];
   readonly events: readonly TimedEvent[];
-  /** Sentences on what limits the verdict. */
+  /** Limitations of this verdict, for example missing requests. */
   readonly notes: readonly string[];
 }

@@ -1,14 +1,14 @@
-// A drill: an experiment with a cluster that says beforehand what must hold, breaks something under load, and ends with
-// a verdict. Drill files (YAML) are read into this form, and the runner, the reports and the console all work from it.
+// A drill is a chaos experiment: it states assertions, injects faults under load, and ends with a verdict. Drill files
+// (YAML) are parsed into this form, which the runner, the reports and the console use.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CommandLine } from "@azimuth/operator/programs/program.ts";
 import type { IgnoreRule } from "./findings/group-findings.ts";
 
 export interface Drill {
   readonly name: string;
-  /** For people, in a sentence or two. */
+  /** A description for readers, in a sentence or two. */
   readonly description: string;
-  /** A built-in load; undefined: the traffic is the application's own. */
+  /** A built-in load; undefined if the traffic comes from the user's application. */
   readonly load: { readonly name: string; readonly perSecond: number } | undefined;
   /** A shell command that runs before the load or the application. */
   readonly setup?: string | undefined;
@@ -16,41 +16,41 @@ export interface Drill {
   readonly run?: CommandLine | undefined;
   /** The application is a job that may exit with 0 before the drill ends. */
   readonly mayExit?: boolean | undefined;
-  /** Seeds the faults that choose requests by chance, and the built-in load; a random one if it is left out. */
+  /** The seed of probabilistic faults and of the built-in load; random by default. */
   readonly seed?: number | undefined;
   readonly ignore?: readonly IgnoreRule[] | undefined;
-  /** How long the traffic is watched before the first step, to know what is normal. */
+  /** How long the steady state is measured before the first step. */
   readonly steadyMs: number;
   readonly steps: readonly DrillStep[];
-  /** How long it is watched after the last fault has ended. */
+  /** How long the traffic is watched after the last fault has ended. */
   readonly recoveryMs: number;
   readonly assertions: readonly Assertion[];
 }
 
 export interface DrillStep {
-  /** From the end of the steady time; undefined: when the step before it has ended. */
+  /** The start, counted from the end of the steady state. If undefined, the step follows the previous one. */
   readonly atMs: number | undefined;
   readonly fault: FaultSpec;
 }
 
-/** What the drill's author says will hold. */
+/** A condition that must hold for the drill to pass. */
 export type Assertion =
-  /** Of all calls, after their retries, at most so many percent fail for good. */
+  /** At most this percentage of calls fails after retries. */
   | { readonly kind: "errors"; readonly percentMax: number }
   /** The given percentile of the calls' latency, measured over the whole drill. */
   | { readonly kind: "latency"; readonly percentile: number; readonly msMax: number }
-  /** No table is without a successful call for longer, while there were calls for it. */
+  /** No table with traffic goes longer than this without a successful call. */
   | { readonly kind: "outage"; readonly msMax: number }
-  /** From the end of the last fault until calls succeed as before. */
+  /** The limit on the time from the end of the last fault until calls succeed as before. */
   | { readonly kind: "recovery"; readonly msMax: number }
   /** The detectors report at most this many certain findings, or warnings. */
   | { readonly kind: "findings" | "warnings"; readonly max: number }
-  /** A PartiQL statement whose rows are these. */
+  /** A PartiQL statement must return these rows. */
   | { readonly kind: "query"; readonly statement: string; readonly rows: readonly unknown[] }
-  /** A command that ends with 0. */
+  /** A shell command must exit with 0. */
   | { readonly kind: "command"; readonly command: string };
 
-/** When the last of the faults will have ended, from the end of the steady time; restarts take their own time. */
+/** Returns when the last fault ends, counted from the end of the steady state. Restarts count as instant. */
 export function lastEndMs(steps: readonly DrillStep[]): number {
   let [last, before] = [0, 0];
   for (const { atMs = before, fault } of steps) {

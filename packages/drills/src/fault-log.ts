@@ -6,22 +6,22 @@ import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 
 export interface LoggedFault {
-  /** In words: "az-2 is killed". */
+  /** A description, for example "az-2 is killed". */
   readonly fault: string;
   readonly spec: Fault;
   readonly processes: readonly string[];
   /** Milliseconds since 1970, by this process's clock. */
   readonly began: number;
-  /** When it was last known to be active. */
+  /** When the fault was last known to be active. */
   readonly ended: number;
-  /** When it had certainly ended. */
+  /** When the fault had certainly ended. */
   readonly until: number;
 }
 
 export class FaultLog {
   readonly #deps: Pick<DrillDeps, "listFaults">;
   readonly #clock: Clock;
-  /** Receives a sentence for each fault that the drill did not begin. */
+  /** Receives a message for each fault that the drill did not inject. */
   readonly #onOther: (message: string) => void;
   readonly #own = new Set<string>();
   readonly #others = new Map<string, LoggedFault>();
@@ -35,12 +35,12 @@ export class FaultLog {
     this.#polledAt = clock.wallNow();
   }
 
-  /** In the order in which they began. */
+  /** All faults, ordered by their start. */
   get faults(): readonly LoggedFault[] {
     return [...this.#added, ...this.#others.values()].toSorted((one, other) => one.began - other.began);
   }
 
-  /** Leaves out the fault of this name, which the drill adds itself. */
+  /** Makes polling skip the fault with this id, because the drill adds it itself. */
   own(id: string): void {
     this.#own.add(id);
   }
@@ -70,7 +70,7 @@ export class FaultLog {
   }
 }
 
-/** The same fault may come again. */
+/** The key includes the start time, because the same fault may be injected again. */
 function keyOf({ id, since }: CurrentFault): string {
   return `${id} ${since}`;
 }

@@ -1,8 +1,7 @@
-// Runs a drill: load, a steady time, faults at their moments, recovery, verdict. startDrill is the interface for
-// programmes: the command line, the console and `startCluster()` all start drills by it and watch their events.
+// Runs a drill through its phases: preparation, steady state, fault injection, recovery and verdict. The command line,
+// the console and `startCluster()` all call `startDrill` and watch its events.
 //
-// Whatever happens, the faults are healed before it ends: at the end of the last fault, when it is stopped, and when
-// something goes wrong.
+// All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
@@ -25,25 +24,25 @@ import { percentileOf } from "./verdict/percentile.ts";
 
 export interface RunningDrill {
   readonly seed: number;
-  /** So far. */
+  /** The events so far. */
   readonly events: readonly TimedEvent[];
-  /** Ends it early; the verdict is then none. Resolves when everything is healed. */
+  /** Stops the drill early, without a verdict. Resolves when all faults are healed. */
   stop(): Promise<void>;
-  /** Never rejects for anything that a drill may meet. */
+  /** The verdict. Expected failures are reported in it and do not reject the promise. */
   readonly verdict: Promise<DrillVerdict>;
 }
 
 export interface DrillOptions {
   readonly watch?: (event: TimedEvent) => void;
-  /** Runs in the time of the faults, which lasts until it has ended: for programs that break things themselves. */
+  /** A task that injects faults itself. It runs in the fault phase, which lasts until it has ended. */
   readonly meanwhile?: () => Promise<unknown>;
 }
 
-/** Added to the time for which routers keep whole requests. */
+/** The margin added to the time for which routers record bodies. */
 const recordingReserveMs = 120_000;
-/** Routers keep them no longer. */
+/** The longest time for which a router records bodies. */
 const recordingMsMax = 3_600_000;
-/** Between the end of a fault and the heal that makes sure of it. */
+/** The delay between the end of the last fault and the final heal. */
 const healAfterMs = 250;
 const progressEveryMs = 1_000;
 const firstRequestMsMax = 120_000;
@@ -51,7 +50,7 @@ const firstRequestMsMax = 120_000;
 const randomSeeds = 1_000_000;
 const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
-/** Gives a fault that chooses requests by chance a seed, unless it has one. `position` counts a drill's faults. */
+/** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */
 export function withSeed(fault: FaultSpec, seed: number, position: number): FaultSpec {
   const isRandom = fault.kind === "answers" && fault.percent !== undefined && fault.seed === undefined;
   return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;
@@ -80,7 +79,7 @@ class DrillRun {
   readonly #notes: string[] = [];
   readonly events: TimedEvent[] = [];
   readonly ending = new Ending();
-  /** Why a step struck nothing: a drill without its fault proves nothing. */
+  /** The reason why a step could not be injected. A drill without its fault proves nothing. */
   #injectionError: string | undefined;
   #setup: RunningProgram | undefined;
   #application: Application | undefined;
@@ -173,7 +172,7 @@ class DrillRun {
     return this.#traffic.requests.find(({ operation }) => itemOperation.test(operation));
   }
 
-  /** Has the routers keep whole requests, as the judges need them. */
+  /** Makes the routers record request and response bodies, which the checks need. */
   #keepRequests(): Promise<readonly string[]> {
     const { steadyMs, steps, recoveryMs } = this.#drill;
     const lastMs = this.#options.meanwhile === undefined ? lastEndMs(steps) : recordingMsMax;
@@ -233,7 +232,7 @@ class DrillRun {
     for (const problem of await this.#deps.heal()) this.#addNote(problem);
   }
 
-  /** Reads the record, and tells each second what was in it. */
+  /** Follows the request logs, and emits a progress event every second. */
   async #follow(ending: Ending): Promise<void> {
     const { clock } = this.#deps;
     let reported = 0;

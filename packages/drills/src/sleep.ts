@@ -1,7 +1,7 @@
-// Lets the parts of a drill wait on a Clock, and ends all their waiting at once when the drill is over or stopped.
+// A cancellable sleep on a Clock. One `Ending` cancels all waits of a drill or a search.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 
-/** Told once that something is over. */
+/** A one-time cancellation signal. */
 export class Ending {
   readonly #listeners = new Set<() => void>();
   #isOver = false;
@@ -20,14 +20,14 @@ export class Ending {
     return this.#isOver ? Promise.resolve() : new Promise((resolve) => void this.onEnd(resolve));
   }
 
-  /** Gives the way to stop listening. */
+  /** Returns a function that removes the listener. */
   onEnd(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 }
 
-/** Resolves after `ms`, or at once when it is over. */
+/** Resolves after `ms`, or as soon as `ending` is over. */
 export function sleep(clock: Clock, ms: number, ending?: Ending): Promise<void> {
   if (ending?.isOver === true) return Promise.resolve();
   return new Promise((resolve) => {

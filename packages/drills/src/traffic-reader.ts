@@ -1,6 +1,5 @@
-// Collects the application's requests during a drill from the records that the routers keep. It reads them all the
-// time, because a router forgets its oldest requests. Above a limit of memory it leaves out the documents of
-// requests.
+// Collects the application's requests from the routers' request logs during a drill. It polls continuously, because a
+// router drops its oldest records. Above a memory limit it drops the bodies of further requests.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "./drill-deps.ts";
@@ -8,9 +7,9 @@ import { sleep, type Ending } from "./sleep.ts";
 import { aheadOf, type Reading } from "./traffic/router-clock.ts";
 
 const pollMs = 500;
-/** A router that was broken may need so long until it answers again. */
+/** How long the final read waits for a router that is still recovering from a fault. */
 const finalReadMsMax = 10_000;
-/** The next question comes after `pollMs`, or later on a busy machine. */
+/** The shortest gap that counts as silence. Polls are `pollMs` apart, or more on a busy machine. */
 const silenceMsMin = 2_000;
 const requestsMax = 400_000;
 const documentCharactersMax = 256 * 1024 * 1024;
@@ -27,37 +26,37 @@ export class TrafficReader {
   readonly #clock: Clock;
   readonly #after: Record<string, number> = {};
   readonly #runs = new Map<string, string>();
-  /** By how much a router's clock is ahead of this process's. */
+  /** How far the clock of each run of a router is ahead of this process's. */
   readonly #aheadByStart = new Map<string, number>();
   #characters = 0;
-  /** Of the application under test, in the order in which they were read; times are by this process's clock. */
+  /** The application's requests, in the order in which they were read. Times are by this process's clock. */
   readonly requests: RequestRecord[] = [];
-  /** Requests that a router had forgotten before they were read, or that were too many to keep. */
+  /** The number of requests that a router dropped before they were read, or that exceeded `requestsMax`. */
   missed = 0;
-  /** Whether some documents were left out. */
+  /** Whether some bodies were dropped to save memory. */
   hasDroppedBodies = false;
   hasResponded = false;
-  /** Times in which requests may have passed that are not noted; milliseconds since 1970, by this process's clock. */
+  /** Periods whose requests may be missing, in milliseconds since 1970 by this process's clock. */
   readonly gaps: Silence[] = [];
-  /** When each router was asked last, of those that answered. */
+  /** The start of the last successful poll of each router. */
   readonly #polledAtByRouter = new Map<string, number>();
-  /** Times in which no router answered; milliseconds since 1970, by this process's clock. */
+  /** Periods in which no router responded, in milliseconds since 1970 by this process's clock. */
   readonly #silences: Silence[] = [];
   #heard = -Infinity;
   #restarts = 0;
-  /** Routers that told of requests before, and did not answer when they were asked last. */
+  /** The routers that responded earlier, but not to the last poll. */
   silent: readonly string[] = [];
 
   readonly #restarted: () => void;
 
-  /** `restarted`: told of each router that has been started anew, and forgot what it was asked for. */
+  /** `restarted` is called for each restart of a router, which resets its recording settings. */
   constructor(deps: Pick<DrillDeps, "readRequests">, clock: Clock, restarted: () => void = () => {}) {
     this.#deps = deps;
     this.#clock = clock;
     this.#restarted = restarted;
   }
 
-  /** Leaves out what happened before now. */
+  /** Discards all requests up to now. */
   async begin(): Promise<void> {
     await this.read();
     this.#silences.length = 0;
@@ -73,7 +72,7 @@ export class TrafficReader {
     }
   }
 
-  /** By how much the times of two routers may differ; those of one do not. */
+  /** The largest difference between the clocks of two routers; 0 if there is only one. */
   get clockErrorMs(): number {
     return this.#runs.size > 1 ? routersDifferMs : 0;
   }
@@ -86,7 +85,7 @@ export class TrafficReader {
       const heard = this.#clock.wallNow();
       const restartsBefore = this.#restarts;
       for (const reply of replies) this.#take(reply, { asked, heard });
-      // A router that runs on may be too busy to answer.
+      // Silence counts only if a restart ends it, because a running router may be too busy to respond.
       if (this.#restarts > restartsBefore && asked - this.#heard > silenceMsMin) {
         this.#silences.push({ began: this.#heard, ended: asked });
       }
@@ -98,10 +97,10 @@ export class TrafficReader {
     }
   }
 
-  /** When no router ran: none answered here until one was started anew, and none has noted a request. */
+  /** The periods in which no router ran: none responded until one restarted, and none recorded a request. */
   get unserved(): readonly Silence[] {
     return this.#silences.flatMap((silence) => {
-      // A router that was only too busy to answer has noted requests meanwhile.
+      // A router that was only too busy to respond has recorded requests meanwhile.
       const served = this.requests.map(({ began }) => began).filter((at) => at > silence.began && at < silence.ended)
         .toSorted((one, other) => one - other);
       return [silence.began, ...served].map((began, at) => ({ began, ended: served[at] ?? silence.ended }))
@@ -109,7 +108,7 @@ export class TrafficReader {
     });
   }
 
-  /** Reads once more, and waits for routers that do not answer: the last requests may decide the verdict. */
+  /** Reads once more, and waits for routers that do not respond, because the last requests may decide the verdict. */
   async readToEnd(): Promise<void> {
     const until = this.#clock.now() + finalReadMsMax;
     await this.read();
@@ -130,13 +129,13 @@ export class TrafficReader {
     this.#runs.set(router, run);
     if (isNew) {
       this.#restarts++;
-      // It counts from 1 again, so this answer may lack its first requests.
+      // A restarted router counts from 1 again, so this response may lack its first requests.
       this.#after[router] = 0;
       this.#restarted();
       return;
     }
     this.missed += missed;
-    // One difference for all requests of a run, or their order would change.
+    // All requests of one run get the same offset, or their order would change.
     const start = `${router} ${run}`;
     const shift = this.#aheadByStart.get(start) ?? aheadOf(now, read);
     this.#aheadByStart.set(start, shift);

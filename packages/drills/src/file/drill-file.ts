@@ -1,5 +1,5 @@
-// Reads a drill file (YAML) into a Drill, or says in one sentence, with its line, what is wrong with it.
-// docs/guides/drills.md describes the form; the fields of a fault are those of packages/faults.
+// Parses a drill file (YAML) into a Drill, or returns one error message with its line. docs/guides/drills.md describes
+// the format; packages/faults defines the fields of a fault.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { LineCounter, parseDocument } from "yaml";
@@ -18,7 +18,7 @@ export type DrillFile =
 const steadyMsDefault = 5_000;
 const recoveryMsDefault = 10_000;
 const durationExample = "a duration like 500ms, 10s or 2min";
-/** A drill that lasts longer keeps more requests than anybody can look through. */
+/** The longest drill. A longer one records more requests than can be checked. */
 const drillMsMax = 3_600_000;
 const perSecondMax = 2_000;
 

@@ -3,13 +3,13 @@
 
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000 };
 
-/** Milliseconds; undefined when the text is no duration. */
+/** Returns milliseconds, or undefined if the text is not a duration. */
 export function parseDuration(text: unknown): number | undefined {
   const [, amount, unit = ""] = /^(\d+(?:\.\d+)?) ?(ms|s|min)$/.exec(String(text).trim()) ?? [];
   return amount === undefined ? undefined : Math.round(Number(amount) * (unitsMs[unit] as number));
 }
 
-/** "0.4 s", "12 s", "3 min": what is worth saying of it. */
+/** Formats a duration, rounded for reading: "0.4 s", "12 s", "3 min". */
 export function durationText(ms: number): string {
   if (ms < 100) return `${ms < 10 ? Number(ms.toFixed(1)) : Math.round(ms)} ms`;
   if (ms < 10_000) return `${Number((ms / 1_000).toFixed(1))} s`;

@@ -1,9 +1,9 @@
-// Reads the fields of a YAML mapping one by one and knows the line of each, so that a mistake in a drill file is told
-// as one sentence with its line. A field that nothing has asked for is a mistake, too: most are misspelt.
+// Reads the fields of a YAML mapping and knows the line of each, so that an error in a drill file can name its line. A
+// field that is never read is an error too, because most such fields are misspelt.
 import { isMap, isScalar, isSeq, type LineCounter, type Node, type Pair, type YAMLMap } from "yaml";
 import type { Aliases } from "../legacy-names.ts";
 
-/** Ends the reading of a file; never leaves this folder. */
+/** Aborts the parsing of a file. `readDrillFile` catches it. */
 export class DrillFileError extends Error {
   readonly line: number;
 
@@ -23,7 +23,7 @@ export class Fields {
   readonly #asked = new Set<string>();
   readonly line: number;
 
-  /** `what` names the mapping in sentences: "a step". */
+  /** `what` names the mapping in error messages, for example "a step". */
   constructor(node: unknown, what: string, lines: LineCounter, line = 1) {
     this.#lines = lines;
     this.line = (node as Node | null)?.range ? lineOf(lines, node as Node) : line;
@@ -46,7 +46,7 @@ export class Fields {
       .map((name) => this.#aliases.get(name) ?? name);
   }
 
-  /** The plain value; undefined when the field is not there. */
+  /** Returns the plain value, or undefined if the field is absent. */
   value(name: string): unknown {
     const node = this.node(name);
     return node === undefined || node === null ? undefined : (node as Node & { toJSON(): unknown }).toJSON();
@@ -57,7 +57,7 @@ export class Fields {
     return this.#entry(name)?.value;
   }
 
-  /** A value that `read` understands; it is refused when `read` gives undefined. */
+  /** Converts an optional field with `read`. Throws if `read` returns undefined. */
   read<Value>(name: string, expected: string, read: (value: unknown) => Value | undefined): Value | undefined {
     const value = this.value(name);
     if (value === undefined) return undefined;
@@ -86,7 +86,7 @@ export class Fields {
     return new DrillFileError(key === undefined ? this.line : lineOf(this.#lines, key), message);
   }
 
-  /** To be called when everything known was asked for. */
+  /** Throws for an unknown field. Call it after all known fields have been read. */
   end(): void {
     const unknown = this.names().find((name) => !this.#asked.has(name));
     if (unknown === undefined) return;

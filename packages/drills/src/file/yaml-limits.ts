@@ -5,7 +5,7 @@ import { Lexer, Parser } from "yaml";
 const lengthMax = 128 * 1024;
 const depthMax = 32;
 
-/** A sentence that names the limit which the text exceeds; undefined if it exceeds none. */
+/** Returns a message that names the limit which the text exceeds, or undefined if it exceeds none. */
 export function excessOfYaml(text: string): string | undefined {
   if (text.length > lengthMax) return `the file is longer than the limit of ${lengthMax} characters`;
   const parser = new Parser();

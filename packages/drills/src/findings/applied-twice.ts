@@ -1,7 +1,6 @@
-// Finds writes that a retry applied twice, one of the mistakes that a drill reports. The first attempt was carried
-// out, but its answer was lost or came too late, so the SDK sent the request again; to the service that is a new
-// request. That is harmless for a write that sets a value. It is wrong for one that adds to a value, and for one that
-// replaces an item which somebody else has written in between.
+// Finds writes that an SDK's retry applied twice. The first attempt was applied, but its response was lost or late, so
+// the SDK sent the request again, and DynamoDB treats that as a new request. This is harmless for an idempotent write.
+// It is wrong for a write that adds to a value, and for one that overwrites what another client wrote in between.
 import { equalValues } from "@azimuth/model/value-compare.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -70,7 +69,7 @@ function buildsOnItem(other: ParsedRequest, command: WriteCommand, retried: Pars
     (command.operation === "UpdateItem" && writeShape(other) !== writeShape(retried));
 }
 
-/** A put or a plain update that is repeated over what another call has written since. */
+/** Finds a put or a plain update whose retry overwrote another call's write. */
 function overwritten(
   retried: ParsedRequest, first: RequestRecord, second: RequestRecord, attempts: readonly RequestRecord[],
   { items, parsed }: Traffic,

@@ -1,5 +1,5 @@
-// Finds what the application under test probably got wrong during a drill, such as an update that overwrote another
-// one. There is one function for each kind of mistake, each in a file of this folder; this file calls them all.
+// Runs all detectors on the traffic of a drill. Each file of this folder detects one type of application bug, such as a
+// lost update.
 import type { Traffic } from "../traffic/traffic.ts";
 import { findAppliedTwice } from "./applied-twice.ts";
 import { findIgnoredPages } from "./ignored-page.ts";
@@ -16,7 +16,7 @@ const detectors: readonly ((traffic: Traffic) => readonly Finding[])[] = [
   findLeftUnprocessed, findMissingBackOff, findIgnoredPages,
 ];
 
-/** By kind, and within each in the order of time. `segments`: parts of the drill that are judged each by itself. */
+/** Returns the findings, ordered by detector and then by time. Each segment is analysed separately. */
 export function detectFindings(...segments: readonly Traffic[]): readonly Finding[] {
   return detectors.flatMap((detect) =>
     segments.flatMap(detect).toSorted((one, other) => (one.requests[0]?.began ?? 0) - (other.requests[0]?.began ?? 0)));

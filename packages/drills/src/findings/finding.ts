@@ -1,5 +1,5 @@
-// The type of a finding ("mistake") about the application under test, with its fix and the requests that show it. The
-// files of this folder are the detectors; the reports print what they find.
+// A finding: a probable bug in the application under test, with its fix and the requests that show it. The files of
+// this folder are the detectors.
 
 export const findingTypes = [
   "applied twice", "retry failed its own condition", "stale read", "lost update", "left unprocessed", "no back-off",
@@ -11,9 +11,9 @@ export type FindingType = (typeof findingTypes)[number];
 export interface ShownRequest {
   readonly requestId: string;
   readonly client: string;
-  /** In a few words: "UpdateItem, attempt 2". */
+  /** The operation and attempt, for example "UpdateItem, attempt 2". */
   readonly what: string;
-  /** What became of it: "done, but its answer was lost". */
+  /** The result, for example "applied, response lost". */
   readonly end: string;
   /** Milliseconds since 1970, with a fraction. */
   readonly began: number;
@@ -27,11 +27,11 @@ export interface Finding {
   readonly table: string;
   /** The attributes concerned; empty if the finding is about a whole item or request. */
   readonly attributes: readonly string[];
-  /** As in the record; empty when it is not about one item. */
+  /** The item's key as JSON; empty if the finding is not about one item. */
   readonly key: string;
-  /** What happened and why that is wrong, in a sentence or two. */
+  /** A description of what happened and why that is wrong. */
   readonly message: string;
   readonly fix: string;
-  /** In the order in which they began. */
+  /** The evidence, ordered by start time. */
   readonly requests: readonly ShownRequest[];
 }

@@ -1,12 +1,11 @@
-// Finds parts of a batch that the service handed back as unprocessed and that the application never sent again, one
-// of the mistakes that a drill reports. The answer is HTTP 200, so an application that does not look into it loses
-// these writes, or takes these items for absent.
+// Finds items of a batch that came back as unprocessed and that the application never retried. The response has status
+// 200, so an application that does not inspect it loses those writes, or treats those items as absent.
 import type { Traffic } from "../traffic/traffic.ts";
 import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
 
-/** An application may wait so long before it sends them again. */
+/** The time that an application gets to retry. Batches this close to the end of the drill are not checked. */
 const retryWithinMs = 1_000;
 
 export function findLeftUnprocessed(traffic: Traffic): readonly Finding[] {

@@ -159,7 +159,7 @@ function isTimestamp(value: AttributeValue | undefined): boolean {
   return value?.type === "N" && Math.abs(Number(value.value)) >= 1_000_000_000;
 }
 
-/** NaN if the value is no number, or a timestamp. */
+/** Returns NaN if the value is not a number, or is a timestamp. */
 function amountOf(value: AttributeValue | undefined): number {
   return value?.type === "N" && !isTimestamp(value) ? Number(value.value) : NaN;
 }

@@ -1,7 +1,6 @@
-// Finds calls that an application repeats without a pause while the service refuses or fails them, one of the
-// mistakes that a drill reports. They keep the service busy and use up their attempts before it can have recovered.
-// An SDK pauses longer each time; an application that has switched that off, or has a loop of its own, sends dozens
-// in a row.
+// Finds calls that an application retries without backoff while they are throttled or fail. Such retries add load, and
+// use up their attempts before the database can recover. An SDK backs off exponentially; an application that has
+// disabled that, or has its own retry loop, sends dozens in a row.
 import { durationText } from "../file/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Traffic } from "../traffic/traffic.ts";
@@ -10,16 +9,16 @@ import { percentileOf } from "../verdict/percentile.ts";
 import type { Finding } from "./finding.ts";
 import { keyText, showRequest, timeText } from "./show-request.ts";
 
-/** An SDK gives up earlier. */
+/** The fewest consecutive attempts that count. An SDK gives up earlier. */
 const triesMin = 8;
-/** Half of an SDK's pauses are longer: its fourth is a tenth of a second on average. */
+/** The longest median pause that counts as no backoff. An SDK's fourth pause averages 100 ms. */
 const pauseMsMax = 25;
-/** On a busy machine a program's own loop needs that long even without a pause, but it does not get slower. */
+/** The same limit for a program's own loop, which can be this slow on a busy machine but does not slow down. */
 const flatPauseMsMax = 200;
 const requestsShown = 6;
 
 export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
-  // A router that is overloaded refuses requests unread: their record does not tell one from another.
+  // An overloaded router rejects requests without parsing them, so their records cannot be told apart.
   const requests = calls.flatMap(({ attempts }) => attempts).filter(({ tables }) => tables.length > 0);
   const alike = Map.groupBy(requests, ({ client, operation, tables, keys, input = "" }) =>
     JSON.stringify([client, operation, tables, keys, input]));
@@ -29,7 +28,7 @@ export function findMissingBackOff({ calls }: Traffic): readonly Finding[] {
 function detect(same: readonly RequestRecord[]): Finding | undefined {
   if (same.length < triesMin) return undefined;
   const ordered = same.toSorted((one, other) => one.began - other.began);
-  // Several workers that do the same at once look like one that does not pause.
+  // Concurrent workers that send the same request would look like one that does not pause.
   if (ordered.some(({ began }, at) => at > 0 && began < (ordered[at - 1] as RequestRecord).ended)) return undefined;
   const storm = longestStorm(ordered);
   if (storm.length < triesMin) return undefined;
@@ -52,13 +51,13 @@ function detect(same: readonly RequestRecord[]): Finding | undefined {
   };
 }
 
-/** A program's own loop whose pauses are still short in the end. */
+/** Whether the attempts come from a program's own loop whose last pauses are still short. */
 function isFlatLoop(storm: readonly RequestRecord[], pauses: readonly number[]): boolean {
   const last = pauses.slice(Math.floor(pauses.length / 2));
   return storm.every(({ attempt }) => attempt === 1) && (percentileOf(last, 25) as number) <= flatPauseMsMax;
 }
 
-/** The longest row of tries that each follow a failure. */
+/** Returns the longest run of attempts in which each follows a failure. */
 function longestStorm(ordered: readonly RequestRecord[]): readonly RequestRecord[] {
   let [longest, current]: [readonly RequestRecord[], RequestRecord[]] = [[], []];
   for (const request of ordered) {

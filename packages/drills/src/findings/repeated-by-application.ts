@@ -86,7 +86,7 @@ function describeRequest(first: AppliedCall, second: AppliedCall, isCertain: boo
   };
 }
 
-/** What a write added to one attribute: a member of a list, or an amount. */
+/** A list member or an amount that a write added to one attribute. */
 interface Addition {
   readonly attribute: string;
   readonly text: string;

@@ -1,4 +1,4 @@
-// Words for the sentences about an application's mistakes: what a request did and how it ended, times and item keys.
+// Formats requests, times and item keys for the messages of findings.
 import { durationText } from "../file/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ShownRequest } from "./finding.ts";
@@ -15,12 +15,12 @@ function endOf({ status, error, disturbance }: RequestRecord): string {
   return error ?? (status === 200 ? "succeeded" : `HTTP ${status}`);
 }
 
-/** "12:00:01.250", in UTC. */
+/** Formats a time in UTC, as "12:00:01.250". */
 export function timeText(time: number): string {
   return new Date(time).toISOString().slice(11, 23);
 }
 
-/** {"id":{"S":"a"},"n":{"N":"1"}} as "id a, n 1". */
+/** Formats {"id":{"S":"a"},"n":{"N":"1"}} as "id a, n 1". */
 export function keyText(key: string): string {
   if (key === "") return "an item";
   const members = Object.entries(JSON.parse(key) as Record<string, Record<string, string>>);

@@ -1,6 +1,6 @@
-// Finds reads that did not show what the same client had written before. Only eventually consistent reads and those of
-// a global index can be so late. DynamoDB allows it and many applications tolerate it, so it is a warning, unless the
-// read was a check for uniqueness and a duplicate was written because of it (unique-through-index.ts).
+// Finds violations of read-your-writes: reads that lack what the same client had written before. Only eventually
+// consistent reads and reads of a global index can be stale. DynamoDB allows it and many applications tolerate it, so
+// it is a warning, unless the read was a uniqueness check and led to a duplicate (unique-through-index.ts).
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { PointReadOperation, RangeReadCommand, RangeReadOperation } from "@azimuth/operations/operation.ts";
@@ -55,7 +55,7 @@ function isInIndex({ writes: [write] }: ItemHistory, { indexId }: RangeReadComma
   return write?.part.table.indexes?.some((index) => index.indexId === indexId) ?? false;
 }
 
-/** The client's own last write before the read, if the read shows neither it nor anything later. */
+/** Returns the client's last write before the read, if the read shows neither it nor a later one. */
 function missedWrite(read: ParsedRequest, { writes }: ItemHistory): ItemWrite | undefined {
   const { began, ended, client } = read.request;
   const earlier = writes.filter(({ request }) => request.began < ended);
@@ -70,7 +70,7 @@ function missedWrite(read: ParsedRequest, { writes }: ItemHistory): ItemWrite | 
   return seen === undefined || wanted.includes(seen) ? undefined : write;
 }
 
-/** What the read would show if the item were so; undefined when that cannot be said. */
+/** Returns what the read would return for this state of the item, or undefined if that cannot be computed. */
 function shownOf({ plan, range }: ParsedRequest, image: ItemImage, table: TableDefinition): ItemText | undefined {
   if (plan.kind === "point-read") {
     const operation = nodeOperations.get(plan.command.operation) as PointReadOperation;
@@ -86,12 +86,12 @@ function shownOf({ plan, range }: ParsedRequest, image: ItemImage, table: TableD
   return itemText(item);
 }
 
-/** The pair by which a range has the item; undefined when it lies outside. */
+/** Returns the item's index entry, or undefined if it has none within the range. */
 function entryIn(
   { indexId, start, end }: RangeReadCommand, image: Uint8Array, table: TableDefinition,
 ): { readonly key: Uint8Array; readonly value: Uint8Array } | undefined {
   const index = table.indexes?.find((each) => each.indexId === indexId);
-  // Where the table's own items are read, strong reads would do; the judge of point reads sees most of those mistakes.
+  // Range reads of the table itself are not checked; the check of point reads finds most such bugs.
   if (index === undefined) return undefined;
   const entry = indexEntryOf(table, index, decodeItem(image), image);
   if (entry === undefined) return undefined;
@@ -100,7 +100,7 @@ function entryIn(
   return isAfterStart && isBeforeEnd ? entry : undefined;
 }
 
-/** What the answer shows of the item that was written; undefined when a further page might show it. */
+/** Returns the written item as the response has it, or undefined if it may be on a later page. */
 function seenIn({ plan, request, range }: ParsedRequest, { part }: ItemWrite): ItemText | undefined {
   const response = JSON.parse(request.output as string) as {
     readonly Item?: JsonObject; readonly Items?: readonly JsonObject[]; readonly LastEvaluatedKey?: object;

@@ -1,7 +1,6 @@
-// Judges whether the database kept its promises during a drill: that no acknowledged write is lost, that strong reads
-// see every write before them, and that transactions are serializable. It looks for one order of all strong reads and
-// writes that explains what clients were told. Items that transactions connect are judged together, all others one by
-// one.
+// Checks the database's consistency guarantees for a drill: writes and strongly consistent reads are linearizable, so
+// that no acknowledged write is lost, and transactions are serializable. It searches for one order of all these
+// operations that explains every response. Items that transactions connect are checked together, all others one by one.
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import type { Anomaly, Verdict } from "@azimuth/history/verdict.ts";
@@ -10,7 +9,7 @@ import type { Guarantee } from "./guarantee.ts";
 import { historyOperationsOf, withoutUnseen, type HistoryOperation } from "./history-operations.ts";
 import { createItemsModel, type ItemsState } from "./items-model.ts";
 
-/** Steps of the search, each a request carried out on one copy: some seconds for each promise. */
+/** The step limit of the search for each guarantee, which takes some seconds. A step executes one operation. */
 const stepsMax = 2_000_000;
 const picturesMax = 5;
 
@@ -20,7 +19,7 @@ interface Group {
   readonly history: readonly HistoryOperation[];
 }
 
-/** `segments`: parts of the drill between which something may have happened that nobody knows (segments.ts). */
+/** Checks each segment separately, because unrecorded writes may lie between them (segments.ts). */
 export function checkGuarantees(segments: readonly Traffic[], slackMs: number): readonly Guarantee[] {
   const groups = segments.flatMap((traffic) => {
     const known = traffic.requests.filter(({ parts }) =>
@@ -67,8 +66,8 @@ function checkGuarantee(name: Guarantee["name"], groups: readonly Group[]): Guar
 }
 
 /**
- * Each write without an answer doubles the orders to be tried. An order without those that nobody has seen is as good
- * a proof as any; only if there is none, they are considered.
+ * Searches for a linearization. Each write with an unknown outcome doubles the orders to try. An order that omits the
+ * unobserved ones is a valid proof, so they are included only if no such order exists.
  */
 function findOrder({ items, history, traffic }: Group, steps: { left: number }): Verdict {
   const initial = items.map((item) => heldAtFirst(item, traffic));
@@ -83,12 +82,12 @@ function findOrder({ items, history, traffic }: Group, steps: { left: number }):
   };
   const few = withoutUnseen(history);
   if (few.length === history.length) return check(history, steps.left);
-  // A search that fails also looks for the reason, at several times its cost.
+  // A failing search also minimises its counterexample, at several times the cost.
   const verdict = check(few, steps.left / 4);
   return verdict.verdict === "ok" ? verdict : check(history, steps.left);
 }
 
-/** Items that some transaction names together are in one group. */
+/** Groups the operations by item. Items that occur in one transaction share a group. */
 function groupOperations(history: readonly HistoryOperation[]): readonly Omit<Group, "traffic">[] {
   const parent = new Map<string, string>();
   const rootOf = (item: string): string => {
@@ -107,7 +106,7 @@ function groupOperations(history: readonly HistoryOperation[]): readonly Omit<Gr
   return [...operationsByRoot].map(([root, own]) => ({ items: itemsByRoot.get(root) ?? [], history: own }));
 }
 
-/** What an item was before its first write, if a strong read showed it. */
+/** Returns the state of an item before its first write, if a strongly consistent read showed it. */
 function heldAtFirst(item: string, { items }: Traffic): ItemsState[number] {
   return items.get(item)?.writes[0]?.before;
 }

@@ -1,7 +1,7 @@
-// Turns the requests recorded during a drill into operations that the checkers of packages/history can judge, for
-// check-guarantees.ts: strong reads and writes by key, with what clients were told. A transaction is one operation on
-// several items; each part of a batch is an operation of its own. Eventually consistent reads are left out, because
-// the database promises nothing for them here, and so are requests that were refused before anything was tried.
+// Converts the recorded requests of a drill into operations for the checkers of packages/history: writes and strongly
+// consistent reads by key, with their results. A transaction is one operation on several items; each part of a batch is
+// a separate operation. Eventually consistent reads are left out, because they have no guarantee to check here, and so
+// are requests that were rejected before they were executed.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { Operation, Outcome } from "@azimuth/history/history.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -11,18 +11,18 @@ import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
 import { itemText, membersText, separator, type ItemText } from "../traffic/item-text.ts";
 import { assignedBy } from "../traffic/written-attributes.ts";
 
-/** What one request did to the items it names, at one moment. */
+/** One atomic operation on one or more items. */
 export interface HistoryOperation {
   readonly operation: Operation;
   readonly parts: readonly ItemPart[];
   readonly isRead: boolean;
-  /** In the order of the parts: what the client was told of the item; undefined: nothing. */
+  /** For each part, the item that the response contained; undefined if it says nothing about the item. */
   readonly returned: readonly (ItemText | undefined)[];
-  /** In a refusal: whose condition did not hold. */
+  /** For each part of a rejected write, whether its condition failed. */
   readonly failedConditions: readonly boolean[];
 }
 
-/** `slackMs`: by how much the clocks of the routers may differ. */
+/** `slackMs` is the largest difference between the routers' clocks. */
 export function historyOperationsOf(requests: readonly ParsedRequest[], slackMs: number): readonly HistoryOperation[] {
   const history: HistoryOperation[] = [];
   const add = (parsed: ParsedRequest, parts: readonly ItemPart[]): void => {
@@ -36,7 +36,7 @@ export function historyOperationsOf(requests: readonly ParsedRequest[], slackMs:
   return history;
 }
 
-/** Leaves out writes without an answer that set an attribute to what no later answer has shown. */
+/** Leaves out writes with an unknown outcome that set an attribute to a value which no response contains. */
 export function withoutUnseen(history: readonly HistoryOperation[]): readonly HistoryOperation[] {
   const seen = new Set(history.flatMap(({ returned }) => returned.flatMap((text) => text?.split(separator) ?? [])));
   return history.filter(({ operation, parts }) => operation.outcome !== "unknown" ||
@@ -82,7 +82,7 @@ function outcomeOf(request: RequestRecord, parts: readonly ItemPart[], failedCon
   return failedConditions.some(Boolean) ? "refused" : "failed";
 }
 
-/** A transaction tells of each part why it was cancelled; those that stood in the way of another one tell nothing. */
+/** Returns which conditions failed. A transaction that was cancelled by a conflict gives no such information. */
 function failedConditionsIn({ request, plan }: ParsedRequest, count: number): readonly boolean[] {
   if (request.error === "ConditionalCheckFailedException" || request.error === "DuplicateItemException") return [true];
   if (request.error !== "TransactionCanceledException" || plan.kind !== "transact-write") return [];
@@ -114,7 +114,7 @@ function returnedIn({ request, plan }: ParsedRequest, parts: readonly ItemPart[]
   return returnsItem && request.operation !== "ExecuteStatement" ? [itemText(response.Attributes)] : [];
 }
 
-/** Undefined when the request left out the key, by which the items of an answer are told apart. */
+/** Returns undefined if the request has a projection, which may omit the key that identifies the item. */
 function foundInBatch({ command, key, table }: ItemPart, { Responses }: ResponseBody): ItemText | undefined {
   if (command.kind !== "point-read" || command["projection"] !== undefined || key === "") return undefined;
   const members = Object.entries(JSON.parse(key) as JsonObject);
@@ -138,7 +138,7 @@ function writtenText(parts: readonly ItemPart[]): string {
   return parts.map(textOf).join("; ");
 }
 
-/** The last word of the user agent, or what there is. */
+/** Returns the last word of the user agent. */
 function shortName(client: string): string {
   return client.split(" ").at(-1) ?? client;
 }

@@ -1,7 +1,6 @@
-// The model by which check-guarantees.ts checks the requests of a drill: a single copy of some items, on which the
-// requests are carried out one after the other. It computes the answers with the code of the storage nodes
-// (packages/operations). So it cannot find mistakes in DynamoDB's semantics, only in replication, failover and
-// transactions.
+// The sequential specification for check-guarantees.ts: a single copy of some items, on which operations are executed
+// one at a time. It computes the results with the storage nodes' own code (packages/operations). So it cannot find bugs
+// in DynamoDB's semantics, only in replication, failover and transactions.
 import type { Operation } from "@azimuth/history/history.ts";
 import { illegal, type Model } from "@azimuth/history/models/model.ts";
 import type { Outcome, PointReadOperation, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -11,7 +10,7 @@ import { writeItem, type ItemImage, type Written } from "../traffic/single-copy.
 import type { ItemPart } from "../traffic/parsed-request.ts";
 import type { HistoryOperation } from "./history-operations.ts";
 
-/** By the position of the item in the model; undefined: nobody knows, as it was there before the drill. */
+/** The state of each item, by its position in the model; undefined if unknown, as before the first write. */
 export type ItemsState = readonly (ItemImage | undefined)[];
 
 export function createItemsModel(
@@ -69,8 +68,8 @@ function write(
 }
 
 /**
- * The search tries the same write on the same item again and again. The image is the same object for equal items, so it
- * can be a key here, and its text is made once.
+ * Returns a memoized `writeItem`, because the search repeats the same write on the same item. Equal items are interned,
+ * so that an image can be a map key and its text is computed once.
  */
 function createWriter(): typeof writeItem {
   const images = new Map<string, ItemImage>();
@@ -105,7 +104,7 @@ function shownOf({ command, table }: ItemPart, image: ItemImage | undefined): It
   return itemText(outcome["item"] as Uint8Array | undefined);
 }
 
-/** Undefined is what nobody knows. */
+/** An unknown value (undefined) agrees with any other. */
 function agrees(one: ItemText | undefined, other: ItemText | undefined): boolean {
   return one === undefined || other === undefined || one === other;
 }

@@ -1,5 +1,5 @@
-// The drill load `bank`: clients transfer money between accounts by transactions, and some read all accounts at one
-// moment. The total must always be the same, and no account may be overdrawn.
+// The built-in load `bank`: clients transfer money between accounts in transactions, and some read all accounts
+// atomically. The total must stay the same, and no account may be overdrawn.
 import { bodyOf, makeTable, transact, type Load } from "./load.ts";
 import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
@@ -16,7 +16,7 @@ export function createBankLoad(deps: ServiceDeps): Load {
   const all = Array.from({ length: accounts }, (_, account) => account);
   let wrong: string | undefined;
 
-  /** Undefined when others held an account, or nobody answered. */
+  /** Returns all balances, or undefined after a transaction conflict or a failure. */
   async function balances(client: ServiceClient): Promise<readonly number[] | undefined> {
     const TransactItems = all.map((account) => ({ Get: nameAccount(account) }));
     const response = await client.call("TransactGetItems", { TransactItems });

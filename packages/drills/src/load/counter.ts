@@ -1,6 +1,6 @@
-// The drill load `counter`: page views, counted without a transaction. Each client keeps its own count in an
-// attribute of its own and writes it whole, so a write that is repeated after a lost answer counts once; the sum of
-// the attributes is the number of views. An ADD would be shorter, and wrong.
+// The built-in load `counter`: page views, counted without a transaction. Each client writes its own total to its own
+// attribute, so a retry is idempotent; the sum of the attributes is the number of views. An ADD would be shorter, and
+// would count a retry twice.
 import { bodyOf, makeTable, type Load } from "./load.ts";
 import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
@@ -14,7 +14,7 @@ const keyOf = (counter: number): object => ({ id: { S: `page-${counter}` } });
 
 export function createCounterLoad({ clock, random }: ServiceDeps): Load {
   const countByWriter = new Map<string, number>();
-  /** Least and most views that there must be. */
+  /** The lower and upper bound on the number of views. */
   const views = { least: 0, most: 0 };
 
   async function read(client: ServiceClient, counter: number): Promise<number | undefined> {

@@ -1,15 +1,15 @@
-// The interface of a drill's built-in loads (shop, counter, bank), and the helpers that they share. A load is a small
-// application that uses the database correctly, so whatever a drill finds wrong with it is the cluster's fault.
+// The interface of the built-in loads (shop, counter, bank), and their shared helpers. A load is a small application
+// that uses the database correctly, so any failure of its invariants is a bug in the cluster.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { sleep } from "../sleep.ts";
 import type { Answer, ServiceClient, ServiceDeps } from "./service-client.ts";
 
 export interface Load {
-  /** Makes its tables and what has to be in them; what an earlier drill has left there does not matter. */
+  /** Creates the load's tables and initial items. Data from an earlier drill does no harm. */
   setUp(client: ServiceClient): Promise<void>;
-  /** One thing that a customer does, of one to three calls. */
+  /** Performs one user action, of one to three calls. */
   act(client: ServiceClient): Promise<void>;
-  /** Whether its books are right at the end, in a sentence. */
+  /** Checks the load's invariants at the end of the drill. */
   audit(client: ServiceClient): Promise<LoadAudit>;
 }
 
@@ -18,7 +18,7 @@ export interface LoadAudit {
   readonly message: string;
 }
 
-/** The body of an answer; throws for what nothing can go on after. */
+/** Returns the body of a successful response. Throws a LoadError for any other. */
 export function bodyOf(response: Answer): Readonly<Record<string, unknown>> {
   if (response.kind === "ok") return response.body;
   throw new LoadError(response.kind === "refused" ? `${response.error}: ${response.message}` : response.reason);
@@ -30,7 +30,7 @@ export class LoadError extends Error {
 
 const tablePollMs = 200;
 
-/** A table whose key attributes are texts; one that is there already will do. */
+/** Creates a table with string keys unless it exists, and waits until it is active. */
 export async function makeTable(
   clock: Clock, client: ServiceClient, TableName: string, keys: readonly [string, string?],
 ): Promise<void> {
@@ -49,7 +49,7 @@ export async function makeTable(
   }
 }
 
-/** TransactWriteItems that lets others go first when they hold an item: done, refused by a condition, or unknown. */
+/** Calls TransactWriteItems, and retries conflicts with backoff. "refused" means that nothing was applied. */
 export async function transact(
   { clock, random }: ServiceDeps, client: ServiceClient, TransactItems: readonly object[],
 ): Promise<"done" | "refused" | "unknown"> {

@@ -1,5 +1,5 @@
-// Runs a built-in load during a drill, as several clients. Its actions begin at a fixed rate, also while earlier ones
-// wait, as those of real customers do. Otherwise a pause of the database would look like one slow request.
+// Runs a built-in load as several clients. The load is open-loop: actions begin at a fixed rate, even while earlier
+// ones wait. Otherwise a stall of the database would look like one slow request.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { Ending, sleep } from "../sleep.ts";
 import { createBankLoad } from "./bank.ts";
@@ -18,9 +18,9 @@ export interface RunningLoad {
 const createByName: Readonly<Record<LoadName, (deps: ServiceDeps) => Load>> = {
   shop: createShopLoad, counter: createCounterLoad, bank: createBankLoad,
 };
-/** Customers, each a client of its own in the record. */
+/** The number of simulated users. Each has its own user agent in the request log. */
 const customers = 8;
-/** Actions that begin while so many wait are left out, or a long outage would pile them up. */
+/** The limit on pending actions. Further ones are dropped, or a long outage would pile them up. */
 const waitingMax = 500;
 
 export async function startLoad(

@@ -1,5 +1,5 @@
-// The drill load `shop`: customers look at products, order them and look at their orders. An order and the stock that
-// it takes are written in one transaction, so at the end the orders must agree with what has left the stock.
+// The built-in load `shop`: customers view products, order them and list their orders. One transaction writes the order
+// and reduces the stock, so at the end the number of orders must match what has left the stock.
 import { bodyOf, makeTable, transact, type Load } from "./load.ts";
 import type { ServiceClient, ServiceDeps } from "./service-client.ts";
 
@@ -13,7 +13,7 @@ const keyOf = (product: number): object => ({ id: { S: `product-${product}` } })
 
 export function createShopLoad(deps: ServiceDeps): Load {
   const { clock, random } = deps;
-  /** Orders of earlier drills stay in the table. */
+  /** This id separates the orders from those of earlier drills, which stay in the table. */
   const run = Buffer.from(random.bytes(6)).toString("hex");
   const buyers = new Set<string>();
   const orders = { least: 0, most: 0 };

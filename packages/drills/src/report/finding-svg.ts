@@ -1,5 +1,5 @@
-// Draws a mistake of the application for a drill's HTML report: its requests on a time line, one row for each client,
-// the last one marked. It is drawn like the counter-examples of packages/history.
+// Draws the requests of a finding as a timeline for the HTML report, with one row for each client and the last request
+// highlighted. It reuses the drawing of counterexamples in packages/history.
 import type { Operation } from "@azimuth/history/history.ts";
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import type { Finding } from "../findings/finding.ts";

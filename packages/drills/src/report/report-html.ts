@@ -125,7 +125,7 @@ function listOf(lines: readonly string[], kind = "plain"): string {
   return `<ul class="${kind}">${lines.map((line) => `<li>${line}</li>`).join("")}</ul>`;
 }
 
-/** As an image of its own, because the style of a picture would reach into the page. */
+/** Embeds an SVG as an image, because the styles of an inline SVG would affect the page. */
 function picture(svg: string, alternative: string): string {
   const data = Buffer.from(svg).toString("base64");
   return `<img src="data:image/svg+xml;base64,${data}" alt="${escaped(alternative)}">`;

@@ -1,5 +1,4 @@
-// The style sheet of a drill's HTML report (report-html.ts): readable from the last row of a room, on a phone, in
-// dark and in light, and on paper.
+// The style sheet of the HTML reports, for projectors, phones and paper, in light and dark mode.
 
 export const reportStyle = `
   :root {

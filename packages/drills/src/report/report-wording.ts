@@ -1,4 +1,4 @@
-// Sentences that the text report, the HTML report and the console share.
+// Messages that the text report, the HTML report and the console share.
 import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import { lossText } from "../verdict/assertions.ts";

@@ -1,6 +1,5 @@
-// Draws the time line of a drill for its HTML report: the faults as bars, and below them how the application's calls
-// went at the same moments: how many were answered, failed or were tried again, and their latency. The picture takes
-// its colours from the page.
+// Draws the timeline of a drill for its HTML report: the faults as bars, and below them the completed, retried and
+// failed calls and their latency. The picture takes its colours from the page.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { durationText } from "../file/duration.ts";
 import type { TimeBucket } from "../verdict/time-buckets.ts";
@@ -14,7 +13,7 @@ const callsHeight = 110;
 const latencyHeight = 130;
 const gap = 34;
 const labelWidth = 7;
-/** Latencies on a logarithmic scale. */
+/** The ticks of the logarithmic latency axis. */
 const latencyMarksMs = [1, 10, 100, 1_000, 10_000];
 const timeMarksMs = [1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 300_000, 600_000];
 const timeMarksMax = 12;
@@ -53,7 +52,7 @@ interface Bar {
   readonly y: number;
 }
 
-/** Its label stands in the bar, or beside it where there is more room. */
+/** Draws a fault. Its label is inside the bar if it fits, and otherwise beside it. */
 function faultBar(fault: string, { from, to, y }: Bar): readonly string[] {
   const needed = fault.length * labelWidth + 12;
   const isInside = to - from > needed;
@@ -102,7 +101,7 @@ function latencyLines(timeline: readonly TimeBucket[], x: (time: number) => numb
     }).join("");
   };
   return [
-    // Above the topmost mark, for marks may stand anywhere below it.
+    // The title is above the topmost tick, because a tick may be anywhere below that.
     text("name", 0, top - 12, "latency"),
     ...latencyMarksMs.filter((mark) => mark <= highest).flatMap((mark) => [
       line("grid", left, y(mark), width - right, y(mark)),

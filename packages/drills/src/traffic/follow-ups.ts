@@ -1,5 +1,5 @@
-// Learns from the traffic which write usually follows a successful write of some kind. Two writes belong to one piece
-// of work if both carry a string that few other requests have, such as a generated id.
+// Learns from the traffic which write usually follows a successful write of some shape. Two writes belong to one piece
+// of work if both contain a string that few other requests have, such as a generated id.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { writeShape } from "./written-attributes.ts";
 import type { Traffic } from "./traffic.ts";
@@ -14,7 +14,7 @@ export type FollowUp =
 const writesPerIdMax = 12;
 const examplesMin = 3;
 const usualShare = 0.9;
-/** The follow-up of a write in the last moments may come after the drill. */
+/** The shortest wait for a follow-up. That of a write near the end may come after the drill. */
 const waitMsMin = 1_000;
 
 export class FollowUps {
@@ -33,7 +33,7 @@ export class FollowUps {
     }
   }
 
-  /** Says whether the usual follow-up of `write` came after the end of the request `last`. */
+  /** Returns whether the usual follow-up of `write` came after the end of the request `last`. */
   after(write: ParsedRequest, last: RequestRecord): FollowUp {
     const shape = writeShape(write);
     if (!this.#usualByShape.has(shape)) this.#usualByShape.set(shape, this.#usualFor(shape));

@@ -1,6 +1,6 @@
-// Computes the history of each item during a drill from the recorded requests: its writes in their order, and what it
-// held before and after each. That is known only where nothing else was written at the same time, and where an
-// earlier write or a strong read tells what was there. Mistakes are only reported (mistakes/) where it is known.
+// Computes the history of each item from the recorded requests: its writes in order, and its state before and after
+// each. The state is known only if no other write was concurrent, and an earlier write or a strongly consistent read
+// shows what was there. The detectors (findings/) rely only on known states.
 import { encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -12,9 +12,9 @@ import type { ItemPart, ParsedRequest } from "./parsed-request.ts";
 export interface ItemWrite {
   readonly part: ItemPart;
   readonly request: RequestRecord;
-  /** False: it may or may not have happened, then or some seconds later. */
+  /** False if the outcome is unknown: the write may have been applied, even some seconds later. */
   readonly isCertain: boolean;
-  /** Undefined: not known. */
+  /** The item before and after the write; undefined if unknown. */
   readonly before: ItemImage | undefined;
   readonly after: ItemImage | undefined;
 }
@@ -25,16 +25,16 @@ export interface ItemRead {
 }
 
 export interface ItemHistory {
-  /** By their beginnings. */
+  /** The writes, ordered by start time. */
   readonly writes: readonly ItemWrite[];
-  /** Reads by key that were answered, by their beginnings. */
+  /** The successful reads by key, ordered by start time. */
   readonly reads: readonly ItemRead[];
 }
 
-/** A write without an answer may still be carried out so long after its router gave up. */
+/** A write with an unknown outcome may still be applied this long after its router gave up. */
 const lateWriteMs = 10_000;
 
-/** Of items in blind tables it is never known what they held. */
+/** Returns the history of each item. The states of items in untracked tables are always unknown. */
 export function writeHistories(
   requests: readonly ParsedRequest[], untrackedTables: ReadonlySet<string>,
 ): ReadonlyMap<string, ItemHistory> {
@@ -64,7 +64,7 @@ function historyOf(touches: readonly ItemRead[], isUntracked: boolean): ItemHist
   const alone = isUntracked ? new Set() : findAlone(writes);
   let held: ItemImage | undefined;
   let next = 0;
-  /** What strong reads tell before the given write. */
+  /** Takes the item's state from the strongly consistent reads between two writes. */
   const learn = (until: number, since: number): void => {
     for (; next < reads.length && (reads[next] as ItemRead).request.ended <= until; next++) {
       const read = reads[next] as ItemRead;
@@ -85,7 +85,7 @@ function historyOf(touches: readonly ItemRead[], isUntracked: boolean): ItemHist
   return { writes: known, reads };
 }
 
-/** Whether a part of a request that was to write did so. */
+/** Returns whether a write was applied. */
 export function happened({ part, request: { status, error, disturbance } }: ItemRead): Happened {
   if (part.isUnprocessed) return "maybe";
   if (status === 200 || (disturbance === "lost" && error === null)) return "yes";
@@ -97,7 +97,7 @@ function endOf(write: ItemRead): number {
   return happened(write) === "yes" ? ended : ended + lateWriteMs;
 }
 
-/** Those during which no other write may have happened. */
+/** Returns the writes that no other write can have overlapped. */
 function findAlone(writes: readonly ItemRead[]): ReadonlySet<ItemRead> {
   const alone = new Set<ItemRead>();
   let latest = -Infinity;
@@ -113,13 +113,13 @@ function findAlone(writes: readonly ItemRead[]): ReadonlySet<ItemRead> {
 function imageAfter(
   command: WriteCommand, before: ItemImage | undefined, { table }: ItemPart,
 ): ItemImage | undefined {
-  // These leave the same whatever was there.
+  // The result of a put or a delete does not depend on the previous state.
   if (command.operation === "PutItem") return command["item"] as Uint8Array;
   if (command.operation === "DeleteItem") return null;
   return before === undefined ? undefined : writeItem(command, before, table).after;
 }
 
-/** What a strong read by key says that the item is; undefined when it does not show all of it. */
+/** Returns the item that a strongly consistent GetItem returned, or undefined if the read does not show all of it. */
 function wholeItem({ part, request }: ItemRead): ItemImage | undefined {
   const command = part.command as PointReadCommand;
   if (request.operation !== "GetItem" || !command.consistent || command["projection"] !== undefined) return undefined;

@@ -1,13 +1,13 @@
-// Writes an item as one line of text for a drill's judges and pictures. Equal items have equal texts, whatever the
-// order of their attributes.
+// Formats an item as one line of text, for comparisons and pictures. Equal items have equal texts, whatever the order
+// of their attributes.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 
-/** "id a, n 5"; "nothing" for no item. */
+/** For example "id a, n 5", or "nothing" for an absent item. */
 export type ItemText = string;
 
-/** Between the members of a text. */
+/** The separator between the attributes in a text. */
 export const separator = ", ";
 
 const textByImage = new WeakMap<Uint8Array, ItemText>();
@@ -20,7 +20,7 @@ export function itemText(item: JsonObject | Uint8Array | null | undefined): Item
   return text;
 }
 
-/** "id a" and "n 5". */
+/** Formats each attribute, for example as "id a" and "n 5". */
 export function membersText(item: ReadonlyMap<string, AttributeValue>): readonly string[] {
   return [...item].map(([name, value]) => `${name} ${valueText(value)}`).sort();
 }

@@ -1,5 +1,5 @@
-// Finds out which items a recorded request reads and writes, and by which commands, by parsing it as a router does.
-// That is possible only for requests whose documents were recorded.
+// Parses a recorded request as a router does, to learn which items it reads and writes, and by which commands. This
+// needs the request's body.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -7,15 +7,15 @@ import type { Plan, RouterOperation } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 
-/** What a request does to one item. */
+/** The part of a request that concerns one item. */
 export interface ItemPart {
-  /** Tells items apart over all tables. */
+  /** An id of the item that is unique across tables. */
   readonly item: string;
   readonly table: TableDefinition;
-  /** The key as JSON, for people. */
+  /** The key as JSON, for display. */
   readonly key: string;
   readonly command: WriteCommand | PointReadCommand;
-  /** The answer handed this part of a batch back as unprocessed, or told an error of it. */
+  /** Whether the response returned this part of a batch as unprocessed, or may have reported an error for it. */
   readonly isUnprocessed: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface ParsedRequest {
   readonly plan: Plan;
   /** Empty for queries and scans. */
   readonly parts: readonly ItemPart[];
-  /** Of a query or scan. */
+  /** The command of a query or scan. */
   readonly range: RangeReadCommand | undefined;
 }
 
@@ -40,7 +40,7 @@ export class RequestReader {
     this.#tableById = new Map([...tables.values()].map((table) => [table.tableId, table]));
   }
 
-  /** Undefined for operations on tables, for requests that are wrong in themselves, and without documents. */
+  /** Returns undefined for table operations, invalid requests, and requests whose body was not recorded. */
   read(request: RequestRecord): ParsedRequest | undefined {
     const operation = routerOperations.get(request.operation);
     if (operation === undefined || request.input === undefined) return undefined;
@@ -70,7 +70,7 @@ export class RequestReader {
     };
   }
 
-  /** What a batch handed back is written like the request for it. */
+  /** Returns the unprocessed items of a batch, which have the same format as the request. */
   #itemsLeft({ operation, output }: RequestRecord): ReadonlySet<string> {
     const { UnprocessedItems, UnprocessedKeys } =
       JSON.parse(output ?? "{}") as { readonly UnprocessedItems?: object; readonly UnprocessedKeys?: object };

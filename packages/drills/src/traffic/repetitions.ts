@@ -1,10 +1,10 @@
-// Finds writes that were sent more than once and carried out once: transactions under one ClientRequestToken, and all
-// attempts of a call when the router recognises them. Every repetition is answered alike, so the judges of a drill must
-// see one request, not several.
+// Finds idempotent writes that were sent several times and applied once: transactions with one ClientRequestToken, and
+// the attempts of a call that the router deduplicates. All repetitions get the same response, so the checks must see
+// one request.
 import { happened } from "./item-histories.ts";
 import type { ParsedRequest } from "./parsed-request.ts";
 
-/** What all repetitions of a write have in common; undefined when each is a write of its own. */
+/** Returns the idempotency key of a write, or undefined if each repetition is a separate write. */
 export function identityOf({ plan, request }: ParsedRequest): string | undefined {
   if (plan.kind === "transact-write" && plan.clientToken !== undefined) return plan.clientToken;
   const { isRecognised, invocation, operation } = request;
@@ -12,7 +12,7 @@ export function identityOf({ plan, request }: ParsedRequest): string | undefined
   return isRecognised && isSingle && invocation !== null ? `${operation}\n${invocation}` : undefined;
 }
 
-/** Each such write is there once, from its first attempt to the answer that its client heard. */
+/** Merges the repetitions of each such write into one request, from its first attempt to the received response. */
 export function withoutRepetitions(requests: readonly ParsedRequest[]): readonly ParsedRequest[] {
   const repeated = Map.groupBy(requests, identityOf);
   const others = repeated.get(undefined) ?? [];
@@ -33,7 +33,7 @@ function joinAttempts(attempts: readonly ParsedRequest[]): readonly ParsedReques
       unacknowledged.push(attempt);
       continue;
     }
-    // A refusal says that no earlier attempt was carried out.
+    // A rejection proves that no earlier attempt was applied.
     joined.push(did === "yes" ? since(unacknowledged, attempt) : attempt);
     unacknowledged = [];
     if (did === "yes") return joined;

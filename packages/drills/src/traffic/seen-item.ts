@@ -1,5 +1,4 @@
-// Finds in the recorded answer of a GetItem or BatchGetItem what it showed the client of one item. The search for
-// lost updates (mistakes/lost-update.ts) needs it.
+// Extracts one item from the recorded response of a GetItem or BatchGetItem, for the detectors (findings/).
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ItemRead } from "./item-histories.ts";
@@ -7,7 +6,7 @@ import type { ItemRead } from "./item-histories.ts";
 const nothing: Item = new Map();
 const itemByRead = new WeakMap<ItemRead, Item | undefined>();
 
-/** Undefined when the answer was not kept, or shows several items. */
+/** Returns undefined if the response was not recorded, or the item cannot be identified in it. */
 export function seenItem(read: ItemRead): Item | undefined {
   if (!itemByRead.has(read)) itemByRead.set(read, parseSeen(read));
   return itemByRead.get(read);

@@ -1,10 +1,10 @@
-// Divides the requests of a drill where the record has a gap: a router that is killed takes its last requests along,
-// and one that is very busy may forget some before they are read. Writes that nobody noted would make what clients
-// saw later look wrong. So each part is judged by itself, as if nothing were known of what was there before.
+// Splits the requests of a drill at the gaps in the request log: a killed router loses its last records, and a busy one
+// may drop some before they are read. Unrecorded writes would make later reads look wrong, so each segment is checked
+// separately, starting from an unknown state.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Silence } from "../traffic-reader.ts";
 
-/** Without the requests that were under way in a gap. */
+/** Returns the segments. Requests that overlap a gap are left out. */
 export function segmentsOf(
   requests: readonly RequestRecord[], gaps: readonly Silence[],
 ): readonly (readonly RequestRecord[])[] {

@@ -1,17 +1,16 @@
-// Computes what a write makes of an item and how DynamoDB answers it, when there is only one copy of the item. It
-// runs the operations of packages/operations in memory. A drill's judges compare the result with what clients were
-// told.
+// Computes the effect and the result of a write on a single copy of an item, by running the code of packages/operations
+// in memory. A drill's checks compare this with the responses that clients received.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand, WriteOperation } from "@azimuth/operations/operation.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 
-/** Encoded as on disk; null: there is no such item. */
+/** An item in its stored encoding; null if it does not exist. */
 export type ItemImage = Uint8Array | null;
 
 export interface Written {
   readonly after: ItemImage;
-  /** With `refused` when a condition did not hold or the item does not fit the request: then nothing changed. */
+  /** The result. It has `refused` if a condition failed or the update is invalid for the item; nothing changed then. */
   readonly outcome: Outcome;
 }
 

@@ -1,5 +1,5 @@
-// Makes the definitions of tables from the answers to DescribeTable. A drill's judges need them to parse the recorded
-// requests as the routers did (parsed-request.ts).
+// Builds table definitions from DescribeTable responses, so that parsed-request.ts can parse the recorded requests as
+// the routers did.
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { IndexDefinition, KeyAttribute, Projection, TableDefinition } from "@azimuth/model/table.ts";
 
@@ -20,11 +20,11 @@ export interface TableDescription {
   readonly KeySchema: readonly KeyElement[];
   readonly LocalSecondaryIndexes?: readonly IndexDescription[];
   readonly GlobalSecondaryIndexes?: readonly IndexDescription[];
-  /** Of DescribeTimeToLive. */
+  /** The TTL attribute, from DescribeTimeToLive. */
   readonly timeToLive?: string | undefined;
 }
 
-/** Tables and indexes are numbered here as they come; the cluster has other numbers for them. */
+/** Numbers tables and indexes in the given order. These ids differ from the cluster's. */
 export function defineTables(descriptions: readonly TableDescription[]): ReadonlyMap<string, TableDefinition> {
   let numbered = 0;
   const number = (): number => ++numbered;

@@ -1,6 +1,5 @@
-// Prepares the requests recorded during a drill for its judges (mistakes/, owed/): as requests whose items are known
-// (parsed-request.ts), as calls of the application (verdict/calls.ts), and as the history of each item
-// (item-histories.ts).
+// Prepares the recorded requests for the detectors (findings/) and the checker (guarantees/), in three forms: parsed
+// requests (parsed-request.ts), the application's calls (verdict/calls.ts), and item histories (item-histories.ts).
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { callsOf, type Call } from "../verdict/calls.ts";
@@ -10,13 +9,13 @@ import { RequestReader, type ParsedRequest } from "./parsed-request.ts";
 
 export interface Traffic {
   readonly calls: readonly Call[];
-  /** Writes that were repeated and carried out once (repetitions.ts) are there once. */
+  /** The parsed requests. The repetitions of an idempotent write are merged (repetitions.ts). */
   readonly requests: readonly ParsedRequest[];
   readonly parsed: ReadonlyMap<RequestRecord, ParsedRequest>;
   readonly items: ReadonlyMap<string, ItemHistory>;
-  /** Tables whose items change without a request that can be read: what they hold is not known. */
+  /** Tables whose contents are unknown, because of TTL or of writes that could not be parsed. */
   readonly untrackedTables: ReadonlySet<string>;
-  /** When the last request ended, or watching did; milliseconds since 1970. */
+  /** The end of the last request or of the drill, whichever is later, in milliseconds since 1970. */
   readonly ended: number;
 }
 

@@ -1,6 +1,5 @@
-// Tells which attributes a write sets to a fixed value, and which ones it changes at all. The search for mistakes needs
-// it to see whether one write undoes another, and the checker of the database's promises to see whether anybody has
-// ever read what a write without an answer would have left.
+// Computes which attributes a write sets to a fixed value, and which it changes at all. The detectors use this to see
+// whether one write undoes another, and the checker to see whether a write with an unknown outcome was ever read.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { Bindings } from "@azimuth/expression/bindings.ts";
@@ -13,7 +12,7 @@ import type { ParsedRequest } from "./parsed-request.ts";
 
 const none: Item = new Map();
 
-/** What the item has afterwards, whatever it held; top-level attributes only. */
+/** Returns the top-level attributes that the write sets regardless of the item's previous state. */
 export function assignedBy(command: WriteCommand): Item {
   if (command.operation === "PutItem") return decodeItem(command["item"] as Uint8Array);
   const text = command["update"];
@@ -29,12 +28,12 @@ export function assignedBy(command: WriteCommand): Item {
   return assigned;
 }
 
-/** Names of top-level attributes; undefined: the whole item. */
+/** Returns the names of the top-level attributes that change, or undefined for the whole item. */
 export function changedBy(command: WriteCommand): ReadonlySet<string> | undefined {
   return attributesOf(command, () => true);
 }
 
-/** As `changedBy`, but without sets that only gain or lose given members, which overwrites nothing. */
+/** Like `changedBy`, but without ADD, DELETE and if_not_exists, which overwrite nothing. */
 export function replacedBy(command: WriteCommand): ReadonlySet<string> | undefined {
   return attributesOf(command, (action) => action.kind === "REMOVE" ||
     (action.kind === "SET" && !(action.value.kind === "function" && action.value.name === "if_not_exists")));

@@ -1,5 +1,5 @@
-// Judges the assertions ("claims") of a drill file: limits on errors, latency and outages of the application's calls,
-// and what must be true of the data at the end. An assertion with nothing to judge is untested, never passed.
+// Checks the assertions of a drill file: limits on errors, latency and outages, and conditions on the final data. An
+// assertion without evidence is untested, never passed.
 import { exitText } from "@azimuth/operator/programs/program.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Assertion } from "../drill.ts";
@@ -29,7 +29,7 @@ export interface Evidence {
   readonly hasFaults: boolean;
   readonly findings: readonly Finding[];
   readonly warnings: readonly Finding[];
-  /** The requests whose items the detectors could read. */
+  /** The number of requests whose items the detectors could identify. */
   readonly analysed: number;
 }
 
@@ -81,7 +81,7 @@ export async function checkAssertion(
   }
 }
 
-/** `mayExit`: the application is a job that may finish during the drill. */
+/** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */
 export function checkExit(application: ApplicationResult, mayExit: boolean, times: DrillTimes): AssertionResult {
   const { exitedAt, code } = application;
   const name = mayExit ? "the application does not fail" : "the application runs until the drill ends";
@@ -92,7 +92,7 @@ export function checkExit(application: ApplicationResult, mayExit: boolean, time
   return exitedAt < times.faultsBegan ? untested(name, found) : resultOf(name, false, `${found}${hint}`);
 }
 
-/** For example "the application went silent; the last call ended at 12:00:05 UTC, 0.3 s after the first fault". */
+/** Describes a loss of traffic, with the time of the last call. */
 export function lossText(
   { kind, table, since, lastHeard, rateBefore, rateAfter }: TrafficLoss, times: DrillTimes,
 ): string {

@@ -1,5 +1,4 @@
-// Makes the verdict of a drill from its traffic: what the application saw, what it probably got wrong, what the
-// database owed, and what was claimed.
+// Computes the verdict of a drill from its traffic: call statistics, findings, database guarantees and assertions.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ApplicationResult } from "../application.ts";
 import type { Drill } from "../drill.ts";
@@ -31,29 +30,29 @@ export interface DrillRecord {
   readonly seed: number;
   readonly faults: readonly LoggedFault[];
   readonly application: ApplicationResult | null;
-  /** A test or a person decides how long the faults last. */
+  /** Whether a test or a person decides how long the faults last. */
   readonly isOpenEnded: boolean;
   readonly events: readonly TimedEvent[];
   readonly notes: readonly string[];
   readonly times: DrillTimes;
-  /** Why there can be no verdict. */
+  /** The reason why there can be no verdict, if one is already known. */
   readonly why: string | undefined;
   readonly audit: LoadAudit | undefined;
 }
 
-/** How long the judge asks for what it needs to know. */
+/** The timeout for reading table definitions and written items from the cluster. */
 const readBackMsMax = 30_000;
 /** A call that began earlier than this before the end has been waiting, and still counts. */
 const cutOffMs = 1_000;
 
 export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<DrillVerdict> {
   const { drill, traffic, events, application, seed } = run;
-  // Somebody may break things by hand long after the steady time.
+  // A person may inject the first fault long after the steady state.
   const faultsBegan = run.faults[0]?.began ?? run.times.faultsBegan;
   const times = { ...run.times, faultsBegan };
   await traffic.readToEnd();
   const records = [...traffic.requests];
-  // When the drill stops the application, a call that is under way loses its client. That is no failure.
+  // When the drill stops the application, a call in flight loses its client. That is not a failure.
   const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
     began > times.ended - cutOffMs && attempts.every(({ status, disturbance }) => status === 0 && disturbance === null);
   const calls = callsOf(records).filter((call) => call.began >= times.began && !isCutOff(call));
@@ -69,7 +68,7 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   const hasFailedAssertion = assertions.some(({ result }) => result === "failed");
   const hasFailed = hasFailedAssertion || guarantees.some(({ result }) => result === "violated");
   const why = skipReason ?? (hasFailed ? undefined : untestedText(faults, assertions));
-  // A broken promise of the database is one on any machine.
+  // Overload can explain a failed assertion, but never a violated guarantee.
   const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
   return {
     version: 1, drill, seed, outcome: why !== undefined ? "none" : hasFailed ? "failed" : "passed", why: why ?? null,

@@ -1,6 +1,5 @@
-// Computes how the application's calls went during a drill, for its verdict: calls that failed for good, retried
-// calls, latency before, during and after the faults, the longest outage of each table, and the time until all was as
-// before.
+// Computes the statistics of the application's calls in a drill: failed and retried calls, latency before, during and
+// after the faults, the longest outage of each table, and the recovery time.
 import { isFailure, type Call } from "./calls.ts";
 import type { Silence } from "../traffic-reader.ts";
 import type { DrillTimes } from "./drill-times.ts";
@@ -23,37 +22,37 @@ export interface Outage {
 
 export interface CallStats {
   readonly calls: number;
-  /** After all their retries. */
+  /** The calls that failed after retries. */
   readonly failed: number;
   readonly retried: number;
   readonly before: Latency;
   readonly during: Latency;
   readonly after: Latency;
-  /** The longest of each table that had one, the longest first. */
+  /** The longest outage of each table that had one, longest first. */
   readonly outages: readonly Outage[];
   /** Traffic that stopped or collapsed, and did not return. */
   readonly trafficLosses: readonly TrafficLoss[];
-  /** From the end of the last fault; null if calls still failed or waited at the end, or if no calls came. */
+  /** The time from the end of the last fault; null if calls still failed or were slow at the end, or if none came. */
   readonly recoveryMs: number | null;
 }
 
-/** A table without a good answer for less than that had a slow request, no outage. */
+/** A shorter time without a successful response is a slow request, not an outage. */
 const outageMsMin = 250;
-/** A call that takes longer than this, and several times its usual time, is part of the disturbance. */
+/** A call is slow if it takes longer than this, and `slowTimes` times the p99 before the faults. */
 const slowMsMin = 100;
 const slowTimes = 5;
-/** So long without a bad call counts as recovered. */
+/** This long without a failed or slow call counts as recovered. */
 const quietMs = 1_000;
 
 /**
- * `unserved`: when no router ran, so that requests reached nobody and are in no record. `expectsTraffic` is false if
- * the application may end its work before the drill ends.
+ * `unserved` are the periods in which no router ran, so that no request was recorded. `expectsTraffic` is false if the
+ * application may finish before the drill ends.
  */
 export function computeCallStats(
   calls: readonly Call[], times: DrillTimes, unserved: readonly Silence[] = [], expectsTraffic = true,
 ): CallStats {
   const seen = calls.filter(({ began }) => began >= times.began && began <= times.ended);
-  // A call that was under way when the fault struck may have felt it.
+  // A call that was in flight when the first fault began counts as "during".
   const before = seen.filter(({ ended }) => ended < times.faultsBegan);
   const after = seen.filter(({ began }) => began >= times.faultsEnded);
   const others = new Set([...before, ...after]);
@@ -84,8 +83,8 @@ function latencyOf(calls: readonly Call[]): Latency {
 }
 
 /**
- * A table is out from the moment when a request for it begins that will fail, or wait, until the next good answer, if
- * there was none in between.
+ * Returns the longest outage of each table. An outage lasts from the start of a call until the table's next successful
+ * response.
  */
 function findOutages(calls: readonly Call[], unserved: readonly Silence[]): readonly Outage[] {
   const byTable = new Map<string, Call[]>();
@@ -106,7 +105,7 @@ function longestOutage(table: string, calls: readonly Call[], unserved: readonly
   const last = Math.max(...calls.map(({ ended }) => ended));
   let longest: Outage | undefined;
   let next = 0;
-  // A table that was used before and after was used in the meantime, too.
+  // A table that was used before and after a period without routers is assumed to have had traffic in it.
   const missed = unserved.filter(({ began }) => good.some((at) => at < began) && good.some((at) => at > began));
   for (const { began } of [...calls, ...missed].toSorted((one, other) => one.began - other.began)) {
     while (next < good.length && (good[next] as number) <= began) next++;
@@ -128,8 +127,8 @@ function recoveryOf(calls: readonly Call[], before: readonly Call[], times: Dril
 }
 
 /**
- * Bad calls that follow each other without a quiet time of good ones. A short spell of slow calls after such a time
- * says nothing of the fault: any machine stands still for a moment now and then.
+ * A period of failed or slow calls without `quietMs` of good ones. A short, isolated period of slow calls is not
+ * attributed to the fault, because any machine stalls now and then.
  */
 interface Degradation {
   readonly began: number;

@@ -7,14 +7,14 @@ export interface Call {
   readonly operation: string;
   readonly tables: readonly string[];
   readonly keys: readonly string[];
-  /** In their order. */
+  /** The attempts, in order. */
   readonly attempts: readonly RequestRecord[];
-  /** Milliseconds since 1970, with a fraction: from the first attempt to the end of the last. */
+  /** The start of the first attempt and the end of the last, in fractional milliseconds since 1970. */
   readonly began: number;
   readonly ended: number;
   /**
-   * "answered" also when the service refused what the application asked for, as by a failed condition.
-   * "failed": the last attempt had no answer, an error of the service, or was throttled.
+   * "failed" if the last attempt got no response or a server error, or was throttled. A client error, such as a failed
+   * condition, counts as "answered".
    */
   readonly outcome: "answered" | "failed";
 }
@@ -22,9 +22,9 @@ export interface Call {
 const throttling =
   /^(Throttling|ThrottlingException|ProvisionedThroughputExceededException|RequestLimitExceeded|RequestThrottled.*)$/;
 
-/** In the order in which they began. */
+/** Returns the calls, ordered by start time. */
 export function callsOf(requests: readonly RequestRecord[]): readonly Call[] {
-  // An SDK draws the name of a call by chance. Its next attempt may come from another address: "localhost" has two.
+  // The random invocation id identifies a call. The client's address does not, because "localhost" has two.
   const byInvocation = Map.groupBy(requests, ({ invocation, operation, requestId }) =>
     `${operation}\n${invocation ?? `alone ${requestId}`}`);
   return [...byInvocation.values()].map(callOf).sort((one, other) => one.began - other.began);
@@ -42,7 +42,7 @@ function callOf(requests: readonly RequestRecord[]): Call {
   };
 }
 
-/** What an SDK tries again. */
+/** Whether an SDK would retry after this result. */
 export function isFailure({ status, error }: RequestRecord): boolean {
   return status === 0 || status >= 500 || isThrottled(error);
 }
@@ -51,15 +51,12 @@ export function isThrottled(error: string | null): boolean {
   return error !== null && throttling.test(error);
 }
 
-/**
- * Whether the service did what the request asked for, and its client had not heard so when it sent the next attempt:
- * the answer was lost, or came too late.
- */
+/** Whether the request was applied and its client retried anyway, because the response was lost or late. */
 export function wasAppliedBeforeRetry(request: RequestRecord, next: RequestRecord | undefined): boolean {
   return next !== undefined && wasApplied(request);
 }
 
-/** Whether the request succeeded in the router, also if its response was lost or its client had gone. */
+/** Whether the request succeeded in the router, even if its response was lost or its client had disconnected. */
 export function wasApplied({ status, error }: RequestRecord): boolean {
   return error === null && (status === 200 || status === 0);
 }

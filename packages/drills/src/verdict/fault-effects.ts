@@ -1,4 +1,4 @@
-// Counts the requests that each fault of a drill touched. A fault that touched none has tested nothing.
+// Counts the requests that each fault of a drill affected. A fault that affected none has tested nothing.
 import type { Fault } from "@azimuth/faults/fault.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -10,7 +10,7 @@ export interface EffectEvidence {
   readonly tables: ReadonlyMap<string, TableDefinition>;
 }
 
-/** A fault is noted as ended a little before its effect is gone. */
+/** A fault's effect may outlast its logged end by this much. */
 const slackMs = 250;
 /** A router that is down records nothing, so the traffic of this time before the fault stands in for its own. */
 const beforeRouterMs = 2_000;

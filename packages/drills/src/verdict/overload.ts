@@ -1,19 +1,18 @@
-// Tells whether the machine under the cluster was too busy for a drill to prove anything: the routers turned requests
-// away because too many waited for their turn, or calls already failed or crawled before anything was broken. What a
-// fault did to answers on purpose does not count, nor do the limits that a table was given.
+// Detects that the machine was too overloaded for a drill to prove anything: the routers shed load, or calls failed or
+// were slow before the first fault. Injected errors and a table's own capacity limits do not count.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isFailure, isThrottled, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 
 const shedPercentMin = 10;
 const failedPercentMin = 10;
-/** A quarter of the calls took longer. */
+/** The machine is slow if the p75 latency reaches this. */
 const slowMs = 500;
 const slowPercentile = 75;
-/** Fewer say nothing. */
+/** Fewer calls than this are no evidence. */
 const callsMin = 5;
 
-/** A sentence, or undefined when the machine had time enough. `brokenAt`: when the first fault began. */
+/** Returns a note, or undefined if the machine was not overloaded. `brokenAt` is the start of the first fault. */
 export function describeOverload(calls: readonly Call[], brokenAt: number): string | undefined {
   const attempts = calls.flatMap((call) => call.attempts);
   const shed = attempts.filter(wasShed).length;
@@ -44,7 +43,7 @@ function isOwnFailure(request: RequestRecord): boolean {
   return isThrottled(request.error) ? wasShed(request) : isFailure(request);
 }
 
-/** A table's own limits throttle, too, but they name their reasons. */
+/** Whether the router shed the request. Throttling by a table's limits differs in that it names its reasons. */
 function wasShed({ error, disturbance, output = "" }: RequestRecord): boolean {
   return error === "ThrottlingException" && disturbance === null && !/throttlingReasons/i.test(output);
 }

@@ -1,7 +1,6 @@
-// Computes percentiles of latencies for the verdict of a drill: the value that so many percent of the values do not
-// exceed.
+// Computes latency percentiles for the verdict of a drill.
 
-/** By the nearest rank; undefined for no values. */
+/** Uses the nearest-rank method. Returns undefined for an empty list. */
 export function percentileOf(values: readonly number[], percentile: number): number | undefined {
   const sorted = values.toSorted((one, other) => one - other);
   return sorted[Math.max(0, Math.ceil((sorted.length * percentile) / 100) - 1)];

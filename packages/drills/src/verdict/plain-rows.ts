@@ -1,6 +1,5 @@
-// Converts items to the plain form in which people write them in a drill file, { n: 5 } for {"n": {"N": "5"}}, and
-// compares two lists of them. A claim about the data (assertions.ts) needs both. The order of the rows does not count,
-// because DynamoDB promises none across partitions.
+// Converts items to the plain form of a drill file, { n: 5 } for {"n": {"N": "5"}}, and compares two lists of them, for
+// `query` assertions. The order of the rows is ignored, because DynamoDB guarantees none across partitions.
 
 type Attribute = Readonly<Record<string, unknown>>;
 
@@ -25,7 +24,7 @@ export function sameRows(one: readonly unknown[], other: readonly unknown[]): bo
   return text(one) === text(other);
 }
 
-/** JSON with sorted names. */
+/** Returns JSON with sorted property names. */
 function canonical(value: unknown): string {
   return JSON.stringify(value, (_name, part: unknown) => {
     if (typeof part !== "object" || part === null || Array.isArray(part)) return part;

@@ -1,14 +1,14 @@
-// Asks the cluster, when a drill is over, for what the judges need besides the record: the definitions of the
-// tables, and strong reads of the items that were written, by which a lost write comes to light. The record has
-// these reads, too. A cluster that has just been broken, or a table whose limits are enforced, may refuse for a while:
-// each question is repeated until a deadline, and what stays unanswered is told, for nothing is judged by it.
+// Reads from the cluster, after a drill, what the checks need besides the request log: the table definitions, and
+// strongly consistent reads of the written items, which reveal a lost write. The routers record these reads too. A
+// recovering cluster or a throttled table may fail for a while, so each read is retried until a deadline, and the
+// verdict notes those that never succeed.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import { defineTables, type TableDescription } from "../traffic/table-definitions.ts";
 
-/** Part of the user agent of all that a drill's judge sends. */
+/** The name in the user agent of these requests. */
 export const checkerName = "judge";
 
 const itemsMax = 2_000;
@@ -16,11 +16,11 @@ const readConcurrency = 16;
 
 export interface ReadBack<Found> {
   readonly found: Found;
-  /** Sentences on what could not be found out. */
+  /** A note for everything that could not be read. */
   readonly gaps: readonly string[];
 }
 
-/** `until`: by the stopwatch. */
+/** `until` is a deadline on the monotonic clock. */
 export async function describeTables(
   client: ServiceClient, records: readonly RequestRecord[], until: number,
 ): Promise<ReadBack<ReadonlyMap<string, TableDefinition>>> {
@@ -33,7 +33,7 @@ export async function describeTables(
     if (failed?.kind === "failed") {
       gaps.push(`The table ${TableName} could not be described (${failed.reason}), so its requests were not checked.`);
     }
-    // One that was deleted meanwhile cannot be judged.
+    // A table that was deleted meanwhile cannot be checked.
     if (table.kind !== "ok" || expiry.kind !== "ok") continue;
     const { AttributeName } = expiry.body["TimeToLiveDescription"] as { readonly AttributeName?: string };
     descriptions.push({ ...(table.body["Table"] as TableDescription), timeToLive: AttributeName });
@@ -41,7 +41,7 @@ export async function describeTables(
   return { found: defineTables(descriptions), gaps };
 }
 
-/** The items that were written last, each read once; gives how many were. `until`: by the stopwatch. */
+/** Reads each of the most recently written items once, and returns how many reads succeeded. */
 export async function readWrittenItems(
   client: ServiceClient, records: readonly RequestRecord[], tables: ReadonlyMap<string, TableDefinition>, until: number,
 ): Promise<ReadBack<number>> {

@@ -1,5 +1,5 @@
-// Divides a drill into short moments and counts for each how many of the application's calls were answered, failed or
-// were repeated, and how long they took. The time line in the HTML report (report/timeline-svg.ts) shows this.
+// Divides a drill into short time buckets, with the completed, failed and retried calls of each and their latency. The
+// timeline of the HTML report (report/timeline-svg.ts) shows them.
 import { isFailure, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import type { DrillTimes } from "./drill-times.ts";
@@ -7,12 +7,12 @@ import type { DrillTimes } from "./drill-times.ts";
 export interface TimeBucket {
   /** Milliseconds since 1970. */
   readonly from: number;
-  /** Calls that ended in it. */
+  /** The calls that ended in this bucket without failing. */
   readonly answered: number;
   readonly failed: number;
-  /** Attempts that had to be repeated. */
+  /** The failed attempts that were retried. */
   readonly retries: number;
-  /** Of the calls that ended in it. */
+  /** The latency of the calls that ended in this bucket. */
   readonly medianMs: number | null;
   readonly p99Ms: number | null;
 }

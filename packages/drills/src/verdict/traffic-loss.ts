@@ -1,5 +1,5 @@
 // Detects traffic that stopped or collapsed and did not return. An application that has died makes no failing calls, so
-// only its missing calls show that it has not recovered. The yardstick is its own traffic before the faults.
+// only its missing calls show that it has not recovered. The baseline is its own traffic before the faults.
 import type { Call } from "./calls.ts";
 import type { DrillTimes } from "./drill-times.ts";
 
@@ -12,7 +12,7 @@ export interface TrafficLoss {
   readonly since: number;
   /** When the last call ended. */
   readonly lastHeard: number;
-  /** Calls per second before the faults, and at the end. */
+  /** The rates before the faults and at the end, in calls/s. */
   readonly rateBefore: number;
   readonly rateAfter: number;
 }
@@ -53,7 +53,7 @@ function lossOf(calls: readonly Call[], times: DrillTimes, table: string | null)
   const lastHeard = calls.reduce((latest, call) => Math.max(latest, call.ended), -Infinity);
   const rateIn = (from: number, until: number): number =>
     (1_000 * calls.filter((call) => call.began >= from && call.began < until).length) / Math.max(1, until - from);
-  // The lower half counts, because an application may begin with a burst, or begin late.
+  // The lower rate of the two halves counts, because an application may begin with a burst, or begin late.
   const middle = (began + faultsBegan) / 2;
   const rateBefore = Math.min(rateIn(began, middle) || Infinity, rateIn(middle, faultsBegan));
   if (ended - lastHeard > silenceMsOf(calls, times)) {
@@ -78,7 +78,7 @@ function silenceMsOf(calls: readonly Call[], { began, faultsBegan }: DrillTimes)
   return pauses.reduce((ms, { from, until }) => Math.max(ms, silenceTimes * (until - from)), silenceMsMin);
 }
 
-/** Returns the times between calls in which none was under way. */
+/** Returns the periods in which no call was in flight. */
 function pausesOf(calls: readonly Call[]): readonly { readonly from: number; readonly until: number }[] {
   let from = Infinity;
   return calls.flatMap(({ began, ended }, at) => {

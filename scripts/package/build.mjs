@@ -9,7 +9,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -34,6 +34,8 @@ const library = "packages/cli/src/library/library.ts";
 const declared = [
   library, "packages/cli/src/start-cluster.ts", "packages/faults/src/fault.ts", "packages/explore/src/explore-types.ts",
 ];
+/** Files whose declarations the library's types need, but which the library does not export. */
+const unexported = ["packages/faults/src/catalog.ts", "packages/faults/src/fault-definition.ts"];
 
 /** Native ones, and one that msgpackr takes only where it is installed. */
 const external = ["rocksdb-native", "msgpackr-extract"];
@@ -119,9 +121,12 @@ function writeTypes() {
   const compiler = join(root, "node_modules", "typescript", "bin", "tsc");
   execFileSync(process.execPath, [compiler, ...words], { stdio: "inherit" });
   const declarationsOf = (source) => readFileSync(join(scratch, source.replace(/ts$/, "d.ts")), "utf8");
-  const isDeclared = (line) => declared.some((file) => line.endsWith(`/${file.split("/").at(-1)}";`));
+  const isDeclared = (line) => [...declared, ...unexported].some((file) => line.endsWith(`/${basename(file)}";`));
+  const internal = unexported.map(declarationsOf).join("").replaceAll(/^export (?!\{)/gm, "")
+    .replaceAll(/import\("\.\/[\w-]+\.ts"\)\./g, "");
   // Constants exist only in our sources, so the package does not export them.
-  const declarations = declared.map(declarationsOf).join("").replaceAll("export declare const", "declare const")
+  const declarations = (internal + declared.map(declarationsOf).join(""))
+    .replaceAll("export declare const", "declare const")
     .split("\n").filter((line) => !isDeclared(line)).join("\n") + "export {};\n";
   if (/^(import|export .* from)/m.test(declarations)) throw new Error(`The types of ${library} need other files.`);
   const text = `/// <reference lib="esnext.disposable" />\n${declarations}`;

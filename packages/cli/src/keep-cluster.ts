@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
@@ -63,7 +63,8 @@ async function carryOut(verb: string, value: unknown): Promise<unknown> {
   const sources = { ...cluster, timeoutMs: actMs };
   const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
   if (verb === "fault") {
-    const fault = typeof value === "object" && value !== null ? (await watched)?.seeded(value as FaultSpec) : undefined;
+    const parsed = parseFault(value);
+    const fault = parsed.kind === "valid" ? (await watched)?.seeded(parsed.spec) : undefined;
     return void done(await sendFault({ fetchJson, status }, sources, fault ?? value));
   }
   if (verb === "faults") return listAt(done(await listFaults({ fetchJson }, sources)), "faults");

@@ -2,7 +2,7 @@
 // test's own process, so it is small and changes nothing there. Everything else happens in a separate keeper
 // process (keep-cluster.ts), which gets requests as lines of JSON and ends the cluster when the pipe to it
 // closes, however the test ended.
-import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
 import { startKeeper } from "./library/keeper.ts";
 
 export interface StartClusterOptions {
@@ -159,7 +159,7 @@ export interface Cluster {
     options?: { readonly from?: string; readonly jitterMs?: number; readonly forMs?: number },
   ): Promise<void>;
   /** Begins any fault, such as `{ kind: "slow-disk", target: "node-1", ms: 100, forMs: 5_000 }`. */
-  fault(wish: FaultSpec): Promise<void>;
+  fault(wish: FaultInput): Promise<void>;
   /** What is broken now. */
   faults(): Promise<readonly CurrentFault[]>;
   /** Ends what strikes the target; without one it ends every fault and starts what does not run. */
@@ -187,7 +187,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
   })) as Omit<Cluster, "clientOptions">;
   const { endpoint, region, credentials, console, directory } = facts;
   const act = (verb: string) => async (target?: string): Promise<void> => void (await keeper.ask(verb, target));
-  const fault = async (wish: FaultSpec): Promise<void> => void (await keeper.ask("fault", wish));
+  const fault = async (wish: FaultInput): Promise<void> => void (await keeper.ask("fault", wish));
   const strike = (kind: "kill" | "restart" | "pause") => (target: string) => fault({ kind, target });
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= keeper.end());

@@ -1,19 +1,18 @@
-// The faults that strike this process now. Its host agent tells it the whole list at every change, each fault with the
-// rest of its time, so that a fault ends here also when the agent is gone. The doors that faults strike (transport,
-// files, clocks, the router's answers) ask for those of their kind; while there are none, `strike` is false, and code
-// on a hot path needs to look at nothing else.
+// The active faults of this process. Its host agent sends the whole list at every change, each fault with its remaining
+// time, so a fault ends even if the agent is gone. The components that inject faults (transport, files, clock, router)
+// look up those of their kind. While there are none, `anyActive` is false, and a hot path needs no other check.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Fault, FaultKind } from "./fault.ts";
 
-/** A fault as the agent tells a process that it strikes. */
+/** A fault as the host agent delivers it to an affected process. */
 export interface ToldFault<Kind extends FaultKind = FaultKind> {
   readonly id: string;
   readonly fault: Extract<Fault, { readonly kind: Kind }>;
-  /** For faults of the network: the names of the processes on the other side. */
+  /** The names of the processes on the other side of a network fault. */
   readonly peers?: readonly string[];
-  /** When it began, by the agent's clock. It tells a fault from an earlier one with the same id. */
+  /** The start time on the agent's clock. It distinguishes a fault from an earlier one with the same id. */
   readonly since?: number;
-  /** How much longer it lasts; null: until the agent leaves it out. */
+  /** The remaining duration, or null if it lasts until the agent removes it. */
   readonly restMs: number | null;
 }
 
@@ -22,7 +21,7 @@ const none: readonly never[] = [];
 export class ActiveFaults {
   readonly #clock: Clock;
   readonly #listeners: (() => void)[] = [];
-  #told: readonly ToldFault[] = none;
+  #faults: readonly ToldFault[] = none;
   #ends: readonly Timer[] = none;
 
   constructor(clock: Clock) {
@@ -30,35 +29,35 @@ export class ActiveFaults {
   }
 
   /** Whether there is any fault. */
-  get strike(): boolean {
-    return this.#told !== none;
+  get anyActive(): boolean {
+    return this.#faults !== none;
   }
 
   /** Replaces the whole list. */
-  set(told: readonly ToldFault[]): void {
+  set(faults: readonly ToldFault[]): void {
     for (const end of this.#ends) end.cancel();
-    this.#ends = told.flatMap(({ id, restMs }) =>
+    this.#ends = faults.flatMap(({ id, restMs }) =>
       restMs === null ? [] : [this.#clock.after(Math.max(0, restMs), () => this.#end(id))]);
-    this.#replace(told);
+    this.#replace(faults);
   }
 
-  /** Those of one kind, in the order in which they were told. */
+  /** Returns the faults of one kind, in the order of delivery. */
   of<Kind extends FaultKind>(kind: Kind): readonly ToldFault<Kind>[] {
-    const isSought = (told: ToldFault): told is ToldFault<Kind> & ToldFault => told.fault.kind === kind;
-    return this.strike ? this.#told.filter(isSought) : none;
+    const isOfKind = (active: ToldFault): active is ToldFault<Kind> & ToldFault => active.fault.kind === kind;
+    return this.anyActive ? this.#faults.filter(isOfKind) : none;
   }
 
-  /** `listener` runs after every change of the list. */
+  /** Registers a listener that runs after every change of the list. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
   #end(id: string): void {
-    this.#replace(this.#told.filter((fault) => fault.id !== id));
+    this.#replace(this.#faults.filter((fault) => fault.id !== id));
   }
 
-  #replace(told: readonly ToldFault[]): void {
-    this.#told = told.length > 0 ? told : none;
+  #replace(faults: readonly ToldFault[]): void {
+    this.#faults = faults.length > 0 ? faults : none;
     for (const listener of this.#listeners) listener();
   }
 }

@@ -1,10 +1,10 @@
-// Decides which of the requests that a fault "answers" concerns receive it. Calls are counted by their SDK invocation
+// Decides which of the requests that match a `responses` fault are affected. Calls are counted by their SDK invocation
 // id, so a retry is another attempt of the same call and not another call. With a seed, the same sequence of requests
 // gets the same decisions. Each router counts on its own.
 import type { ToldFault } from "./active-faults.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 
-/** The attempts of older calls are forgotten. */
+/** The number of recent calls whose attempts are counted. */
 const callsMax = 10_000;
 
 export class FaultSelector {
@@ -14,16 +14,16 @@ export class FaultSelector {
   #calls = 0;
   #chosen = 0;
 
-  /** `random` is used if the fault has no seed. */
+  /** Uses `random` if the fault has no seed. */
   constructor(fault: ToldFault<"answers">["fault"], random: Random) {
     this.#fault = fault;
     this.#random = fault.seed === undefined ? random : createSeededRandom(fault.seed);
   }
 
-  /** Must be called once for each request that the fault concerns. */
+  /** Must be called once for each request that matches the fault. */
   selects(invocation: string | undefined): boolean {
     const { nth, times, attempts } = this.#fault;
-    if (nth === undefined && times === undefined && attempts === undefined) return this.#draw();
+    if (nth === undefined && times === undefined && attempts === undefined) return this.#isSampled();
     const known = invocation === undefined ? undefined : this.#callByInvocation.get(invocation);
     const call = known ?? { isChosen: this.#choosesNextCall(), attempts: 0 };
     if (known === undefined && invocation !== undefined) {
@@ -36,12 +36,12 @@ export class FaultSelector {
 
   #choosesNextCall(): boolean {
     const { nth, times = nth === undefined ? Infinity : 1 } = this.#fault;
-    if (++this.#calls < (nth ?? 1) || this.#chosen >= times || !this.#draw()) return false;
+    if (++this.#calls < (nth ?? 1) || this.#chosen >= times || !this.#isSampled()) return false;
     this.#chosen++;
     return true;
   }
 
-  #draw(): boolean {
+  #isSampled(): boolean {
     return this.#random.next() * 100 < (this.#fault.percent ?? 100);
   }
 }

@@ -38,3 +38,11 @@ export interface CurrentFault {
   /** The time at which it ends automatically, or null if it lasts until it is healed. */
   readonly until: number | null;
 }
+
+// Type names that the npm package has exported since before the catalog existed.
+export type FaultWish = FaultInput;
+export type ProcessFault = Extract<Fault, { kind: "kill" | "pause" | "stop" | "restart" }>;
+export type NetworkFault = Extract<Fault, { kind: "cut" | "delay" | "loss" }>;
+export type DiskFault = Extract<Fault, { kind: "slow-disk" | "full-disk" | "failed-sync" }>;
+export type ClockFault = Extract<Fault, { kind: "clock-jump" | "clock-drift" }>;
+export type ServiceFault = Extract<Fault, { kind: "answers" | "stale-reads" | "index-lag" }>;

@@ -1,24 +1,24 @@
-// The HTTP route by which the host agent tells a process what strikes it: POST /faults with { faults: ToldFault[] },
-// always the whole list. A process that is started meanwhile finds the same text in the variable AZIMUTH_FAULTS.
+// The HTTP route by which the host agent delivers faults to a process: POST /faults with { faults: ToldFault[] },
+// always the whole list. A new process finds the same text in the variable AZIMUTH_FAULTS.
 import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { ActiveFaults, ToldFault } from "./active-faults.ts";
 import { parseFault } from "./parse-fault.ts";
 
 export function faultsRoute(faults: ActiveFaults) {
   return async ({ readJson }: AdminRequest): Promise<AdminAnswer> => {
-    const told = parseToldFaults(await readJson());
-    if (typeof told === "string") return { status: 400, json: { error: told } };
-    faults.set(told);
-    return { status: 200, json: { faults: told.length } };
+    const list = parseToldFaults(await readJson());
+    if (typeof list === "string") return { status: 400, json: { error: list } };
+    faults.set(list);
+    return { status: 200, json: { faults: list.length } };
   };
 }
 
-/** The faults that a process is started with. Throws an Error of one sentence when the text is wrong. */
+/** Parses the faults that a process is started with. Throws an Error of one sentence if the text is invalid. */
 export function faultsIn(text: string): readonly ToldFault[] {
   if (text === "") return [];
-  const told = parseToldFaults(parseJson(text));
-  if (typeof told === "string") throw new Error(`--faults: ${told}`);
-  return told;
+  const list = parseToldFaults(parseJson(text));
+  if (typeof list === "string") throw new Error(`--faults: ${list}`);
+  return list;
 }
 
 function parseJson(text: string): unknown {
@@ -29,18 +29,20 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** The list, or a sentence on what is wrong with it. */
+/** Returns the list, or an error message. */
 export function parseToldFaults(body: unknown): readonly ToldFault[] | string {
   const { faults } = (body ?? {}) as { readonly faults?: unknown };
   if (!Array.isArray(faults)) return 'The body must be { "faults": [...] }.';
-  for (const told of faults as readonly Partial<ToldFault>[]) {
-    const parsed = parseFault(told?.fault);
+  const list: ToldFault[] = [];
+  for (const one of faults as readonly Partial<ToldFault>[]) {
+    const parsed = parseFault(one?.fault);
     if (parsed.kind === "invalid") return parsed.message;
-    const { id, restMs, peers } = told;
+    const { id, restMs, peers } = one;
     const isTimed = restMs === null || (typeof restMs === "number" && restMs <= 2 ** 31 - 1);
     if (typeof id !== "string" || !isTimed) return 'Each fault needs an "id" and "restMs", a number or null.';
     const isList = Array.isArray(peers) && peers.every((peer) => typeof peer === "string");
-    if (peers !== undefined && !isList) return '"peers" is a list of names.';
+    if (peers !== undefined && !isList) return '"peers" must be a list of names.';
+    list.push({ ...one, id, restMs, fault: parsed.spec });
   }
-  return faults as readonly ToldFault[];
+  return list;
 }

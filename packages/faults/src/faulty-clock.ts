@@ -1,10 +1,10 @@
-// A Clock whose wall clock is wrong as the faults of this process say: ahead, behind, or running too fast or too slow.
-// It is right again when they end. Durations and timers are not touched, as on a machine whose time is set.
+// A Clock whose wall clock is skewed by the active clock faults: ahead, behind, or running too fast or too slow.
+// It is correct again when they end. Durations and timers are not affected, as on a machine whose time is set.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ActiveFaults } from "./active-faults.ts";
 
 export function createFaultyClock(clock: Clock, faults: ActiveFaults): Clock {
-  /** When each drift began, by the fault's id. */
+  /** The start time of each drift, by fault id. */
   let driftsSince: ReadonlyMap<string, number> = new Map();
   faults.onChange(() => {
     driftsSince = new Map(faults.of("clock-drift").map(({ id }) => [id, driftsSince.get(id) ?? clock.now()]));
@@ -19,7 +19,7 @@ export function createFaultyClock(clock: Clock, faults: ActiveFaults): Clock {
   };
   return {
     now: () => clock.now(),
-    wallNow: () => (faults.strike ? clock.wallNow() + aheadMs() : clock.wallNow()),
+    wallNow: () => (faults.anyActive ? clock.wallNow() + aheadMs() : clock.wallNow()),
     after: (delayMs, callback) => clock.after(delayMs, callback),
     every: (periodMs, callback) => clock.every(periodMs, callback),
     defer: (callback) => clock.defer(callback),

@@ -17,7 +17,7 @@ test("faults are found by kind, and each ends when its time is over", () => {
   const faults = new ActiveFaults(clock);
   let changes = 0;
   faults.onChange(() => changes++);
-  assert.equal(faults.strike, false);
+  assert.equal(faults.anyActive, false);
   faults.set([late, delay]);
   assert.deepEqual(faults.of("answers"), [late]);
   assert.deepEqual(faults.of("delay")[0]?.peers, ["node-2"]);
@@ -25,24 +25,24 @@ test("faults are found by kind, and each ends when its time is over", () => {
   clock.advance(999);
   assert.equal(faults.of("answers").length, 1);
   clock.advance(1);
-  assert.deepEqual([faults.of("answers"), faults.of("delay"), faults.strike, changes], [[], [delay], true, 2]);
+  assert.deepEqual([faults.of("answers"), faults.of("delay"), faults.anyActive, changes], [[], [delay], true, 2]);
   faults.set([]);
-  assert.equal(faults.strike, false);
+  assert.equal(faults.anyActive, false);
 });
 
-test("a list that is told again replaces the times as well", () => {
+test("a list that is delivered again replaces the times as well", () => {
   const clock = new ManualClock();
   const faults = new ActiveFaults(clock);
   faults.set([late]);
   clock.advance(900);
   faults.set([{ ...late, restMs: 500 }]);
   clock.advance(499);
-  assert.equal(faults.strike, true);
+  assert.equal(faults.anyActive, true);
   clock.advance(1);
-  assert.equal(faults.strike, false);
+  assert.equal(faults.anyActive, false);
 });
 
-test("a process takes a correct list from its agent and keeps its own when the list is wrong", async () => {
+test("a process accepts a valid list from its agent and keeps its own when the list is invalid", async () => {
   const faults = new ActiveFaults(new ManualClock());
   const route = faultsRoute(faults);
   const tell = async (body: unknown): Promise<number> =>

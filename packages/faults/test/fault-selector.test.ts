@@ -1,4 +1,4 @@
-// Which requests a fault "answers" selects, and how its selection is described.
+// Tests which requests a `responses` fault selects, and how its selection is described.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -28,7 +28,7 @@ test("a seed repeats the choice on any router, and another seed changes it", () 
   assert.notEqual(selected({ percent: 50, seed: 7 }, calls), selected({ percent: 50, seed: 8 }, calls));
 });
 
-test("a selection is described in words, and must be a whole number", () => {
+test("a selection is described in words, and must be an integer", () => {
   assert.match(describeFault({ ...lost, nth: 3, operation: "UpdateItem", table: "Orders" }),
     /^the response to the 3rd UpdateItem on Orders is lost/);
   assert.match(describeFault({ ...lost, attempts: 2 }), /^responses to the first 2 attempts of all calls are /);

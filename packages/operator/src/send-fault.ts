@@ -1,14 +1,14 @@
-// Passes wishes for faults on to the agents that own the processes, and combines what each of them lists. An agent
-// knows only its own processes, so this finds out which ones a fault strikes, which are on the other side of a broken
-// network, and which node leads a table.
+// Sends fault requests to the host agents and merges their lists. An agent knows only its own processes, so this file
+// resolves the affected processes, the other side of a network fault, and the node that leads a table.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { definitionOf, isEligible, isNetworkFault, mergeFaults } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
-import { isProcessAction, type ActedReport, type AgentRequest } from "./agent-commands.ts";
+import type { ActedReport, AgentRequest } from "./agent-commands.ts";
+import { askAgents } from "./ask-agents.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import type { Sources } from "./collect-status.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
-import { listAt, stringAt } from "./json-fields.ts";
+import { listAt } from "./json-fields.ts";
 
 export interface FaultDeps {
   readonly fetchJson: FetchJson;
@@ -19,13 +19,13 @@ export type FaultSources = Pick<Sources, "agents" | "nodes" | "routers"> & { rea
 
 export interface FaultsReply {
   readonly faults: readonly CurrentFault[];
-  /** Agents that could not be asked or refused: their part was not done. */
+  /** One message for each agent that was unreachable or returned an error. */
   readonly problems: readonly string[];
 }
 
-/** The reply to an end of all faults. */
+/** The response to a request to heal faults. */
 export interface HealedReply extends FaultsReply {
-  /** Those that run again. */
+  /** The processes that are running again. */
   readonly processes: readonly ActedReport[];
 }
 
@@ -35,23 +35,24 @@ interface Place {
   readonly kind: "storage-node" | "request-router";
 }
 
-const wordsFor: Readonly<Record<string, string>> = { "storage-node": "storage nodes", "request-router": "routers" };
+const pluralByKind: Readonly<Record<string, string>> = { "storage-node": "storage nodes", "request-router": "routers" };
 const leaderPattern = /^leader of (.+)$/;
 
-/** 200 with what began; 400 or 404 with a sentence for a wrong wish, 502 when an agent failed. */
+/** Injects a fault. Returns 200 with the fault, 400 or 404 for an invalid request, or 502 if an agent failed. */
 export async function sendFault(deps: FaultDeps, sources: FaultSources, value: unknown): Promise<HttpReply> {
   const parsed = parseFault(value);
   if (parsed.kind === "invalid") return failure(400, parsed.message);
-  const wish = await addressed(deps, sources, parsed.spec);
-  if (typeof wish === "string") return failure(404, wish);
-  const { replies, problems } = await askAgents(deps, sources, { method: "POST", path: "/faults", body: wish });
-  if (replies.length === 0 && problems.length === 0) return failure(404, unknownPlace(wish.target, sources));
+  const spec = await resolveTargets(deps, sources, parsed.spec);
+  if (typeof spec === "string") return failure(404, spec);
+  const request = { method: "POST", path: "/faults", body: spec } as const;
+  const { replies, problems } = await askAgents(deps.fetchJson, sources, request);
+  if (replies.length === 0 && problems.length === 0) return failure(404, unknownPlace(spec.target, sources));
   const reply: FaultsReply = { faults: mergeFaults(replies.map(faultsIn)), problems };
   return { status: problems.length > 0 ? 502 : 200, body: reply };
 }
 
 export async function listFaults(deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources): Promise<HttpReply> {
-  const { replies, problems } = await askAgents(deps, sources, { method: "GET", path: "/faults" });
+  const { replies, problems } = await askAgents(deps.fetchJson, sources, { method: "GET", path: "/faults" });
   return { status: 200, body: { faults: mergeFaults(replies.map(faultsIn)), problems } satisfies FaultsReply };
 }
 
@@ -61,7 +62,7 @@ export async function endFaults(
 ): Promise<HttpReply> {
   if (id !== undefined && typeof id !== "string") return failure(400, '"id" is the id of a fault that is listed.');
   const body = id === undefined ? {} : { id };
-  const { replies, problems } = await askAgents(deps, sources, { method: "POST", path: "/heal", body });
+  const { replies, problems } = await askAgents(deps.fetchJson, sources, { method: "POST", path: "/heal", body });
   const processes = replies.flatMap((reply) => listAt(reply, "processes") as readonly ActedReport[]);
   const reply: HealedReply = { faults: mergeFaults(replies.map(faultsIn)), processes, problems };
   if (id !== undefined && reply.faults.length === 0 && problems.length === 0) {
@@ -74,18 +75,18 @@ function faultsIn(reply: unknown): readonly CurrentFault[] {
   return listAt(reply, "faults") as readonly CurrentFault[];
 }
 
-/** What the agents need to know beside the wish, or a sentence on why it strikes nothing. */
-async function addressed(
-  { status }: FaultDeps, sources: FaultSources, wish: FaultSpec,
+/** Returns the request for the agents, or an error message if the fault would affect no process. */
+async function resolveTargets(
+  { status }: FaultDeps, sources: FaultSources, spec: FaultSpec,
 ): Promise<AgentRequest | string> {
   const places = [
     ...sources.nodes.map(({ name, zone }): Place => ({ name, zone, kind: "storage-node" })),
     ...sources.routers.map(({ name, zone }): Place => ({ name, zone, kind: "request-router" })),
   ];
-  const { target } = wish;
-  const from = "from" in wish ? wish.from : undefined;
-  const isLed = [target, from].some((place) => place !== undefined && leaderPattern.test(place));
-  const known = isLed ? await status() : undefined;
+  const { target } = spec;
+  const from = "from" in spec ? spec.from : undefined;
+  const namesLeader = [target, from].some((place) => place !== undefined && leaderPattern.test(place));
+  const known = namesLeader ? await status() : undefined;
   const within = (place: string | undefined): readonly Place[] => {
     if (place === undefined) return places;
     const [, table] = leaderPattern.exec(place) ?? [];
@@ -93,22 +94,22 @@ async function addressed(
     return places.filter((one) => (table === undefined ? one.name === place || one.zone === place : one.name === name));
   };
   // The agents also have processes that are neither node nor router.
-  if (isProcessAction(wish.kind) && !isLed) return wish;
+  if (definitionOf(spec.kind).eligible === "any" && !namesLeader) return spec;
   const there = within(target);
   if (there.length === 0) return unknownPlace(target, sources);
-  const struck = there.filter(({ kind }) => isEligible(wish.kind, kind)).map(({ name }) => name);
-  if (struck.length === 0) {
+  const affected = there.filter(({ kind }) => isEligible(spec.kind, kind)).map(({ name }) => name);
+  if (affected.length === 0) {
     const isProcess = there.some(({ name }) => name === target);
-    const words = [definitionOf(wish.kind).eligible].flat().map((kind) => wordsFor[kind]).join(" and ");
-    return `${wish.kind} strikes ${words}, and ${target} ${isProcess ? "is" : "has"} none.`;
+    const words = [definitionOf(spec.kind).eligible].flat().map((kind) => pluralByKind[kind]).join(" and ");
+    return `${spec.kind} applies to ${words}, and ${target} ${isProcess ? "is" : "has"} none.`;
   }
-  if (!isNetworkFault(wish.kind)) return { ...wish, processes: struck };
-  const peers = within(from).map(({ name }) => name).filter((name) => !struck.includes(name));
-  if (peers.length === 0) return `Nothing beside ${target} is named ${from}.`;
-  return { ...wish, processes: struck, peers };
+  if (!isNetworkFault(spec.kind)) return { ...spec, processes: affected };
+  const peers = within(from).map(({ name }) => name).filter((name) => !affected.includes(name));
+  if (peers.length === 0) return `No process outside ${target} is named ${from}.`;
+  return { ...spec, processes: affected, peers };
 }
 
-/** The node that leads most of a table's partitions. */
+/** Returns the node that leads most of a table's partitions. */
 function leaderOf(table: string, { partitions }: ClusterStatus): string | undefined {
   const leaders = partitions.filter((partition) => partition.table === table).flatMap(({ leader }) => leader ?? []);
   const counts = [...Map.groupBy(leaders, (name) => name)].map(([name, led]) => ({ name, count: led.length }));
@@ -122,22 +123,4 @@ function unknownPlace(place: string | undefined, { nodes, routers }: FaultSource
   const zones = new Set(members.flatMap(({ zone }) => zone ?? []));
   const names = [...zones, ...members.map(({ name }) => name)].join(", ");
   return `There is no node, router or zone ${place}; there are ${names}.`;
-}
-
-/** An agent that knows none of the processes concerned answers 404, which is no problem. */
-async function askAgents(
-  { fetchJson }: Pick<FaultDeps, "fetchJson">, { agents, timeoutMs }: FaultSources,
-  { method, path, body }: { readonly method: "GET" | "POST"; readonly path: string; readonly body?: unknown },
-): Promise<{ readonly replies: readonly unknown[]; readonly problems: readonly string[] }> {
-  const replies: unknown[] = [];
-  const problems: string[] = [];
-  await Promise.all(agents.map(async (agent) => {
-    const result = await fetchJson(`http://${agent}${path}`, { method, body, timeoutMs });
-    if (result.kind === "unreachable") problems.push(`The agent at ${agent} does not answer: ${result.reason}.`);
-    else if (result.status === 200) replies.push(result.body);
-    else if (result.status !== 404) {
-      problems.push(`The agent at ${agent}: ${stringAt(result.body, "error") ?? result.status}`);
-    }
-  }));
-  return { replies, problems };
 }

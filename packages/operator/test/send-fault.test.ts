@@ -68,7 +68,7 @@ test("a wish that can strike nothing is refused with one sentence, and no agent 
   }
 });
 
-test("what several agents list is one fault, and an agent that does not answer is named", async () => {
+test("what several agents list is one fault, and an agent that does not respond is named", async () => {
   const fault = { id: "kill az-1", fault: { kind: "kill", target: "az-1" }, since: 5, until: null };
   const { fetchJson, send } = setUp((url) => url.startsWith("http://one")
     ? { kind: "reply", status: 200, body: { faults: [{ ...fault, processes: ["node-1"] }], processes: [] } }
@@ -76,6 +76,6 @@ test("what several agents list is one fault, and an agent that does not answer i
   const { reply } = await send({ kind: "kill", target: "az-1" });
   assert.equal(reply.status, 502);
   assert.deepEqual((reply.body as FaultsReply).faults, [{ ...fault, processes: ["node-1"] }]);
-  assert.deepEqual((reply.body as FaultsReply).problems, ["The agent at two:1 does not answer: ECONNREFUSED."]);
+  assert.deepEqual((reply.body as FaultsReply).problems, ["The agent at two:1 does not respond: ECONNREFUSED."]);
   assert.equal((await endFaults({ fetchJson }, sources, 7)).status, 400);
 });

@@ -74,7 +74,7 @@ export class Lane {
   /** Runs `deliver` at once, or when the frame has come through; never, when the lane is closed before. */
   pass(deliver: () => void): void {
     const { clock, faults } = this.#deps;
-    if (!faults.strike && this.#late.length === 0) return deliver();
+    if (!faults.anyActive && this.#late.length === 0) return deliver();
     const pauseMs = this.#delayMs();
     const repeatedMs = this.#repeatedMs();
     if (pauseMs === 0 && repeatedMs === 0 && this.#late.length === 0) return deliver();

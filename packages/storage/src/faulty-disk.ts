@@ -31,7 +31,7 @@ function faultyFile(file: AppendFile, { clock, faults }: FaultyDiskDeps): Append
       return file.size;
     },
     appendSynced(parts, done) {
-      if (!faults.strike) return file.appendSynced(parts, done);
+      if (!faults.anyActive) return file.appendSynced(parts, done);
       const fails = faults.of("failed-sync").length > 0;
       const delayMs = faults.of("slow-disk").reduce((sum, { fault }) => sum + fault.ms, 0);
       file.appendSynced(parts, (error) => {

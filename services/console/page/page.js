@@ -26,6 +26,8 @@ const state = {
   filter: "",
   /** The kind of fault that the form is for. */
   fault: "kill",
+  /** The fault catalog. @type {import("./faults.js").Kind[]} */
+  faultKinds: [],
   /** What can be started. @type {import("./drill.js").Offer} */
   offer: { drills: [], loads: [] },
 };
@@ -33,6 +35,7 @@ let nextRefresh;
 
 async function refresh() {
   try {
+    if (state.faultKinds.length === 0) state.faultKinds = (await get("fault-kinds")).kinds;
     state.picture = pictureOf(await get("now"));
     state.silence = "";
   } catch (error) {
@@ -62,7 +65,7 @@ function draw() {
   if (byId("overview").hidden) return;
   drawTraffic(picture);
   patch(byId("zones"), ...zoneCards(picture));
-  patch(byId("fault-form"), faultForm(picture, state.fault, (kind) => {
+  patch(byId("fault-form"), faultForm(picture, state.faultKinds, state.fault, (kind) => {
     state.fault = kind;
     draw();
   }));

@@ -6,6 +6,7 @@
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on what was too much
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
 //   POST /api/kill|restart|pause|resume|start|stop { target },  /api/cut|heal { target, from? }
+//   GET  /api/fault-kinds  the fault catalog, { kinds: CatalogEntry[] }
 //   GET  /api/faults   what is broken now, { faults: CurrentFault[], problems }
 //   POST /api/faults   a FaultWish → the same, with what began;  POST /api/heal {} ends all, { id } one of them
 //   POST /api/split    { partition, at? }
@@ -16,6 +17,7 @@
 //                      { forMs } has them keep whole requests for so long → { problems }
 //   POST /api/requests { operation, input } → DynamoDB's answer to a request on a table or its items, signed here
 // Requests for the status that arrive together share one round of requests to the processes.
+import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacitySentences } from "@azimuth/operator/capacity-sentences.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
@@ -117,6 +119,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
       const report = await collectCapacity(deps.fetchJson, config);
       return { status: 200, body: { ...report, sentences: capacitySentences(report) } };
     },
+    "/api/fault-kinds": () => ({ status: 200, body: { kinds: catalogEntries } }),
     "/api/faults": () => listFaults(deps, faultSources),
     "/api/nodes": () => listCopies(deps.fetchJson, nodeSources()),
     "/api/drills": () => drills.list(),

@@ -158,10 +158,10 @@ test("a fault is chosen with its strength and end, stands in the list and the lo
   const { page, errors } = await openPage(context);
   await page.selectOption('[name="kind"]', "delay");
   await page.selectOption('[name="target"]', "az-2");
-  await page.fill('[name="strength"]', "250");
+  await page.fill('[name="ms"]', "250");
   await page.waitForResponse(/api\/now/);
-  assert.equal(await page.inputValue('[name="strength"]'), "250", "what somebody types stays");
-  await page.click("text=Break it");
+  assert.equal(await page.inputValue('[name="ms"]'), "250", "what somebody types stays");
+  await page.click('button:text("Inject fault")');
   await page.waitForSelector("#faults li");
   assert.match(await page.textContent("#faults li") ?? "", /az-2 and the others take 250 ms longer node-2(30|29|28) s left/);
   assert.match(await page.textContent("#events li") ?? "", /take 250 ms longer\.$/);

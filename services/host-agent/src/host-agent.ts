@@ -12,7 +12,7 @@
 //                                                    { id } ends one fault
 //                                                    {} ends all, and starts what does not run → HealReport
 //   GET  /faults                                     → { faults: CurrentFault[] }
-//   POST /faults                                     an AgentWish → the same, with what began
+//   POST /faults                                     an AgentRequest → the same, with what began
 //   POST /reload                                     reads the manifest again → { processes }: starts what is new,
 //                                                    stops what is gone; the others run on
 //   POST /shutdown                                   stops everything and ends the agent
@@ -24,12 +24,12 @@ import {
 } from "@azimuth/operator/agent-commands.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import type { Manifest } from "./agent-arguments.ts";
-import { FaultManager, toldFaultsMax } from "./fault-manager.ts";
+import { FaultManager, deliveredFaultsMax } from "./fault-manager.ts";
 import type { ProcessSpec } from "./processes.ts";
 import { readFaultRequest, type FaultRequest } from "./read-fault-request.ts";
 import { createSupervisor, type Supervisor } from "./supervisor.ts";
 import type { SupervisorConfig, SupervisorDeps } from "./supervisor.ts";
-import { createTelling } from "./telling.ts";
+import { createFaultNotifier } from "./fault-notifier.ts";
 
 export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
@@ -56,7 +56,7 @@ export interface HostAgent {
 const answerLimitMs = 10_000;
 const askEveryMs = 50;
 const cannotPause = failure(501, "This system cannot pause a process; `kill` and `cut` work here too.");
-const tooMany = failure(409, `There are ${toldFaultsMax} faults already: end some first.`);
+const tooMany = failure(409, `There are ${deliveredFaultsMax} faults already: end some first.`);
 
 /** `ended` runs after a shutdown that was asked for over HTTP, once it has been answered. */
 export function createHostAgent(deps: HostAgentDeps, config: HostAgentConfig, ended: () => void): HostAgent {
@@ -78,10 +78,12 @@ class Agent implements HostAgent {
     this.#config = config;
     this.#ended = ended;
     this.#adminOf = adminOf(config.specs);
-    const faultsOf = (name: string) => this.#manager.toldTo(name);
-    const { tell } = createTelling({ clock, fetchJson, faultsOf, pagesOf: (name) => this.#pagesOf(name) });
+    const faultsOf = (name: string) => this.#manager.faultsOf(name);
+    const { notify } = createFaultNotifier({
+      clock, fetchJson, faultsOf, adminAddressOf: (name) => this.#adminAddressOf(name),
+    });
     this.#manager = new FaultManager({
-      clock, log, tell,
+      clock, log, notify,
       reportOf: (name) => this.#supervisor.report(name),
       revive: (name) => this.#revive(name),
     });
@@ -117,7 +119,7 @@ class Agent implements HostAgent {
       this.#deps.clock.after(20, this.#ended);
       return { status: 200, body: this.#reply() };
     }
-    if (path === "/faults") return this.#wish(body);
+    if (path === "/faults") return this.#postFault(body);
     if (path === "/reload") return this.#reload();
     const action = path.slice(1);
     if (action === "heal" && isWithoutTarget(body)) return this.#healAll(body);
@@ -149,27 +151,27 @@ class Agent implements HostAgent {
     return { status: 200, body: this.#reply() };
   }
 
-  #pagesOf(name: string): string | undefined {
+  #adminAddressOf(name: string): string | undefined {
     return this.#supervisor.isRunning(name) ? this.#adminOf.get(name) : undefined;
   }
 
-  async #wish(body: unknown): Promise<HttpReply> {
+  async #postFault(body: unknown): Promise<HttpReply> {
     const read = readFaultRequest(body, this.list().map(({ name, zone }) =>
-      ({ name, zone, hasPages: this.#adminOf.get(name) !== undefined })));
-    if (read.kind === "refusal") return read.reply;
-    const refusal = await this.#strike(read.wish);
-    if (refusal !== undefined) return refusal;
-    const id = nameOf(read.wish.fault);
+      ({ name, zone, hasAdminServer: this.#adminOf.get(name) !== undefined })));
+    if (read.kind === "rejected") return read.reply;
+    const rejection = await this.#inject(read.request);
+    if (rejection !== undefined) return rejection;
+    const id = nameOf(read.request.fault);
     return { status: 200, body: { faults: this.#manager.list().filter((fault) => fault.id === id) } };
   }
 
-  async #strike(wish: FaultRequest): Promise<HttpReply | undefined> {
-    const { names, fault: { kind } } = wish;
+  async #inject(request: FaultRequest): Promise<HttpReply | undefined> {
+    const { names, fault: { kind } } = request;
     if (kind === "pause" && !this.#deps.processes.canPause) return cannotPause;
-    if (!this.#manager.hasRoomFor(wish.fault)) return tooMany;
+    if (!this.#manager.canAccept(request.fault)) return tooMany;
     if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
     if (kind === "restart") await Promise.all(names.map((name) => this.#settled(name)));
-    else await this.#manager.begin(wish);
+    else await this.#manager.begin(request);
     return undefined;
   }
 
@@ -191,8 +193,8 @@ class Agent implements HostAgent {
     } else {
       const fault: Fault = action === "cut" && typeof place === "string"
         ? { kind: action, target, from: place } : { kind: action, target };
-      const refusal = await this.#strike({ fault, forMs: null, names, peers: action === "cut" ? peers : undefined });
-      if (refusal !== undefined) return refusal;
+      const rejection = await this.#inject({ fault, forMs: null, names, peers: action === "cut" ? peers : undefined });
+      if (rejection !== undefined) return rejection;
     }
     const processes = this.#changesSince(before, healed).filter(({ name }) => names.includes(name));
     return { status: 200, body: { target, processes } };
@@ -231,8 +233,10 @@ class Agent implements HostAgent {
   async #settled(name: string): Promise<void> {
     const { clock, fetchJson } = this.#deps;
     const giveUpAt = clock.now() + answerLimitMs;
-    for (let pages = this.#pagesOf(name); pages !== undefined && clock.now() < giveUpAt; pages = this.#pagesOf(name)) {
-      const answer = await fetchJson(`http://${pages}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });
+    while (clock.now() < giveUpAt) {
+      const address = this.#adminAddressOf(name);
+      if (address === undefined) return;
+      const answer = await fetchJson(`http://${address}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });
       // Another program may have its port, which is what ends it.
       if (answer.kind === "reply" && [200, 503].includes(answer.status)) return;
       await new Promise<void>((resolve) => clock.after(askEveryMs, resolve));

@@ -1,5 +1,5 @@
-// Checks a request to the host agent to begin a fault (POST /faults), and finds out which of the agent's processes the
-// fault is to strike. A request that makes no sense gets one sentence that says why.
+// Validates a request to the host agent to inject a fault (POST /faults), and finds the affected processes of this
+// host.
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { definitionOf, isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
@@ -9,36 +9,41 @@ import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 export interface FaultRequest {
   readonly fault: Fault;
   readonly forMs: number | null;
-  /** Of this host. */
+  /** The affected processes of this host. */
   readonly names: readonly string[];
-  /** On the other side of a broken network. */
+  /** The processes on the other side of a network fault. */
   readonly peers: readonly string[] | undefined;
 }
 
 export interface KnownProcess extends Pick<ProcessReport, "name" | "zone"> {
-  /** It can be told what strikes it. */
-  readonly hasPages: boolean;
+  /** Whether the process has an admin server, to which faults can be delivered. */
+  readonly hasAdminServer: boolean;
 }
 
-/** `body`: an AgentWish. */
+type ReadResult =
+  | { readonly kind: "valid"; readonly request: FaultRequest }
+  | { readonly kind: "rejected"; readonly reply: HttpReply };
+
+/** Parses `body`, which should be an AgentRequest. */
 export function readFaultRequest(
   body: unknown, known: readonly KnownProcess[],
-): { readonly kind: "wish"; readonly wish: FaultRequest } | { readonly kind: "refusal"; readonly reply: HttpReply } {
-  const refusal = (status: number, sentence: string) =>
-    ({ kind: "refusal", reply: failure(status, sentence) }) as const;
+): ReadResult {
+  const rejection = (status: number, message: string) =>
+    ({ kind: "rejected", reply: failure(status, message) }) as const;
   const { peers, processes, ...rest } = (body ?? {}) as Partial<AgentRequest>;
   const parsed = parseFault(rest);
-  if (parsed.kind === "invalid") return refusal(400, parsed.message);
+  if (parsed.kind === "invalid") return rejection(400, parsed.message);
   const { forMs, ...fault } = parsed.spec;
-  if (processes !== undefined && !isNames(processes)) return refusal(400, '"processes" must be a list of names.');
+  if (processes !== undefined && !isNames(processes)) return rejection(400, '"processes" must be a list of names.');
   const needsPeers = isNetworkFault(fault.kind);
   if (needsPeers ? !isNames(peers) : peers !== undefined) {
-    return refusal(400, '"peers" must be a list of names for faults of the network, and is not for others.');
+    return rejection(400, '"peers" must be a list of names for a network fault, and absent for any other.');
   }
-  const isMeant = ({ name, zone }: KnownProcess): boolean =>
+  const isTargeted = ({ name, zone }: KnownProcess): boolean =>
     processes?.includes(name) ?? (fault.target === undefined || name === fault.target || zone === fault.target);
-  const names = known.filter((process) => isMeant(process) && (process.hasPages || isProcessAction(fault.kind)))
+  const names = known.filter(isTargeted).filter((process) => process.hasAdminServer || isProcessAction(fault.kind))
     .map(({ name }) => name);
-  if (names.length === 0) return refusal(404, `No process and no zone here is named ${fault.target}.`);
-  return { kind: "wish", wish: { fault, forMs: forMs ?? definitionOf(fault.kind).defaultForMs, names, peers } };
+  if (names.length === 0) return rejection(404, `No process and no zone here is named ${fault.target}.`);
+  const request = { fault, forMs: forMs ?? definitionOf(fault.kind).defaultForMs, names, peers };
+  return { kind: "valid", request };
 }

@@ -90,9 +90,9 @@ function follow(spec: ProcessSpec, started: Child, exited: (exit: ProcessExit) =
     if (gone) return;
     gone = true;
     if (spec.pidFile !== undefined) removePid(spec.pidFile);
-    const tell = (lastWords: string | null): void => exited({ ...exit, lastWords });
+    const notify = (lastWords: string | null): void => exited({ ...exit, lastWords });
     // A log that cannot be read must not keep a process from being known as ended.
-    void started.lastWords().then(tell, () => tell(null));
+    void started.lastWords().then(notify, () => notify(null));
   };
   child.once("exit", (code, signal) => finish({ code, signal, ...(failure === undefined ? {} : { failure }) }));
   child.once("error", (error) => {

@@ -55,7 +55,7 @@ export function createResponseFaultInjector(
   faults.onChange(update);
   return {
     disturb({ target: { operation }, headers }, plan, requestState) {
-      if (!faults.strike) return plan;
+      if (!faults.anyActive) return plan;
       // Every fault counts the request, also if an earlier one takes it. A second plan is not counted again.
       const selected = requestState.isCounted ? [] : active.filter((each) =>
         concerns(each.fault, operation, plan, requestState) && each.selector.selects(invocationOf(headers)));

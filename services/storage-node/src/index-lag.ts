@@ -22,7 +22,7 @@ export function createIndexLag(clock: Clock, faults: ActiveFaults): IndexLag {
   });
   return {
     hold(send) {
-      const ms = faults.strike ? lagMs() : 0;
+      const ms = faults.anyActive ? lagMs() : 0;
       if (ms === 0) return send();
       held.set(send, clock.after(ms, () => {
         held.delete(send);

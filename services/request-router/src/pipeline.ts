@@ -8,6 +8,7 @@ import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { AnsweringReplica, DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { optionalSyncMs } from "@azimuth/cluster/map/map-sync.ts";
+import { regionalArn, type ArnScope } from "@azimuth/model/arn.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
@@ -251,13 +252,10 @@ function partResult(result: DispatchResult): PartResult {
 }
 
 /** Those that throttle know the table; its ARN has region and account, too. */
-function nameThrottledResources(
-  { members }: DynamoDbException, { region, accountId }: PipelineDeps["parseContext"],
-): void {
-  const account = `arn:aws:dynamodb:${region}:${accountId}:`;
+function nameThrottledResources({ members }: DynamoDbException, scope: ArnScope): void {
   const reasons = members["ThrottlingReasons"] ?? members["throttlingReasons"];
   for (const reason of (reasons ?? []) as { resource: string }[]) {
-    if (!reason.resource.startsWith("arn:")) reason.resource = `${account}${reason.resource}`;
+    if (!reason.resource.startsWith("arn:")) reason.resource = regionalArn("dynamodb", scope, reason.resource);
   }
 }
 

@@ -1,6 +1,7 @@
 // The permissions that calls of the services beside DynamoDB need: the action of the operation's name, on the Kinesis
 // stream, the alarms, the insight rule or the tagged resource that the call names, and otherwise on `*`.
 import { keysOf } from "@azimuth/iam/policy/question.ts";
+import { regionalArn } from "@azimuth/model/arn.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { listIn, nameIn, need, objectIn, tableTarget, type Need } from "@azimuth/operations/permissions/need.ts";
 import { arnTarget, kinesisArn } from "@azimuth/operations/permissions/needs.ts";
@@ -23,14 +24,15 @@ function resourcesOf({ service, operation, input }: NamedCall, tables: ParseCont
     return named.filter((name) => nameIn(name) !== "").map((name) => kinesisArn(name, tables));
   }
   const { RuleName, Resource } = objectIn(input);
-  const cloudWatch = `arn:aws:cloudwatch:${tables.region}:${tables.accountId}`;
-  if (operation === "GetInsightRuleReport") return [`${cloudWatch}:insight-rule/${nameIn(RuleName)}`];
+  if (operation === "GetInsightRuleReport") {
+    return [regionalArn("cloudwatch", tables, `insight-rule/${nameIn(RuleName)}`)];
+  }
   if (/^(TagResource|UntagResource|ListTags(ForResource)?)$/.test(operation)) {
     return [nameIn(service === "lambda" ? Resource : ResourceARN)].filter((arn) => arn !== "");
   }
   const alarms = /^(PutMetricAlarm|SetAlarmState)$/.test(operation) ? [AlarmName]
     : /^((Delete|Describe)Alarms|(En|Dis)ableAlarmActions)$/.test(operation) ? listIn(AlarmNames) : [];
-  return alarms.map((name) => `${cloudWatch}:alarm:${nameIn(name)}`);
+  return alarms.map((name) => regionalArn("cloudwatch", tables, `alarm:${nameIn(name)}`));
 }
 
 /** Functions and auto scaling have no roles here, so the caller needs the permission for what they will do. */

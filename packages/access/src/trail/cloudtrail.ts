@@ -6,6 +6,7 @@ import { refusal, type Call, type Operations } from "@azimuth/iam/api/call.ts";
 import { tagList } from "@azimuth/iam/api/entities.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import { tagKey } from "@azimuth/iam/policy/question.ts";
+import { regionalArn } from "@azimuth/model/arn.ts";
 import { accountService, type AccountServiceDeps } from "../iam/account-services.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
@@ -42,7 +43,7 @@ export function createCloudTrail(deps: CloudTrailDeps): AwsService {
 }
 
 function trailOperations({ region, accountId, buckets, trail: writer }: CloudTrailDeps): Operations {
-  const arnStart = `arn:aws:cloudtrail:${region}:${accountId}:trail/`;
+  const arnStart = regionalArn("cloudtrail", { region, accountId }, "trail/");
   const named = (call: Call, member = "Name"): Trail => trailAt(call, call.input.text(member));
   const trailAt = (call: Call, nameOrArn: string): Trail => {
     const name = nameOrArn.replace(arnStart, "");
@@ -61,7 +62,7 @@ function trailOperations({ region, accountId, buckets, trail: writer }: CloudTra
       LogFileValidationEnabled: EnableLogFileValidation, IsOrganizationTrail: false, HasInsightSelectors: false,
       HasCustomEventSelectors: JSON.stringify(selectors) !== JSON.stringify(managementOnly),
       ...others,
-      SnsTopicARN: topic && (topic.startsWith("arn:") ? topic : `arn:aws:sns:${region}:${accountId}:${topic}`),
+      SnsTopicARN: topic && (topic.startsWith("arn:") ? topic : regionalArn("sns", { region, accountId }, topic)),
     };
   };
   const all = (call: Call) => {

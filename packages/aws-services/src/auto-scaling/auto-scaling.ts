@@ -4,6 +4,7 @@
 // out; others are refused by name.
 //
 // The history of scaling is not stored. DescribeScalingActivities reports the last change in each direction.
+import { globalArn, regionalArn } from "@azimuth/model/arn.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -26,6 +27,8 @@ export interface AutoScalingDeps extends ScalingStoreDeps {
 
 const resultsMax = 50;
 const policyNameMax = 256;
+const serviceRole = "role/aws-service-role/dynamodb.application-autoscaling.amazonaws.com/"
+  + "AWSServiceRoleForApplicationAutoScaling_DynamoDBTable";
 
 const tagError: TagError = (message, isTooMany) =>
   new DynamoDbException(isTooMany === true ? "TooManyTagsException" : "ValidationException", message);
@@ -82,8 +85,7 @@ class AutoScaling {
       return {
         ...(whose.index === undefined ? {} : { index: whose.index }), direction: whose.direction,
         ...boundsIn(input, before), arn: before?.arn ?? this.#arn("scalable-target", this.#id()),
-        roleArn: `arn:aws:iam::${accountId}:role/aws-service-role/dynamodb.application-autoscaling.amazonaws.com/`
-          + "AWSServiceRoleForApplicationAutoScaling_DynamoDBTable",
+        roleArn: globalArn("iam", accountId, serviceRole),
         createdAt: before?.createdAt ?? clock.wallNow(),
         isOutSuspended: flag("DynamicScalingOutSuspended", before?.isOutSuspended),
         isInSuspended: flag("DynamicScalingInSuspended", before?.isInSuspended),
@@ -191,14 +193,12 @@ class AutoScaling {
   }
 
   #arn(kind: string, rest: string): string {
-    const { region, accountId } = this.#deps;
-    return `arn:aws:application-autoscaling:${region}:${accountId}:${kind}/${rest}`;
+    return regionalArn("application-autoscaling", this.#deps, `${kind}/${rest}`);
   }
 
   #policyArn({ resource }: Whose, name: string): string {
-    const { region, accountId } = this.#deps;
-    return `arn:aws:autoscaling:${region}:${accountId}:scalingPolicy:${this.#id()}`
-      + `:resource/dynamodb/${resource}:policyName/${name}`;
+    const policy = `scalingPolicy:${this.#id()}:resource/dynamodb/${resource}:policyName/${name}`;
+    return regionalArn("autoscaling", this.#deps, policy);
   }
 
   #id(): string {

@@ -4,6 +4,7 @@ import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import { regionalArn } from "@azimuth/model/arn.ts";
 import type { MetricsTable } from "./metrics-table.ts";
 import { minuteAt } from "../metrics/minute-series.ts";
 import { isFirst } from "@azimuth/cluster/client/system-table.ts";
@@ -219,8 +220,7 @@ export class Alarms {
   }
 
   #arnOf(name: string): string {
-    const { region, accountId } = this.#deps;
-    return `arn:aws:cloudwatch:${region}:${accountId}:alarm:${name}`;
+    return regionalArn("cloudwatch", this.#deps, `alarm:${name}`);
   }
 
   #described({ settings, setAt, state, reason, stateSince }: Alarm): object {

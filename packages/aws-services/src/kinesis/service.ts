@@ -1,6 +1,7 @@
 // What every operation of Kinesis is given, and how it is called.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { regionalArn, type ArnScope } from "@azimuth/model/arn.ts";
 import type { KinesisTable } from "./kinesis-table.ts";
 import type { Input } from "./requests.ts";
 import type { ShardWriters } from "./shard-writers.ts";
@@ -20,6 +21,6 @@ export interface KinesisService {
 export type KinesisOperation = (service: KinesisService, input: Input) => Promise<object>;
 
 /** `arn:aws:kinesis:us-east-1:000000000000:stream/name` */
-export function streamArn({ region, accountId }: Pick<KinesisService, "region" | "accountId">, name: string): string {
-  return `arn:aws:kinesis:${region}:${accountId}:stream/${name}`;
+export function streamArn(scope: ArnScope, name: string): string {
+  return regionalArn("kinesis", scope, `stream/${name}`);
 }

@@ -1,5 +1,6 @@
 // CloudWatch Logs, for the one log that DynamoDB writes itself: what was wrong with the items of imports. Each import
 // with errors has a stream in the group /aws-dynamodb/imports, named by the import's id.
+import { regionalArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { readRequest, type Members } from "@azimuth/operations/request/request-shape.ts";
@@ -66,13 +67,13 @@ async function describeGroups(
   { region, accountId, importErrors }: ImportLogDeps, { logGroupNamePrefix = "" }: Input,
 ): Promise<object> {
   const isThere = importLogGroup.startsWith(logGroupNamePrefix) && (await importErrors.withErrors()).length > 0;
-  const arn = `arn:aws:logs:${region}:${accountId}:log-group:${importLogGroup}:*`;
+  const arn = regionalArn("logs", { region, accountId }, `log-group:${importLogGroup}:*`);
   return { logGroups: isThere ? [{ logGroupName: importLogGroup, arn }] : [] };
 }
 
 async function describeStreams(deps: ImportLogDeps, input: Input): Promise<object> {
   const names = await streamsOf(deps, input);
-  const group = `arn:aws:logs:${deps.region}:${deps.accountId}:log-group:${importLogGroup}`;
+  const group = regionalArn("logs", deps, `log-group:${importLogGroup}`);
   return { logStreams: names.map((name) => ({ logStreamName: name, arn: `${group}:log-stream:${name}` })) };
 }
 

@@ -1,5 +1,6 @@
 // An event source mapping: which function gets the changes of which stream, and how. Members of requests are read and
 // answers written here as Lambda has them (API reference, CreateEventSourceMapping), for change streams of tables.
+import { regionalArn } from "@azimuth/model/arn.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { compilePattern, PatternError } from "./filter-pattern.ts";
@@ -192,9 +193,9 @@ export function describeMapping(mapping: Mapping, state: string, result: string,
 }
 
 export function mappingArn({ uuid }: Mapping, { region, accountId }: Place): string {
-  return `arn:aws:lambda:${region}:${accountId}:event-source-mapping:${uuid}`;
+  return regionalArn("lambda", { region, accountId }, `event-source-mapping:${uuid}`);
 }
 
 export function functionArn({ functionName, qualifier }: NamedFunction, { region, accountId }: Place): string {
-  return `arn:aws:lambda:${region}:${accountId}:function:${functionName}${qualifier ? `:${qualifier}` : ""}`;
+  return regionalArn("lambda", { region, accountId }, `function:${functionName}${qualifier ? `:${qualifier}` : ""}`);
 }

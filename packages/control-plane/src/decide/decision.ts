@@ -2,6 +2,7 @@
 // leader of group 0, from the state to which every earlier effect has been applied. The log then carries the
 // decision's effects, not the command.
 import type { Random } from "@azimuth/foundation/random.ts";
+import { regionalArn } from "@azimuth/model/arn.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { TableSizes } from "@azimuth/model/table-commands.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
@@ -50,7 +51,7 @@ export function tableNotFound(name: string): ControlDecision {
 }
 
 export function backupArnOf(table: string, id: string, { region = "", options }: DecisionContext): string {
-  return `arn:aws:dynamodb:${region}:${options.accountId}:table/${table}/backup/${id}`;
+  return regionalArn("dynamodb", { region, accountId: options.accountId }, `table/${table}/backup/${id}`);
 }
 
 /** Formats a time in milliseconds as DynamoDB's messages do. */

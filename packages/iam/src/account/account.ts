@@ -1,5 +1,6 @@
 // The account at one version: its records, and their policies compiled when they are first needed. It never changes.
 // A change makes a new Account, so nothing that was compiled for the old one can outlive a revocation.
+import { globalArn } from "@azimuth/model/arn.ts";
 import { readPolicy, type Policy } from "../policy/policy.ts";
 import { awsPolicies } from "./aws-policies.ts";
 import {
@@ -46,7 +47,7 @@ export class Account {
   }
 
   arnOf(record: Pick<Holder | ManagedPolicy, "kind" | "path" | "name">): string {
-    return `arn:aws:iam::${"isOfAws" in record ? "aws" : this.id}:${record.kind}${record.path}${record.name}`;
+    return globalArn("iam", "isOfAws" in record ? "aws" : this.id, `${record.kind}${record.path}${record.name}`);
   }
 
   groupsOf({ groups }: User): readonly Holder[] {

@@ -1,4 +1,5 @@
 // A caller as policies and the trail see it: its names, its compiled policies, and the context keys that describe it.
+import { globalArn } from "@azimuth/model/arn.ts";
 import type { Principal } from "../policy/evaluate.ts";
 import { readPolicy } from "../policy/policy.ts";
 import { rootArn } from "../policy/principals.ts";
@@ -26,7 +27,7 @@ export function identityOf(account: Account, holder?: Holder, session?: Session)
   return {
     holder, session, userId,
     accountId: account.id,
-    arn: isRole ? `arn:aws:sts::${account.id}:assumed-role/${holder.name}/${name}` : ownArn,
+    arn: isRole ? globalArn("sts", account.id, `assumed-role/${holder.name}/${name}`) : ownArn,
     roleArn: isRole ? ownArn : undefined,
     isRoot: holder === undefined,
     policies: holder === undefined ? [] : account.policiesOf(holder),

@@ -1,5 +1,6 @@
 // Finds a key of KMS by its id, an alias, or the ARN of either, and says why it cannot be used.
 import { createHash } from "node:crypto";
+import { regionalArn } from "@azimuth/model/arn.ts";
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Account } from "../account/account.ts";
 import { refusal } from "../api/call.ts";
@@ -14,7 +15,7 @@ export interface KeyScope {
 export const aliasOfDynamoDb = "alias/aws/dynamodb";
 
 export function kmsArn({ region, account }: KeyScope, resource: string): string {
-  return `arn:aws:kms:${region}:${account.id}:${resource}`;
+  return regionalArn("kms", { region, accountId: account.id }, resource);
 }
 
 export function keyArn(scope: KeyScope, { name }: KmsKey): string {

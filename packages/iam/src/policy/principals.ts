@@ -1,5 +1,6 @@
 // The Principal and NotPrincipal elements of resource and trust policies. It matters how closely a statement names the
 // caller: the closer, the fewer of the caller's own policies have to agree (evaluate.ts).
+import { globalArn } from "@azimuth/model/arn.ts";
 import { isJsonObject } from "@azimuth/model/attribute-json.ts";
 import { MalformedPolicy, syntaxError, textsOf } from "./malformed-policy.ts";
 
@@ -38,7 +39,7 @@ export function readNotPrincipal(element: unknown, isDenial: boolean): NameCalle
 }
 
 export function rootArn(accountId: string): string {
-  return `arn:aws:iam::${accountId}:root`;
+  return globalArn("iam", accountId, "root");
 }
 
 /** Services and identity providers never call here, so they name no caller. */

@@ -1,6 +1,7 @@
 // The permissions that each operation needs. An operation that is not listed needs the action of its own name on the
 // table of its TableName, so a new one is never open to everybody.
 import { requestTagKeys } from "@azimuth/iam/policy/question.ts";
+import { globalArn, regionalArn, s3ObjectArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ParseContext } from "../operation.ts";
 import { streamsOf } from "../streams/find-stream.ts";
@@ -33,7 +34,7 @@ const targets: readonly (readonly [operations: RegExp, find: FindTarget])[] = [
   [/^DescribeImport$/, byArn("ImportArn")],
   [/^ImportTable$/, (request, context) => byName(objectIn(request["TableCreationParameters"]), context)],
   [/GlobalTable/, ({ GlobalTableName }, { accountId }) =>
-    ({ resource: `arn:aws:dynamodb::${accountId}:global-table/${nameIn(GlobalTableName)}` })],
+    ({ resource: globalArn("dynamodb", accountId, `global-table/${nameIn(GlobalTableName)}`) })],
 ];
 
 /** What a restore needs on the table that it makes. */
@@ -55,7 +56,7 @@ export function needsOf(operation: string, input: unknown, context: ParseContext
 
 /** The ARN of a stream of Kinesis as this cluster spells it. */
 export function kinesisArn(nameOrArn: unknown, where: Pick<ParseContext, "region" | "accountId">): string {
-  return `arn:aws:kinesis:${where.region}:${where.accountId}:stream/${nameIn(nameOrArn).replace(/^.*?:stream\//s, "")}`;
+  return regionalArn("kinesis", where, `stream/${nameIn(nameOrArn).replace(/^.*?:stream\//s, "")}`);
 }
 
 /** A table, or a stream, backup, export or import of it. A table's policy covers none of those. */
@@ -72,7 +73,7 @@ function below(table: unknown, rest: string, context: ParseContext): Target {
 }
 
 function furtherNeeds(own: Need, request: JsonObject, context: ParseContext): readonly Need[] {
-  const objects = (bucket: unknown, prefix: string) => ({ resource: `arn:aws:s3:::${nameIn(bucket)}/${prefix}*` });
+  const objects = (bucket: unknown, prefix: string) => ({ resource: s3ObjectArn(nameIn(bucket), `${prefix}*`) });
   switch (own.action.slice("dynamodb:".length)) {
     case "CreateTable":
       return [

@@ -1,5 +1,6 @@
 // Finds a table by its name or ARN, and checks the constraints on TableName. The operations on tables have other
 // rules than those on items, and report errors in the name before any other.
+import { regionalArn } from "@azimuth/model/arn.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -122,7 +123,7 @@ export function findActiveTable(nameOrArn: string, context: ParseContext): Table
 }
 
 export function tableArn(name: string, region: string, accountId: string): string {
-  return `arn:aws:dynamodb:${region}:${accountId}:table/${name}`;
+  return regionalArn("dynamodb", { region, accountId }, `table/${name}`);
 }
 
 /** The TableName of an unchecked request, for RouterOperation.tableNames. */

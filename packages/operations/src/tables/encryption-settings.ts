@@ -2,6 +2,7 @@
 // its ARN. Until the account has keys of its own, every well-formed key of this account is taken to exist, so that
 // templates which name keys on AWS work. An alias then stands for a key whose id is made from the alias.
 import { aliasOfDynamoDb, keyIdFrom } from "@azimuth/iam/kms/find-key.ts";
+import { regionalArn } from "@azimuth/model/arn.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { EncryptionChange } from "@azimuth/model/table-commands.ts";
@@ -64,8 +65,8 @@ export function encryptionOf(
 function keyArn(named: string, { region, accountId }: ParseContext): string {
   const arn = arnForm.exec(named);
   if (arn !== null && arn[1] !== region) throw keyNotFound(`Invalid arn ${arn[1]}`);
-  const [owner, resource] = arn === null ? [accountId, named] : [arn[2], arn[3] as string];
-  const prefix = `arn:aws:kms:${region}:${owner}:key/`;
+  const [owner, resource] = arn === null ? [accountId, named] : [arn[2] as string, arn[3] as string];
+  const prefix = regionalArn("kms", { region, accountId: owner }, "key/");
   if (aliasForm.test(resource)) return `${prefix}${keyIdFrom(`${owner}:${resource}`)}`;
   const id = arn === null ? resource : resource.replace(/^key\//, "");
   if (!keyIdForm.test(id) || (arn !== null && id === resource)) throw keyNotFound(`Invalid keyId '${named}'`);

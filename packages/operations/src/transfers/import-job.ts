@@ -1,5 +1,6 @@
 // An import as the routers keep it while they carry it out and for 90 days after, and as DescribeImport and ListImports
 // show it. Plain data: it is stored as JSON.
+import { regionalArn } from "@azimuth/model/arn.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import { tableArn } from "../request/table-name.ts";
 
@@ -94,7 +95,7 @@ export function summariseImport(job: ImportJob, context: ArnContext) {
     ImportStatus: state.status,
     TableArn: tableArn(wish.definition.name, region, accountId),
     S3BucketSource: { S3BucketOwner: wish.owner, S3Bucket: wish.bucket, S3KeyPrefix: wish.prefix || undefined },
-    CloudWatchLogGroupArn: `arn:aws:logs:${region}:${accountId}:log-group:${importLogGroup}:*`,
+    CloudWatchLogGroupArn: regionalArn("logs", { region, accountId }, `log-group:${importLogGroup}:*`),
     InputFormat: wish.format,
     StartTime: startedAt / 1000,
     EndTime: state.endedAt === undefined ? undefined : state.endedAt / 1000,

@@ -12,7 +12,7 @@ export interface LocalSockets {
   /** Stands in for a port of loopback that the process `name` is about to take. It listens when this returns. */
   listen(name: string, port: number, accept: (socket: Socket) => void): Server | undefined;
   /** "port": something listens at the port, but that process has no socket here. "nobody": nothing listens at all. */
-  call(name: string, host: string, port: number): Promise<Socket | "port" | "nobody">;
+  find(name: string, host: string, port: number): Promise<{ readonly path: string } | "port" | "nobody">;
 }
 
 export interface OwnedSockets extends LocalSockets {
@@ -44,21 +44,23 @@ export function openLocalSockets(authority: string | undefined, parent = tmpdir(
       const path = pathOf(name, port);
       if (path !== undefined) rmSync(path, { force: true });
     },
-    async call(name, host, port) {
+    async find(name, host, port) {
       const path = pathOf(name, port);
       if (path === undefined) return "port";
-      const socket = await connected({ path });
-      if (socket !== undefined) return socket;
+      if (await isListening({ path })) return { path };
       // A process that starts right now may have opened its socket, and then its port, since the first try.
-      if ((await connected({ host, port }))?.destroy() === undefined) return "nobody";
-      return await connected({ path }) ?? "port";
+      if (!await isListening({ host, port })) return "nobody";
+      return await isListening({ path }) ? { path } : "port";
     },
   };
 }
 
-function connected(options: NetConnectOpts): Promise<Socket | undefined> {
+function isListening(options: NetConnectOpts): Promise<boolean> {
   return new Promise((done) => {
-    const socket: Socket = connect(options, () => done(socket)).once("error", () => done(undefined));
+    const socket = connect(options).once("error", () => done(false)).once("connect", () => {
+      socket.destroy();
+      done(true);
+    });
   });
 }
 

@@ -29,7 +29,7 @@ export interface TransportLimits {
   /** A connection without a stream is closed after this. */
   readonly idleMs: number;
   /** How long an ended connection may take to hand over what was written last. */
-  readonly farewellMs: number;
+  readonly closeTimeoutMs: number;
   /** Bytes that a peer may send before this process has taken them. */
   readonly windowBytes: number;
   /** The longest HTTP/2 frame that is accepted; frames between our own processes mostly fit into one. */
@@ -52,7 +52,7 @@ export const defaultTransportLimits: TransportLimits = {
   pingPeriodMs: 5000,
   pingTimeoutMs: 15_000,
   idleMs: 10_000,
-  farewellMs: 1000,
+  closeTimeoutMs: 1000,
   windowBytes: 2 << 20,
   dataFrameBytesMax: 512 << 10,
   headerBytesMax: 16 << 10,

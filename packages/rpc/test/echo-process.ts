@@ -1,7 +1,11 @@
-// A separate process that answers requests, for tests that kill or freeze it. It prints its port.
+// A separate process that answers requests, for tests that kill or freeze it. Its argument is the driver, and it
+// prints its port. On a notice it responds three times and shuts down.
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
+import type { WireMessage } from "@azimuth/rpc/messages.ts";
 
 const transport = createGrpcTransport({
   self: "echo",
@@ -9,13 +13,23 @@ const transport = createGrpcTransport({
   listen: "127.0.0.1:0",
   clock: createRealClock(),
   log: silentLogger,
+  driver: process.argv[2] as DriverName,
   onListening: (port) => process.stdout.write(`${port}\n`),
 });
 transport.start({
   message(from, message) {
+    if (message.kind === "notice") return void sendThriceAndClose(from, message);
     if (message.kind !== "request") return;
     transport.send(from, { kind: "response", id: message.id, status: "ok", body: message.body, replica: 0, leads: false });
   },
   peerUp() {},
   peerDown() {},
 });
+
+async function sendThriceAndClose(to: string, message: WireMessage): Promise<void> {
+  for (let count = 0; count < 3; count++) {
+    await nextTurn();
+    transport.send(to, message);
+  }
+  transport.close(() => process.exit(0));
+}

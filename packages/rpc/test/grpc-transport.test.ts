@@ -1,70 +1,17 @@
 // Tests of the gRPC transport between real sockets: the conformance suite, and what only this transport has.
 import assert from "node:assert/strict";
 import { connect } from "node:net";
-import { test } from "node:test";
 import * as grpc from "@grpc/grpc-js";
-import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
-import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { createGrpcTransport, type GrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
+import type { GrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
+import { driverMixes, GrpcWorld, inWorld } from "./grpc-world.ts";
 import { notice, request } from "./sample-messages.ts";
-import { TestProcess, testTransport, type World } from "./transport-conformance.ts";
+import { testTransport } from "./transport-conformance.ts";
 
 const clock = createRealClock();
 
-class GrpcWorld implements World {
-  readonly endpointByName = new Map<string, string>();
-  readonly transportByName = new Map<string, GrpcTransport>();
-  readonly faultsByName = new Map<string, ActiveFaults>();
-  readonly #running = new Set<TestProcess>();
-
-  async start(name: string, options: { clusterId?: string; listen?: boolean } = {}): Promise<TestProcess> {
-    const { clusterId = "test", listen = true } = options;
-    const { promise: listening, resolve: onListening } = Promise.withResolvers<number>();
-    const faults = new ActiveFaults(clock);
-    const transport = createGrpcTransport({
-      self: name,
-      clusterId,
-      listen: listen ? "127.0.0.1:0" : undefined,
-      clock,
-      log: silentLogger,
-      onListening,
-      faults,
-    });
-    this.faultsByName.set(name, faults);
-    this.transportByName.set(name, transport);
-    const process = new TestProcess(transport);
-    this.#running.add(process);
-    if (listen) this.endpointByName.set(name, `127.0.0.1:${await listening}`);
-    for (const running of this.#running) {
-      for (const [peer, endpoint] of this.endpointByName) running.transport.setRoute(peer, endpoint);
-    }
-    return process;
-  }
-
-  async kill(process: TestProcess): Promise<void> {
-    this.#running.delete(process);
-    await new Promise<void>((resolve) => process.transport.close(resolve));
-  }
-
-  async close(): Promise<void> {
-    for (const process of [...this.#running]) await this.kill(process);
-  }
-}
-
-testTransport("grpc", () => new GrpcWorld());
-
-function inWorld(sentence: string, body: (world: GrpcWorld) => Promise<void>): void {
-  test(`grpc: ${sentence}`, { timeout: 20_000 }, async () => {
-    const world = new GrpcWorld();
-    try {
-      await body(world);
-    } finally {
-      await world.close();
-    }
-  });
-}
+for (const drivers of driverMixes) testTransport(drivers.join(" with "), () => new GrpcWorld({ drivers }));
 
 inWorld("a process that does not listen is answered on the stream it opened", async (world) => {
   const node = await world.start("node-1");

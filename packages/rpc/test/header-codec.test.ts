@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { encodeHeaders, HeaderReader } from "@azimuth/rpc/header-codec.ts";
+import { encodeHeaders, HeaderReader } from "@azimuth/rpc/drivers/builtin/header-codec.ts";
 
 const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(" ", ""), "hex");
 const fieldsOf = (headers: ReadonlyMap<string, string> | undefined) => headers && [...headers].map((field) => field.join("="));

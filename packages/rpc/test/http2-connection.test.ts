@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
-import { encodeHeaders } from "@azimuth/rpc/header-codec.ts";
-import { controlFrame, flag, frameType, preface } from "@azimuth/rpc/http2-frames.ts";
+import { encodeHeaders } from "@azimuth/rpc/drivers/builtin/header-codec.ts";
+import { controlFrame, flag, frameType, preface } from "@azimuth/rpc/drivers/builtin/http2-frames.ts";
 import { defaultTransportLimits, type TransportLimits } from "@azimuth/rpc/limits.ts";
 import { TestProcess } from "./transport-conformance.ts";
 

@@ -19,8 +19,8 @@ test("a local socket is found by authority and name, in a private folder only, a
   const { port } = server.address() as AddressInfo;
   const listen = () => openLocalSockets("ours", parent)!.listen("node-1", port, (socket) => socket.destroy());
   const reaches = async (authority = "ours", name = "node-1") => {
-    const found = await openLocalSockets(authority, parent)!.call(name, "127.0.0.1", port);
-    return typeof found === "string" ? found : found.destroy() && "socket";
+    const found = await openLocalSockets(authority, parent)!.find(name, "127.0.0.1", port);
+    return typeof found === "string" ? found : "socket";
   };
   const first = listen()!;
   const folder = join(parent, readdirSync(parent)[0]!);
@@ -47,7 +47,7 @@ test("a process that starts has its local socket before another process can reac
   const isReached = (port: number): boolean =>
     spawnSync(process.execPath, ["-e", `require("net").connect(${port}, "127.0.0.1", () => process.exit(0))`]).status === 0;
   const reachedAtSocket: boolean[] = [];
-  const local = { listen: (_: string, port: number) => void reachedAtSocket.push(isReached(port)), call: assert.fail };
+  const local = { listen: (_: string, port: number) => void reachedAtSocket.push(isReached(port)), find: assert.fail };
   const reachedAtLast = (wanted: number) => new Promise<[number, boolean]>((done) => {
     const transport = createGrpcTransport({
       self: "node-1", clusterId: "ours", listen: `127.0.0.1:${wanted}`, clock: createRealClock(), log: silentLogger, local,

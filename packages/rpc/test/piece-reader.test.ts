@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { PieceReader } from "@azimuth/rpc/piece-reader.ts";
+import { PieceReader } from "@azimuth/rpc/drivers/builtin/piece-reader.ts";
 
 const form = { headBytes: 2, pieceBytesMax: 100, isLent: false, lengthAt: (bytes: Buffer, at: number) => 2 + bytes.readUInt16BE(at) };
 

@@ -7,6 +7,8 @@ type TakeSocket = (socket: Socket) => void;
 
 export interface MutualTls {
   call(host: string, port: number): Socket;
+  /** Starts the client's handshake on a socket that is already connected. */
+  secure(socket: Socket): Socket;
   /** Returns what takes accepted sockets; `secured` gets those whose caller has a certificate of the cluster. */
   acceptor(secured: TakeSocket): TakeSocket;
 }
@@ -22,10 +24,10 @@ export function openMutualTls(folder: string | undefined): MutualTls | undefined
   if (folder === undefined) return undefined;
   const certificates = issuedCertificates(folder, [memberName, ...loopbackNames]);
   const context = renewing(certificates, (pair): SecureContext => createSecureContext({ ...pair, ...betweenMembers }));
+  const client = () => ({ servername: memberName, secureContext: context(), rejectUnauthorized: true });
   return {
-    call: (host, port) => connect({
-      host, port, servername: memberName, secureContext: context(), rejectUnauthorized: true,
-    }).setNoDelay(),
+    call: (host, port) => connect({ host, port, ...client() }).setNoDelay(),
+    secure: (socket) => connect({ socket, ...client() }),
     acceptor: (secured) =>
       acceptor(certificates, { ...betweenMembers, requestCert: true, rejectUnauthorized: true }, secured),
   };

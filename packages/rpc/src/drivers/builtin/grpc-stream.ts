@@ -1,51 +1,34 @@
 // A bidirectional gRPC call on a connection of its own, for either side: metadata first, then messages with their
 // length before them, a status last (gRPC's doc/PROTOCOL-HTTP2.md). Any gRPC program can be the other side.
-// Messages of a caller are read only after `answer`; each side learns exactly once, and never within its own call, how
+// Messages of a caller are read only after `respond`; each side learns exactly once, and never within its own call, how
 // the stream ended.
 import type { Socket } from "node:net";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { grpcCode, type GrpcStatus, type ServerStream, type StreamHandlers } from "../driver.ts";
 import type { Headers } from "./header-codec.ts";
 import { Http2Connection } from "./http2-connection.ts";
-import type { TransportLimits } from "./limits.ts";
+import type { TransportLimits } from "../../limits.ts";
 import { PieceReader } from "./piece-reader.ts";
-
-export const grpcCode = {
-  ok: 0, cancelled: 1, unknown: 2, permissionDenied: 7, resourceExhausted: 8, aborted: 10, unimplemented: 12,
-  unavailable: 14,
-} as const;
-
-export interface GrpcStatus {
-  readonly code: number;
-  /** Printable ASCII without "%". */
-  readonly details: string;
-}
-
-export interface GrpcStreamHandlers {
-  /** The other side's metadata has come: a call, or the answer to one. */
-  opened(metadata: Headers): void;
-  message(bytes: Buffer): void;
-  closed(status: GrpcStatus): void;
-}
 
 export interface GrpcStreamConfig {
   readonly socket: Socket;
   readonly clock: Clock;
   readonly limits: TransportLimits;
-  readonly handlers: GrpcStreamHandlers;
+  readonly handlers: StreamHandlers;
   /** Undefined for the side that is called. */
   readonly call?: GrpcCall | undefined;
 }
 
 export interface GrpcCall {
-  readonly path: string;
   readonly authority: string;
   readonly metadata: Headers;
 }
 
+const path = "/azimuth.Peer/Channel";
 const messageHeadBytes = 5;
 const contentType = ["content-type", "application/grpc"] as const;
 
-export class GrpcStream {
+export class GrpcStream implements ServerStream {
   readonly #config: GrpcStreamConfig;
   readonly #connection: Http2Connection;
   readonly #messages: PieceReader;
@@ -77,13 +60,12 @@ export class GrpcStream {
       },
     });
     if (call === undefined) return;
-    const { path, authority, metadata } = call;
+    const { authority, metadata } = call;
     const about = [[":method", "POST"], [":scheme", "http"], [":path", path], [":authority", authority]] as const;
     this.#connection.sendHeaders(new Map([...about, ["te", "trailers"], contentType, ...metadata]));
   }
 
-  /** Accepts the call. */
-  answer(metadata: Headers): void {
+  respond(metadata: Headers): void {
     if (this.#isClosed) return;
     this.#isAnswered = true;
     this.#connection.sendHeaders(new Map([[":status", "200"], contentType, ...metadata]));
@@ -128,6 +110,7 @@ export class GrpcStream {
     // What a caller sends after its messages says nothing.
     if (this.#isCalled) return;
     this.#isCalled = true;
+    if (headers.get(":path") !== path) return this.end({ code: grpcCode.unimplemented, details: "unknown method" });
     this.#config.handlers.opened(headers);
   }
 

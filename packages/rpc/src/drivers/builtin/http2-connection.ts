@@ -14,7 +14,7 @@ import {
   controlFrame, errorCode, flag, frameForm, frameHeadBytes, frameType, preface, readSettings, settingsFrame, unpad,
   windowMax, windowUpdates, writeFrameHead,
 } from "./http2-frames.ts";
-import type { TransportLimits } from "./limits.ts";
+import type { TransportLimits } from "../../limits.ts";
 import { PieceReader } from "./piece-reader.ts";
 
 export interface Http2Handlers {
@@ -145,7 +145,7 @@ export class Http2Connection {
     const reset = controlFrame(frameType.resetStream, 0, this.#stream, number32(errorCode.cancel));
     const farewell = controlFrame(frameType.goAway, 0, 0, Buffer.concat([number32(this.#stream), number32(code)]));
     this.#socket.end(role === "client" ? Buffer.concat([reset, farewell]) : farewell);
-    const timeouts = clock.after(limits.farewellMs, () => this.#socket.destroy());
+    const timeouts = clock.after(limits.closeTimeoutMs, () => this.#socket.destroy());
     this.#socket.on("close", () => timeouts.cancel());
   }
 

@@ -1,0 +1,79 @@
+// A test network of gRPC transports on real loopback sockets, for every driver and for mixed pairs.
+import { test } from "node:test";
+import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
+import { createGrpcTransport, type GrpcTransport, type GrpcTransportConfig } from "@azimuth/rpc/grpc-transport.ts";
+import { TestProcess, type World } from "./transport-conformance.ts";
+
+const clock = createRealClock();
+
+/** The processes of a world take the drivers of a mix in turn, in the order in which they start. */
+export const driverMixes: readonly (readonly DriverName[])[] = [
+  ["grpc-js"], ["builtin"], ["grpc-js", "builtin"], ["builtin", "grpc-js"],
+];
+
+export class GrpcWorld implements World {
+  readonly endpointByName = new Map<string, string>();
+  readonly transportByName = new Map<string, GrpcTransport>();
+  readonly faultsByName = new Map<string, ActiveFaults>();
+  readonly #running = new Set<TestProcess>();
+  readonly #drivers: readonly DriverName[];
+  #started = 0;
+
+  constructor({ drivers }: { readonly drivers: readonly DriverName[] }) {
+    this.#drivers = drivers;
+  }
+
+  async start(name: string, options: StartOptions = {}): Promise<TestProcess> {
+    const { clusterId = "test", listen = true, ...rest } = options;
+    const { promise: listening, resolve: onListening } = Promise.withResolvers<number>();
+    const faults = new ActiveFaults(clock);
+    const transport = createGrpcTransport({
+      self: name,
+      clusterId,
+      listen: listen ? "127.0.0.1:0" : undefined,
+      clock,
+      log: silentLogger,
+      onListening,
+      faults,
+      driver: this.#drivers[this.#started++ % this.#drivers.length],
+      ...rest,
+    });
+    this.faultsByName.set(name, faults);
+    this.transportByName.set(name, transport);
+    const process = new TestProcess(transport);
+    this.#running.add(process);
+    if (listen) this.endpointByName.set(name, `127.0.0.1:${await listening}`);
+    for (const running of this.#running) {
+      for (const [peer, endpoint] of this.endpointByName) running.transport.setRoute(peer, endpoint);
+    }
+    return process;
+  }
+
+  async kill(process: TestProcess): Promise<void> {
+    this.#running.delete(process);
+    await new Promise<void>((resolve) => process.transport.close(resolve));
+  }
+
+  async close(): Promise<void> {
+    for (const process of [...this.#running]) await this.kill(process);
+  }
+}
+
+type StartOptions = Partial<Pick<GrpcTransportConfig, "clusterId" | "tls" | "local" | "limits">> & { readonly listen?: boolean };
+
+/** Declares the test once for each mix of drivers. */
+export function inWorld(sentence: string, body: (world: GrpcWorld) => Promise<void>): void {
+  for (const drivers of driverMixes) {
+    test(`${drivers.join(" with ")}: ${sentence}`, { timeout: 20_000 }, async () => {
+      const world = new GrpcWorld({ drivers });
+      try {
+        await body(world);
+      } finally {
+        await world.close();
+      }
+    });
+  }
+}

@@ -52,7 +52,7 @@ for (const driver of driverNames) {
     });
   });
 
-  test(`${driver}: the last messages of a process that shuts down arrive, even if they are read together with its end`, { timeout: 20_000 }, async () => {
+  test(`${driver}: the last messages before a shutdown arrive, even in one read with the status`, { timeout: 20_000 }, async () => {
     await withEcho(driver, async (local) => {
       local.transport.send("echo", notice("last"));
       // Blocks this process once the notice has left.

@@ -45,11 +45,11 @@ inWorld("processes of one machine use their Unix sockets", async (world) => {
   assert.deepEqual(one.events, ["up node-2"]);
 });
 
-inWorld("a cluster id need not be ASCII", async (world) => {
+inWorld("the names of a cluster and its processes need not be ASCII", async (world) => {
   const one = await world.start("node-1", { clusterId: "prüfung" });
-  const two = await world.start("node-2", { clusterId: "prüfung" });
+  const two = await world.start("nœud-2", { clusterId: "prüfung" });
   two.transport.send("node-1", notice("hello"));
-  await one.until(() => one.received.length === 1);
+  await one.untilEvent("up nœud-2");
 });
 
 inWorld("a proxy in the environment is ignored", async (world) => {

@@ -71,7 +71,3 @@ export interface GrpcStatus {
   /** Printable ASCII without "%". */
   readonly details: string;
 }
-
-export function endpointOf({ host, port }: Destination): string {
-  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
-}

@@ -4,11 +4,13 @@
 // grpc-js writes one message at a time, and each write takes a turn of the event loop. Frames that queue up behind a
 // write are therefore concatenated: a frame is one repeated protobuf field, so the result is a valid frame.
 import type { Socket } from "node:net";
-import type { Duplex } from "node:stream";
+import type { ClientDuplexStream, ServerDuplexStream } from "@grpc/grpc-js";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import {
   type DriverDeps, grpcCode, type GrpcStatus, type Metadata, type Stream, type StreamHandlers,
 } from "./driver.ts";
+
+type Call = ClientDuplexStream<Buffer, Buffer> | ServerDuplexStream<Buffer, Buffer>;
 
 interface QueuedFrame {
   readonly frame: Buffer;
@@ -21,7 +23,7 @@ export class GrpcJsStream implements Stream {
   readonly #release: () => void;
   readonly #queue: QueuedFrame[] = [];
   #socket: Socket | undefined;
-  #call: Duplex | undefined;
+  #call: Call | undefined;
   #finishCall: ((status: GrpcStatus) => void) | undefined;
   #closeTimer: Timer | undefined;
   #isOpened = false;
@@ -47,7 +49,7 @@ export class GrpcJsStream implements Stream {
   }
 
   /** Sets the call, and the function that ends it after its pending writes. */
-  attach(call: Duplex, finish: (status: GrpcStatus) => void): void {
+  attach(call: Call, finish: (status: GrpcStatus) => void): void {
     this.#call = call;
     this.#finishCall = finish;
   }
@@ -114,7 +116,7 @@ export class GrpcJsStream implements Stream {
     const batch = this.#queue.splice(0, tooMany < 0 ? this.#queue.length : Math.max(tooMany, 1));
     const message = batch.length === 1 ? batch[0]!.frame : Buffer.concat(batch.map(({ frame }) => frame));
     this.#isWriting = true;
-    this.#call?.write(message, (error) => {
+    this.#call?.write(message, (error?: Error | null) => {
       if (error || this.#isClosed) return;
       for (const { written } of batch) written();
       this.#isWriting = false;

@@ -6,10 +6,11 @@
 // certificate checks and each new connection uses the current certificate.
 import type { Socket } from "node:net";
 import * as grpc from "@grpc/grpc-js";
+import { formatAddress } from "@azimuth/foundation/address.ts";
 import type { MutualTls } from "@azimuth/foundation/tls/real-tls.ts";
 import type { TransportLimits } from "../limits.ts";
 import {
-  type Destination, type Driver, type DriverDeps, endpointOf, grpcCode, type Metadata, type ServerStream, type Stream,
+  type Destination, type Driver, type DriverDeps, grpcCode, type Metadata, type ServerStream, type Stream,
   type StreamHandlers,
 } from "./driver.ts";
 import { GrpcJsStream } from "./grpc-js-stream.ts";
@@ -67,7 +68,7 @@ export class GrpcJsDriver implements Driver {
 
   call(destination: Destination, metadata: Metadata, handlers: StreamHandlers): Stream {
     const { host, path, tls } = destination;
-    const endpoint = endpointOf(destination);
+    const endpoint = formatAddress(destination);
     const target = path === undefined ? `${host.includes(":") ? "ipv6" : "ipv4"}:${endpoint}` : `unix:${path}`;
     const credentials = new SocketCredentials(path === undefined ? tls : undefined, (socket) => stream.own(socket));
     const client = new grpc.Client(target, credentials, { ...this.#options, "grpc.default_authority": endpoint });

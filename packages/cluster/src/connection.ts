@@ -1,9 +1,9 @@
-// A process's connection to its cluster: it follows the cluster map, finds nodes at their addresses, and reaches the
+// A process's connection to its cluster: it follows the cluster map, resolves the addresses of nodes, and reaches the
 // control plane. Routers, storage nodes and the simulator's operator are built on it. All other messages, such as
 // requests, are passed to the process itself.
 //
-// The order matters when a peer is gone: its address is corrected first, then its requests end, then the process is
-// told.
+// When a peer goes down, the order matters: its address is corrected first, then its pending requests fail, then the
+// process is notified.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
@@ -22,14 +22,14 @@ export interface ConnectionDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly transport: Transport;
-  /** Sends by this transport. */
+  /** The requester that sends over this transport. */
   readonly requester: Requester;
-  /** The process's copy of the map, kept fresh from here. */
+  /** The process's copy of the map, which this connection keeps current. */
   readonly follower: MapFollower;
-  /** Nodes whose addresses the command line gives. */
+  /** The nodes whose addresses are given on the command line. */
   readonly members: readonly Member[];
   readonly names: Pick<NodeNames, "nameOf" | "controlNames" | "watchCandidates">;
-  /** Names of all nodes that do not answer at present, for the reason of a failure. */
+  /** Returns the names of all nodes that are currently unreachable, for error messages. */
   outOfReach?(): readonly string[];
 }
 
@@ -50,7 +50,7 @@ export class ClusterConnection {
     this.syncMap = createMapSync({ clock, follower, controlClient: this.controlClient, refreshMap });
   }
 
-  /** `others` gets every message but answers and changes of the map. */
+  /** Starts the transport. `others` receives every message except responses and map changes. */
   start(others: Partial<TransportHandlers>): void {
     const { transport, requester, follower, members } = this.#deps;
     const routes = new Routes(transport, members);
@@ -73,12 +73,12 @@ export class ClusterConnection {
     this.#watch.start();
   }
 
-  /** Asks at once for what is new in the map; `done` runs when the answer has come or no process answered. */
+  /** Requests map changes immediately. `done` runs when a response has arrived or no process responded. */
   refreshMap(done: () => void): void {
     this.#watch.refresh(done);
   }
 
-  /** Follows the map no more. The transport and the requester stay open: the process closes them. */
+  /** Stops following the map. The transport and the requester stay open until the process closes them. */
   stop(): void {
     this.#watch.stop();
   }

@@ -1,6 +1,6 @@
-// Carries the numbers of expired items from the storage nodes, which delete them, to the routers, which keep the
-// metrics. Routers probe every node twice a second anyway. A probe with this body also takes the node's counts, so
-// each deletion is counted by one router. Counts are lost with a response or with the node's process.
+// Passes the numbers of expired items from the storage nodes, which delete them, to the routers, which keep the
+// metrics. Routers probe every node twice a second anyway. A probe with this body also collects and resets the node's
+// counts, so each deletion is counted by one router. Counts are lost if the response is lost or the node crashes.
 
 /** Nodes of older versions ignore the body. */
 export const takeExpiredBody = Uint8Array.of(1);

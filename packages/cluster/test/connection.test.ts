@@ -1,4 +1,4 @@
-// Tests how a process connects to its cluster: it follows the map, and learns in order that a peer is gone.
+// Tests how a process connects to its cluster: it follows the map, and handles a failed peer in the right order.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";

@@ -1,4 +1,4 @@
-// Tests how a control command finds the leader of group 0, with processes that answer as the test says.
+// Tests how a control command finds the leader of group 0, with scripted responses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodeBody } from "@azimuth/rpc/body-codec.ts";

@@ -1,4 +1,4 @@
-// Tests the attempts of one write: all carry the same token, and each after the first says that it is a retry.
+// Tests the attempts of one write: all have the same token, and each after the first is marked as a retry.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -53,7 +53,7 @@ test("a leader whose node was forgotten is not looked for again", () => {
   assert.equal(sent.at(-1), "node-3");
 });
 
-/** A write on its way to three replicas whose answers the test gives. */
+/** Sends a write to three replicas whose responses the test supplies. */
 function sendWrite(random = createSeededRandom(1), isSilent = (_name: string): boolean => false) {
   const clock = new ManualClock();
   const sent: Sent[] = [];

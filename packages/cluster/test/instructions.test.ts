@@ -1,4 +1,4 @@
-// Tests that a node carries out an instruction of the autoadmin only while the group is as the autoadmin saw it.
+// Tests that a node executes an instruction of the autoadmin only while the group is as the autoadmin saw it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { GroupStatus, ReplicationHost } from "@azimuth/replication/host-api.ts";
@@ -10,7 +10,7 @@ const change: Instruction = {
   expect: { voters: [1, 2, 3], learners: [4] },
 };
 
-/** What a node that leads the group with `over` asks of it, and what it answers. */
+/** Executes an instruction on a leader whose status is overridden by `over`. Returns its calls and its result. */
 function execute(instruction: Instruction, over: Partial<GroupStatus> = {}): readonly unknown[] {
   const asked: unknown[] = [];
   const status = { replica: 1, role: "leader", config, ...over } as GroupStatus;

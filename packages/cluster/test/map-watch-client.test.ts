@@ -52,7 +52,7 @@ test("who knows nobody to ask looks again until there is somebody", () => {
   watch.stop();
 });
 
-/** Every process answers at once that there is nothing new. */
+/** Watches a cluster in which every process responds immediately that nothing has changed. */
 function watchQuietCluster() {
   const clock = new ManualClock();
   const follower = new MapFollower();

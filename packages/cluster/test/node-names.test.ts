@@ -59,7 +59,7 @@ test("a single node of group 0 whose name is known is asked before those that we
 });
 
 test("when nodes have come and gone, a place in the list names no node that the map knows by another number", () => {
-  // node-1 was removed, so that every later node stands one place further in front.
+  // node-1 was removed, so every later node has moved up one position in the list.
   const names = createNodeNames({ members: members.slice(1), follower: movedMap([2, 3]), withLearners: false });
   assert.deepEqual([1, 2, 3].map(names.nameOf), [undefined, "node-2", "node-3"]);
   assert.deepEqual(["node-2", "node-3", "node-4"].map(names.numberOf), [2, 3, 0]);

@@ -1,4 +1,4 @@
-// Tests that a report of changes becomes the whole report again, and only on the report that it stands on.
+// Tests that a delta report is expanded to the full report, and only from the report on which it is based.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";

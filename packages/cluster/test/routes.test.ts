@@ -10,7 +10,7 @@ function record(number: number, endpoint: string): NodeRecord {
   return { number, name: `node-${number}`, zone: "az-1", endpoint, incarnation: "", state: "up" };
 }
 
-/** `reachable`: endpoints at which the right process listens. */
+/** `reachable` lists the endpoints at which the right process listens. */
 function setUp(...reachable: readonly string[]) {
   const routes = new Map<string, string>();
   const transport = {

@@ -2,12 +2,12 @@
 // address in brackets ([::1]:8000). Sockets want the host without brackets.
 
 export interface Address {
-  /** Without brackets. */
+  /** The host, without brackets. */
   readonly host: string;
   readonly port: number;
 }
 
-/** Undefined when the text is not of this form. An IPv6 address is also understood without its brackets. */
+/** Parses host:port, or returns undefined. An IPv6 address is also accepted without its brackets. */
 export function parseAddress(text: string): Address | undefined {
   const match = /^(?:\[([0-9a-f:.]+(?:%[^\]\s]+)?)\]|([^\s[\]/]+)):(\d{1,5})$/i.exec(text);
   const port = Number(match?.[3]);

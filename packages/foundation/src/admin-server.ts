@@ -1,9 +1,8 @@
-// The small HTTP server that each process runs for its operators: health, metrics, status and a few actions.
-// It takes plain GETs and POSTs, some with a short JSON document, answers in JSON, and has an address of its own, never
-// the clients' port.
+// The small HTTP server that each process runs for its operators: health, metrics, status and a few actions. It accepts
+// GETs and POSTs, some with a short JSON body, responds in JSON, and has its own port, never the clients'.
 //
-// A web page in the operator's browser can reach that address too. The rule in operators-port.ts tells such a page's
-// requests from those of the operator's tools, and tls/plain-routes.ts says which need no certificate.
+// A web page in the operator's browser can reach that port too. operators-port.ts distinguishes such a page's requests
+// from those of the operator's tools, and tls/plain-routes.ts lists the routes that need no certificate.
 import type { IncomingMessage, Server } from "node:http";
 import { createServer } from "./real-http.ts";
 import type { Logger } from "./logger.ts";
@@ -13,20 +12,20 @@ import { isOfAnotherUser } from "./tls/real-caller.ts";
 import { acceptMembers, isFromMember, lacksCertificate } from "./tls/real-ports.ts";
 import type { PortTls } from "./tls/tls-flags.ts";
 
-/** What a route answers: JSON, or text as it is. */
+/** The response of a route: JSON, or text that is sent unchanged. */
 export type AdminAnswer =
   | { readonly status: number; readonly json: unknown }
   | { readonly status: number; readonly text: string; readonly contentType: string };
 
 export interface AdminRequest {
   readonly query: URLSearchParams;
-  /** True when the caller has a certificate of the cluster, or is a tool of this process's user on this machine. */
+  /** Resolves to true if the client has a certificate of the cluster, or is a local tool of this process's user. */
   readonly mayKnowSecrets: () => Promise<boolean>;
-  /** The request's document; undefined when it has none. One that cannot be read ends the route with an answer. */
+  /** Reads the JSON body, which is undefined if empty. An invalid body ends the route with an error response. */
   readonly readJson: () => Promise<unknown>;
 }
 
-/** Keys are "GET /path" or "POST /path". */
+/** The routes, keyed by "GET /path" or "POST /path". */
 export type AdminRoutes = Readonly<Record<string, (request: AdminRequest) => AdminAnswer | Promise<AdminAnswer>>>;
 
 const requestTimeoutMs = 10_000;
@@ -36,7 +35,7 @@ const refusalByForeign = {
   host: "this process is not known by that host name: use its address, or add the name to --http-names",
 };
 
-/** Ends a route; the message tells the caller why. */
+/** An error that ends a route. Its status and message become the response. */
 class Refusal extends Error {
   readonly status: number;
 
@@ -52,13 +51,13 @@ interface AdminOptions {
   readonly routes: AdminRoutes;
   readonly log: Logger;
   readonly tls?: PortTls;
-  /** Host names with dots that are served, besides `host`. */
+  /** The host names with dots that are served in addition to `host`. */
   readonly names?: readonly string[];
 }
 
 export function startAdminServer(options: AdminOptions, listening: (port: number) => void): Server {
   const server = createServer((request, response) => {
-    // Not new URL(): it throws at what a client may well send, such as "//".
+    // new URL() would throw on targets that a client may well send, such as "//".
     const [path, search] = splitOnce(request.url ?? "/", "?");
     const route = Object.hasOwn(options.routes, `${request.method} ${path}`)
       ? options.routes[`${request.method} ${path}`]
@@ -81,7 +80,7 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
     answer()
       .catch((error: unknown): AdminAnswer => {
         if (error instanceof Refusal) return { status: error.status, json: { error: error.message } };
-        // The client has closed the connection in the middle of its document.
+        // The client closed the connection in the middle of the body.
         if (error === request.errored) return { status: 400, json: { error: "the document is incomplete" } };
         options.log.unexpected("admin request", error, { path });
         return { status: 500, json: { error: "internal error" } };
@@ -91,7 +90,7 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
         const body = isText ? result.text : `${JSON.stringify(result.json)}\n`;
         response.writeHead(result.status, { "content-type": isText ? result.contentType : "application/json" });
         response.end(body);
-        // What no route has read.
+        // Discard the part of the body that the route did not read.
         request.resume();
       });
   });

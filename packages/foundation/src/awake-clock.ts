@@ -1,15 +1,15 @@
 // A Clock whose `now` counts only the time in which this process was able to run. The request router measures its
-// deadlines and its nodes' silence by it. On a busy machine a process may stand still for seconds. Afterwards its
-// timers fire before it reads the messages that arrived meanwhile, so every answer seems late. By this clock no time
-// has passed, and the answers are read in time.
+// deadlines and its nodes' silence by it. On a busy machine a process may stall for seconds. Afterwards its timers fire
+// before it reads the messages that arrived meanwhile, so every response seems late. By this clock almost no time has
+// passed, and the responses are read in time.
 //
-// A tick every `tickMs` shows that the process runs; between two ticks this clock advances by two tick lengths at
-// most. Timers are those of the clock below, so code that sets a deadline by `now` must look at `now` again when its
-// timer fires.
+// A tick every `tickMs` shows that the process is running; between two ticks this clock advances by at most two tick
+// lengths. Timers are those of the underlying clock, so code that sets a deadline by `now` must check `now` again when
+// its timer fires.
 import type { Clock, Timer } from "./clock.ts";
 
 export interface AwakeClock extends Clock {
-  /** Ends the ticks. Without them the time stands still. */
+  /** Stops the ticks, after which the clock no longer advances. */
   stop(): void;
 }
 

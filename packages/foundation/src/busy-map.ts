@@ -1,12 +1,13 @@
-// A Map for entries that come and go with every request. V8 gives a Map a new table after some deletions, and lets the
-// earlier table point to it. Once one table has grown old, each small collection takes it for alive, with all tables
-// after it and all that was ever in them: they fill the heap until it is collected whole. This Map begins anew now and
-// then, which ends that chain. Entries keep the order in which they were added.
+// A Map for entries that are added and deleted with every request. After some deletions V8 gives a Map a new hash
+// table, and the old table points to it. Once one table is in the old generation, each minor garbage collection treats
+// it as alive, along with all later tables and everything that was ever in them, which fills the heap until a major
+// collection. This class periodically copies its entries to a new Map, which breaks that chain. Entries keep their
+// insertion order.
 
 const deletionsMin = 64;
 
 export class BusyMap<Key, Value> {
-  /** Undefined while there is no entry. */
+  /** The entries, or undefined while there are none. */
   #map: Map<Key, Value> | undefined;
   #deletions = 0;
 
@@ -37,7 +38,7 @@ export class BusyMap<Key, Value> {
     this.#deletions = 0;
   }
 
-  /** The entries as they are at the first step, without those that are deleted or replaced before their turn. */
+  /** Iterates over a snapshot of the entries, skipping those that are deleted or replaced before they are reached. */
   *[Symbol.iterator](): Generator<readonly [Key, Value]> {
     for (const entry of Array.from(this.#map ?? [])) if (this.get(entry[0]) === entry[1]) yield entry;
   }

@@ -1,16 +1,16 @@
-// Byte strings: comparison in the order RocksDB uses, conversion from and to text, growth-by-doubling writing and
-// bounds-checked reading. Every binary format of the project is written with ByteWriter and read with ByteReader,
-// except protobuf frames (packages/rpc) and encoded items (packages/model), which have faster ones of their own.
-// Integers are safe integers (below 2^53); variable-length ones are LEB128.
+// Byte strings: comparison in RocksDB's order, conversion from and to text, a growing writer and a bounds-checked
+// reader. Every binary format of the project is written with ByteWriter and read with ByteReader, except protobuf
+// frames (packages/rpc) and encoded items (packages/model), which have their own faster ones. Integers are safe
+// integers (below 2^53); variable-length ones are LEB128.
 import { assert } from "./assert.ts";
 
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder("utf-8", { fatal: true });
-/** By the code of a character; -1: it is no hexadecimal digit. */
+/** The value of each hexadecimal digit by character code, and -1 for other characters. */
 const digitValues = Int8Array.from({ length: 128 }, (_, code) =>
   "0123456789abcdef".indexOf(String.fromCharCode(code).toLowerCase()));
 
-/** Length in bytes up to which a loop in JavaScript is faster than a call of native code. */
+/** The length in bytes up to which a loop in JavaScript is faster than a call to native code. */
 const comparedHereMax = 64;
 
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
@@ -27,7 +27,7 @@ export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   return left.length === right.length && compareBytes(left, right) === 0;
 }
 
-/** Whether `part` stands in `bytes` from `offset` on. For short parts. */
+/** Returns whether `bytes` contains `part` at `offset`. It is meant for short parts. */
 export function hasBytesAt(bytes: Uint8Array, offset: number, part: Uint8Array): boolean {
   if (offset + part.length > bytes.length) return false;
   for (let at = 0; at < part.length; at++) if (bytes[offset + at] !== part[at]) return false;
@@ -54,7 +54,7 @@ export function fromUtf8(bytes: Uint8Array): string {
   return textDecoder.decode(bytes);
 }
 
-/** The same memory. Nearly all bytes are a Buffer already, and a new view of them costs more than most uses of it. */
+/** Returns a Buffer on the same memory. Most inputs already are one, and a new view costs more than most uses of it. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
@@ -67,7 +67,7 @@ export function fromHex(text: string): Uint8Array {
   return Buffer.from(text, "hex");
 }
 
-/** Writes the bytes that a few hexadecimal digits stand for; for so few, a call of native code costs more. */
+/** Decodes a few hexadecimal digits into `bytes`. For so few, a call to native code costs more. */
 export function placeHex(bytes: Uint8Array, offset: number, digits: string): void {
   let all = 0;
   for (let at = 0; at < digits.length; at += 2) {
@@ -78,12 +78,12 @@ export function placeHex(bytes: Uint8Array, offset: number, digits: string): voi
   assert(all >= 0 && offset + digits.length / 2 <= bytes.length, "not hexadecimal digits, or too many");
 }
 
-/** The bytes as a text that only these bytes have: what a Map or Set is keyed by. */
+/** Returns a string that is unique to these bytes, for use as the key of a Map or Set. */
 export function bytesName(bytes: Uint8Array): string {
   return asBuffer(bytes).toString("latin1");
 }
 
-/** The smallest byte string greater than every one that starts with `prefix`; undefined when there is none. */
+/** Returns the smallest byte string greater than all that start with `prefix`, or undefined if there is none. */
 export function prefixEnd(prefix: Uint8Array): Uint8Array | undefined {
   for (let last = prefix.length - 1; last >= 0; last--) {
     if (prefix[last] !== 0xff) {
@@ -99,7 +99,7 @@ export class ByteWriter {
   #buffer: Buffer;
   #length = 0;
 
-  /** Writes into `space`, or into new memory of that many bytes; into more when that is full. */
+  /** Writes into the buffer `space`, or into a new buffer of that many bytes, and grows when it is full. */
   constructor(space: Buffer | number = 256) {
     this.#buffer = typeof space === "number" ? Buffer.allocUnsafe(space) : space;
   }
@@ -138,7 +138,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** A safe integer in 8 big-endian bytes, so that byte order is number order. */
+  /** Writes a safe integer as 8 big-endian bytes, so that byte order is numeric order. */
   uint64(value: number): this {
     assert(Number.isSafeInteger(value) && value >= 0, "uint64 out of range");
     const offset = this.#reserve(8);
@@ -169,19 +169,19 @@ export class ByteWriter {
     return this;
   }
 
-  /** The bytes that these hexadecimal digits stand for. */
+  /** Writes the bytes that these hexadecimal digits encode. */
   hex(digits: string): this {
     const offset = this.#reserve(digits.length / 2);
     placeHex(this.#buffer, offset, digits);
     return this;
   }
 
-  /** Length as varint, then the bytes. */
+  /** Writes the length as a varint, then the bytes. */
   bytes(bytes: Uint8Array): this {
     return this.varint(bytes.length).raw(bytes);
   }
 
-  /** Length in bytes as varint, then UTF-8. */
+  /** Writes the length in bytes as a varint, then the text as UTF-8. */
   text(text: string): this {
     const length = Buffer.byteLength(text, "utf8");
     this.varint(length);
@@ -190,7 +190,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** The bytes written so far. The writer must not be used afterwards. */
+  /** Returns the bytes written. The writer must not be used afterwards. */
   finish(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);
   }
@@ -257,13 +257,13 @@ export class ByteReader {
     }
   }
 
-  /** A view of the next `length` bytes; it shares memory with the input. */
+  /** Returns a view of the next `length` bytes, which shares memory with the input. */
   raw(length: number): Uint8Array {
     const offset = this.#take(length);
     return this.#buffer.subarray(offset, offset + length);
   }
 
-  /** The next `length` bytes as hexadecimal digits. */
+  /** Returns the next `length` bytes as hexadecimal digits. */
   hex(length: number): string {
     const offset = this.#take(length);
     return this.#buffer.toString("hex", offset, offset + length);

@@ -1,16 +1,17 @@
-// Reads the command-line flags of services and scripts. Each flag of a service also has an environment
-// variable of the same name (`--log-level` and AZIMUTH_LOG_LEVEL). A bad value throws a FlagError that says
-// in one sentence what is wrong.
+// Reads the command-line flags of services and scripts. Each flag of a service also has an environment variable of the
+// same name (`--log-level` and AZIMUTH_LOG_LEVEL). A bad value throws a FlagError with a one-line message.
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { type Address, parseAddress } from "./address.ts";
 
 export class FlagError extends Error {}
 
 export interface FlagSpecification {
-  /** A list is given once for each entry; in a variable, commas stand between entries of the form NAME=VALUE. */
+  /**
+   * A list flag is repeated for each entry. In a variable, the entries have the form NAME=VALUE, separated by commas.
+   */
   readonly kind: "text" | "boolean" | "list";
   readonly default?: string | undefined;
-  /** Must be given, here or by the environment. */
+  /** True if the flag or its variable must be given. */
   readonly required?: boolean;
 }
 
@@ -19,12 +20,12 @@ export type FlagValues<Specification extends Record<string, FlagSpecification>> 
     : Specification[Name]["kind"] extends "list" ? readonly string[] : string;
 };
 
-/** The environment variable that stands for a flag. */
+/** Returns the name of a flag's environment variable. */
 export function variableOf(flag: string): string {
   return `AZIMUTH_${flag.toUpperCase().replaceAll("-", "_")}`;
 }
 
-/** `environment` is process.env, where an empty variable counts as none; texts that are not given are "". */
+/** Parses flags. `environment` is process.env, where an empty variable counts as unset. Missing texts become "". */
 export function parseFlags<const Specification extends Record<string, FlagSpecification>>(
   specification: Specification,
   argv: readonly string[],
@@ -60,7 +61,7 @@ function isSwitchedOn(variable: string, text: string | undefined): boolean {
   throw new FlagError(`${variable} is 1 or 0, not "${text}"`);
 }
 
-/** What node:util's parseArgs makes of the words after a script's name; anything it does not know is refused. */
+/** Parses the arguments after a script's name with node:util's parseArgs, and rejects unknown ones. */
 export function parseWords<const Options extends NonNullable<ParseArgsConfig["options"]>>(
   options: Options,
   argv: readonly string[],
@@ -72,7 +73,7 @@ export function parseWords<const Options extends NonNullable<ParseArgsConfig["op
   }
 }
 
-/** The number that a flag was given. */
+/** Parses a flag's value as an integer within bounds. */
 export function wholeNumber(flag: string, text: string, least: number, most: number): number {
   const value = Number(text);
   const isPlain = /^\d+$/.test(text);
@@ -80,21 +81,21 @@ export function wholeNumber(flag: string, text: string, least: number, most: num
   throw new FlagError(`--${flag} is a whole number from ${least} to ${most}, not "${text}"`);
 }
 
-/** The number that a flag was given; undefined when it was not given. */
+/** Parses a flag's value as an integer within bounds, or returns undefined if the flag was not given. */
 export function maybeNumber(flag: string, text: string, least: number, most: number): number | undefined {
   return text === "" ? undefined : wholeNumber(flag, text, least, most);
 }
 
-/** The longest time that a timer can wait: with more, Node's timers do not wait at all. */
+/** The longest delay of a timer. With a longer one, Node's timers fire immediately. */
 export const timerMsMax = 2 ** 31 - 1;
 
-/** The name that a flag was given, one of these. */
+/** Returns a flag's value after checking that it is one of `names`. */
 export function oneOf(flag: string, text: string, names: readonly string[]): string {
   if (names.includes(text)) return text;
   throw new FlagError(`--${flag}: there is no "${text}"; there are ${names.join(", ")}`);
 }
 
-/** host:port, as flags give listen addresses; an IPv6 host in brackets. */
+/** Parses a flag's value as host:port, with an IPv6 host in brackets. */
 export function parseListen(flag: string, text: string): Address {
   const address = parseAddress(text);
   if (address === undefined) throw new FlagError(`--${flag}: "${text}" is not of the form host:port or [::1]:port`);

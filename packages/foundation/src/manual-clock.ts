@@ -1,5 +1,5 @@
-// A clock for tests that moves only when told to. Deferred work and due timers run inside `advance`, in the order of
-// their times; at equal times in the order they were asked for.
+// A clock for tests that moves only in `advance`. Deferred work and due timers run there, ordered by time and then by
+// the order in which they were scheduled.
 import type { Clock, Timer } from "./clock.ts";
 
 interface Due {
@@ -51,7 +51,7 @@ export class ManualClock implements Clock {
     this.#now = end;
   }
 
-  /** Runs everything that is due at any time, until nothing is left. Not for clocks with periods: those never end. */
+  /** Runs all timers until none is left. It never returns if there is a periodic timer. */
   runAll(): void {
     while (this.#due.length > 0) this.advance(Math.max(0, Math.min(...this.#due.map(({ at }) => at)) - this.#now));
   }

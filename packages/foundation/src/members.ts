@@ -6,11 +6,11 @@ import { formatAddress, parseAddress } from "./address.ts";
 export interface Member {
   readonly name: string;
   readonly zone: string;
-  /** host:port of its gRPC listener. */
+  /** The host:port of the node's gRPC listener. */
   readonly endpoint: string;
 }
 
-/** Throws an Error with one clear sentence when `text` is not such a list. */
+/** Parses the list, and throws an Error with a one-line message if it is malformed. */
 export function parseMembers(text: string): readonly Member[] {
   const members = text.split(",").map((part): Member => {
     const [name, zone, endpoint = "", ...rest] = part.split("=");
@@ -25,7 +25,7 @@ export function parseMembers(text: string): readonly Member[] {
   return members;
 }
 
-/** Node numbers (position from 1) of the first member of each zone: where group 0 starts. */
+/** Returns the numbers (positions from 1) of the nodes on which group 0 starts: the first member of each zone. */
 export function controlFounders(members: readonly Member[]): readonly number[] {
   const zones = new Set<string>();
   const founders: number[] = [];

@@ -1,10 +1,9 @@
-// The interface through which all code counts and measures, one of the system's doors to the outside: counters,
-// gauges and histograms with labels, in Prometheus' conventions (base units, `_total` on counters). Both
-// implementations are here: the real one on prom-client, whose text the processes serve at /metrics, and a silent one
-// for tests and the simulator.
+// The injected interface for metrics: counters, gauges and histograms with labels, in Prometheus' conventions (base
+// units, `_total` on counters). Both implementations are here: the real one on prom-client, whose text the processes
+// serve at /metrics, and a no-op one for tests and the simulator.
 //
-// `labels` binds label values once, so that a hot path keeps the bound metric and pays for an addition only. Asking
-// twice for a name gives the same metric.
+// `labels` binds label values once, so that a hot path keeps the bound metric and pays only for an addition. Requesting
+// a name twice returns the same metric.
 import * as prometheus from "prom-client";
 import { replaceLoopDelayGauges } from "./real-loop-delay.ts";
 
@@ -29,7 +28,7 @@ export interface Counter extends BoundCounter {
 
 export interface Gauge extends BoundGauge {
   labels(labels: Labels): BoundGauge;
-  /** Forgets the value for these labels, of something that is no more. */
+  /** Removes the series with these labels, when the thing that it measures has been deleted. */
   remove(labels: Labels): void;
 }
 
@@ -40,30 +39,30 @@ export interface Histogram extends BoundHistogram {
 export interface Metrics {
   counter(name: string, help: string, labelNames?: readonly string[]): Counter;
   gauge(name: string, help: string, labelNames?: readonly string[]): Gauge;
-  /** `buckets` are upper bounds, ascending; without them, {@link latencyBuckets}. */
+  /** Creates a histogram. `buckets` are ascending upper bounds, by default {@link latencyBuckets}. */
   histogram(name: string, help: string, labelNames?: readonly string[], buckets?: readonly number[]): Histogram;
 }
 
 export interface PrometheusMetrics extends Metrics {
   readonly contentType: string;
-  /** Everything measured, in Prometheus' text format. */
+  /** Returns all metrics in Prometheus' text format. */
   expose(): Promise<string>;
 }
 
-/** Seconds: from a local read to a request that waits for an election. */
+/** Histogram buckets in seconds, from a local read to a request that waits for an election. */
 export const latencyBuckets: readonly number[] = [
   0.0005, 0.001, 0.002, 0.003, 0.005, 0.0075, 0.01, 0.015, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
 ];
 
-/** That wait to be counted. */
+/** The number of observations that are buffered before they are passed to prom-client. */
 const observationsMax = 256;
-/** prom-client cannot leave out its measuring of the event loop's delay, but it can look this seldom. */
+/** The sampling period for prom-client's event loop monitor, which cannot be disabled. */
 const dayMs = 86_400_000;
 
 export interface PrometheusConfig {
-  /** On every sample: the process, its zone. */
+  /** The labels of every sample: the process and its zone. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Adds Node's and the process' own: CPU, memory, event loop delay, garbage collection. */
+  /** True to add the metrics of Node and the process: CPU, memory, event loop delay and garbage collection. */
   readonly processMetrics: boolean;
 }
 
@@ -130,7 +129,7 @@ function wrapHistogram(histogram: prometheus.Histogram, observations: Observatio
   };
 }
 
-/** Gives prom-client many observations in a row, while the processor has its code at hand. */
+/** Passes observations to prom-client in batches, which is cheaper because its code stays in the CPU cache. */
 class Observations {
   readonly #histograms: BoundHistogram[] = [];
   readonly #values = new Float64Array(observationsMax);
@@ -145,7 +144,7 @@ class Observations {
   }
 }
 
-/** Metrics that go nowhere: for tests and the simulator. */
+/** Creates metrics that discard all values, for tests and the simulator. */
 export function createSilentMetrics(): Metrics {
   const bound = { increment() {}, set() {}, observe() {} };
   const metric = { ...bound, labels: () => bound, remove() {} };

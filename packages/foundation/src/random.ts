@@ -1,28 +1,28 @@
-// The interface through which all code gets random numbers, one of the system's doors to the outside; and its seeded
-// generator (sfc32) for simulation and tests. real-random.ts has the real one, seeded by the operating system.
-// `split` gives each component its own stream, so that a draw added in one place does not reshuffle all the others.
+// The injected interface for random numbers, and its seeded generator (sfc32) for simulation and tests. real-random.ts
+// has the one that the operating system seeds. `split` gives each component its own stream, so that using one more
+// number in one place does not change the numbers everywhere else.
 
 export interface Random {
-  /** A float in [0, 1). */
+  /** Returns a float in [0, 1). */
   next(): number;
-  /** An integer in [0, bound). */
+  /** Returns an integer in [0, bound). */
   integer(bound: number): number;
-  /** An integer in [low, high], both included. */
+  /** Returns an integer in [low, high], both included. */
   between(low: number, high: number): number;
-  /** True with the given probability. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean;
-  /** One element of a non-empty list. */
+  /** Returns one element of a non-empty list. */
   pick<T>(values: readonly T[]): T;
-  /** A new array with the same elements in random order. */
+  /** Returns a new array with the same elements in random order. */
   shuffle<T>(values: readonly T[]): T[];
   bytes(length: number): Uint8Array;
-  /** An independent generator derived from this one's seed and `label`; does not advance this one. */
+  /** Returns an independent generator derived from this one's seed and `label`, without advancing this one. */
   split(label: string): Random;
-  /** For access keys: in a real process the operating system's generator, which no earlier draw gives away. */
+  /** Returns the generator for access keys. In a real process it is the operating system's, which is unpredictable. */
   forSecrets(): Random;
 }
 
-/** A deterministic generator (sfc32, 128 bits of state). The same seed gives the same draws everywhere. */
+/** Creates a deterministic generator (sfc32, 128 bits of state). A seed gives the same numbers on every platform. */
 export function createSeededRandom(seed: number | string, secrets?: Random): Random {
   return fromState(hashToState(String(seed)), String(seed), secrets);
 }
@@ -42,7 +42,7 @@ function fromState(initial: readonly [number, number, number, number], path: str
   return drawingFrom(next32, split, secrets);
 }
 
-/** `next32` gives 32 random bits. */
+/** Builds a Random from `next32`, which returns 32 random bits. */
 export function drawingFrom(next32: () => number, split: Random["split"], secrets?: Random): Random {
   const next = (): number => ((next32() >>> 5) * 67108864 + (next32() >>> 6)) / 9007199254740992;
   const random: Random = {
@@ -73,7 +73,7 @@ export function drawingFrom(next32: () => number, split: Random["split"], secret
   return random;
 }
 
-/** Four 32-bit words from a string (xmur3 mixing). */
+/** Hashes a string to four 32-bit words (xmur3 mixing). */
 function hashToState(text: string): [number, number, number, number] {
   let hash = 1779033703 ^ text.length;
   for (let i = 0; i < text.length; i++) {

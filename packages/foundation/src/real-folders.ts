@@ -1,25 +1,25 @@
-// Creates a folder and all missing folders above it. Node's own recursive mkdir never returns where the
-// system calls a folder missing although the one above it exists, as Linux does in /proc: it tries the two in
-// turn for ever. So the first missing folder is made separately, and an error there is final.
+// Creates a folder and its missing parents. Node's recursive mkdir loops forever where the system reports ENOENT
+// although the parent exists, as Linux does in /proc. So the first missing folder is created separately, and an error
+// there is final.
 import fs from "node:fs";
 import { dirname } from "node:path";
 
 type Disk = Pick<typeof fs, "existsSync" | "mkdirSync">;
 
-/** The first folder that was made; undefined when all were there. Throws the system's error. */
+/** Returns the first folder that was created, or undefined if all existed. Throws the system's error. */
 export function makeFolders(path: string, disk: Disk = fs): string | undefined {
   const missing = firstMissing(path, disk);
   try {
     if (missing !== undefined) disk.mkdirSync(missing);
   } catch (error) {
-    // Another process was faster. Or the path is a link to nowhere, which the next call reports.
+    // Another process created it first. Or the path is a dangling link, which the next call reports.
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
   }
   disk.mkdirSync(path, { recursive: true });
   return missing;
 }
 
-/** Closes a folder to the machine's other users. False where that cannot be done, as on a file system without modes. */
+/** Makes a folder inaccessible to other users. Returns false if that fails, as on a file system without modes. */
 export function keepToOwner(path: string): boolean {
   try {
     fs.chmodSync(path, 0o700);

@@ -1,5 +1,5 @@
-// What the project uses of node:http. An `import` of that module reads all its exports, and one of them loads a whole
-// WebSocket client: a fourth of the start of a small process. `require` does not.
+// The parts of node:http that the project uses. An `import` of that module reads all its exports, and one of them loads
+// a whole WebSocket client, which is a quarter of a small process's start-up time. `require` does not.
 import type * as Http from "node:http";
 import { createRequire } from "node:module";
 

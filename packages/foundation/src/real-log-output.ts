@@ -1,6 +1,6 @@
-// Writes log lines to standard output or to a file. A full disk or a closed pipe must not end the process
-// that logs. So lines that cannot be written are dropped and counted, and the next line that can be written
-// comes after one that says how many are missing and why.
+// Writes log lines to standard output or to a file. A full disk or a closed pipe must not end the process. Lines that
+// cannot be written are therefore dropped and counted, and when writing works again, a line reports how many are
+// missing and why.
 import { fstatSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "./real-folders.ts";
@@ -8,7 +8,7 @@ import { makeFolders } from "./real-folders.ts";
 type Write = (text: string, done: (error?: Error | null) => void) => void;
 
 export interface LogOutput {
-  /** `lines` is whole lines, each with its end. */
+  /** Writes complete lines, each with its line break. */
   write(lines: string): void;
 }
 
@@ -30,7 +30,7 @@ export function createLogOutput(write: Write): LogOutput {
 
 export function createStandardOutput(): LogOutput {
   const ignore = (): void => undefined;
-  // The last words of a process go there too, and it ends anyway.
+  // A fatal error is written to stderr too, and the process exits even if that fails.
   process.stderr.on("error", ignore);
   if (isFile(1)) return createLogOutput(writerTo(1));
   process.stdout.on("error", ignore);
@@ -43,7 +43,9 @@ export function createFileOutput(path: string): LogOutput {
   return createLogOutput(writerTo(openSync(path, "a")));
 }
 
-/** At once, so that what a process says last is there when it has ended. A disk fills up in the middle of a line. */
+/**
+ * Writes synchronously, so that a process's last lines survive its exit. A disk may fill up in the middle of a line.
+ */
 function writerTo(descriptor: number): Write {
   let isTorn = false;
   return (text, done) => {

@@ -1,11 +1,11 @@
-// Measures how late the event loop runs, for the gauges `nodejs_eventloop_lag_…_seconds`. Measuring wakes the process a
-// hundred times a second, about half of all wake-ups of an idle node. So it begins when the metrics are first read;
+// Measures the event loop's delay, for the gauges `nodejs_eventloop_lag_…_seconds`. Measuring wakes the process a
+// hundred times a second, about half of all wake-ups of an idle node. So it starts when the metrics are first read;
 // prom-client, whose gauges these replace, would measure from the start.
 import { monitorEventLoopDelay, type Histogram } from "node:perf_hooks";
 import { Gauge, type Registry } from "prom-client";
 
 const resolutionMs = 10;
-/** The first delay is known at the second look. */
+/** The wait for the first sample, which takes two ticks of the monitor. */
 const firstSampleMs = 3 * resolutionMs;
 
 const figures: Readonly<Record<string, (delays: Histogram) => number>> = {

@@ -1,5 +1,5 @@
-// The real Random: the seeded generator, seeded with bytes from the operating system, so that production
-// and simulation draw by the same code. Its draws can be foretold, so secrets come from the operating system alone.
+// The real Random: the seeded generator with a seed from the operating system, so that production and simulation run
+// the same code. Its output is predictable, so secrets come directly from the operating system.
 import { randomBytes } from "node:crypto";
 import { createSeededRandom, drawingFrom, type Random } from "./random.ts";
 

@@ -1,9 +1,9 @@
-// Reads and writes a socket past Node's streams, which cost as much as the system call for a short message: 64 KB of
+// Reads and writes a socket without Node's streams, which for a short message cost as much as the system call: 64 KB of
 // new memory for each read, a native object for each write, and a tick for both.
 //
-// Node offers the one (`onread`) only for sockets that it connects, and the other not at all. So this file, and no
-// other, uses two private members of a socket. On a Node that lacks them, or is newer than the tested ones, and
-// whenever something waits in the stream, the stream does the work.
+// Node offers direct reads (`onread`) only for sockets that it connects, and direct writes not at all. So this file,
+// and no other, uses two private members of a socket. It falls back to the stream on a Node that lacks them or is newer
+// than the tested ones, and whenever the stream has buffered data.
 import { writeSync } from "node:fs";
 import { Socket } from "node:net";
 
@@ -17,15 +17,15 @@ const isTested = Number.parseInt(process.versions.node, 10) <= testedThrough && 
 const [bufferMember, callbackMember] = ["kBuffer", "kBufferCb"].map((name) =>
   Object.getOwnPropertySymbols(new Socket()).find(({ description }) => description === name));
 
-/** All sockets use these by turns: what is read is taken at once, and what is not written at once is copied. */
+/** The buffers that all sockets share: data that is read is consumed immediately, and unwritten data is copied. */
 const arriving = Buffer.allocUnsafeSlow(256 << 10);
 const leaving = Buffer.allocUnsafeSlow(256 << 10);
-/** New memory for a shorter write costs little. */
+/** The smallest write for which a buffer is reused. Allocating a smaller one is cheap. */
 const spareBytesMin = 8 << 10;
 
 /**
- * From now on `take` may get what arrives without a "data" event; it must listen to those, too. A piece is valid
- * only during the call. The socket cannot be given to another reader afterwards.
+ * Lets `take` receive data without "data" events; it must listen to those too. A chunk is valid only during the call.
+ * The socket cannot be handed to another reader afterwards.
  */
 export function readDirectly(socket: Socket, take: (piece: Buffer) => void): void {
   const insides = socket as unknown as Insides;
@@ -41,7 +41,7 @@ export function readDirectly(socket: Socket, take: (piece: Buffer) => void): voi
 export class DirectWriter {
   readonly #socket: Socket;
   readonly #isPlain: boolean;
-  /** The memory of a write through the stream that has ended, for the next: TLS takes every write that way. */
+  /** The buffer of a finished write through the stream, for reuse. With TLS, every write goes through the stream. */
   #spare: Buffer | undefined;
 
   constructor(socket: Socket) {
@@ -50,8 +50,8 @@ export class DirectWriter {
   }
 
   /**
-   * Writes both parts; texts have one byte for each character. True: the system has taken all of it. False: the rest
-   * waits in the stream, which calls `later` when it has left.
+   * Writes both parts; strings are Latin-1. Returns true if the kernel has taken everything. Otherwise the rest is
+   * buffered in the stream, which calls `later` when it has been written.
    */
   write(head: string | Buffer, body: string | Buffer, later: () => void): boolean {
     const socket = this.#socket;
@@ -87,7 +87,9 @@ export class DirectWriter {
     return spare !== undefined && spare.length >= length ? spare : Buffer.allocUnsafeSlow(length);
   }
 
-  /** Asked for each write, because the number of a closed socket goes to another file. Negative: use the stream. */
+  /**
+   * Returns the file descriptor, or -1 if the stream must be used. It is not cached, because a closed one is reused.
+   */
   #freeDescriptor(): number {
     const socket = this.#socket;
     if (!this.#isPlain || socket.connecting || !socket.writable || socket.writableLength > 0) return -1;
@@ -105,7 +107,7 @@ function writeWhatFits(descriptor: number, length: number): number {
   try {
     return writeSync(descriptor, leaving, 0, length);
   } catch {
-    // Full or broken: the stream waits for room, or reports the error.
+    // The socket is full or broken: the stream will wait for space, or report the error.
     return 0;
   }
 }

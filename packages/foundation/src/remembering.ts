@@ -1,5 +1,5 @@
-// Remembers what a pure function made of a text, for texts that clients send again and again: a header, a list of
-// names. The memory is bounded; it is emptied when it is full, and long texts are not kept.
+// Memoizes a pure function of a string, for strings that clients send repeatedly, such as a header or a list of names.
+// The cache is bounded: it is cleared when it is full, and long strings are not cached.
 
 const textsMax = 200;
 const textLengthMax = 500;
@@ -8,7 +8,7 @@ export function remembering<Result>(compute: (text: string) => Result): (text: s
   const known = new Map<string, { readonly text: string; readonly result: Result }>();
   let last: { readonly text: string; readonly result: Result } | undefined;
   return (text) => {
-    // Comparing with one text is cheaper than the hash of a new one.
+    // Comparing with the last string is cheaper than hashing a new one.
     if (last?.text === text) return last.result;
     if (text.length > textLengthMax) return compute(text);
     last = known.get(text);

@@ -1,5 +1,5 @@
-// The real Logger: winston, one JSON object per line, to stdout and, if asked, to a file. A line has `timestamp`
-// (ISO 8601), `level` and `message` first, then the fields of the logger and of the line.
+// The real Logger: winston, one JSON object per line, to stdout and optionally to a file. A line has `timestamp` (ISO
+// 8601), `level` and `message` first, then the fields of the logger and of the line.
 import { Writable } from "node:stream";
 import { createLogger, format, type Logger as Winston, transports } from "winston";
 import { stackOf, unexpectedMessage, type LogFields, type Logger } from "./logger.ts";
@@ -7,7 +7,7 @@ import { createFileOutput, createStandardOutput, type LogOutput } from "./real-l
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** Throws an Error with one clear sentence for any other text. */
+/** Parses a log level, and throws an Error with a one-line message for any other text. */
 export function logLevel(text: string): LogLevel {
   if (text === "debug" || text === "info" || text === "warn" || text === "error") return text;
   throw new Error(`--log-level: "${text}" is none of debug, info, warn, error`);
@@ -16,11 +16,11 @@ export function logLevel(text: string): LogLevel {
 export interface WinstonLoggerConfig {
   /** Lines below this level are dropped. */
   readonly level: LogLevel;
-  /** On every line: the process, its zone. */
+  /** The fields of every line: the process and its zone. */
   readonly fields: LogFields;
-  /** Path of a file that gets every line too. */
+  /** The path of a file that also receives every line. */
   readonly file?: string;
-  /** In place of standard output. */
+  /** The output to use instead of stdout. */
   readonly output?: LogOutput;
   /** Called after each line about an unexpected exception. */
   readonly onUnexpected?: (source: string, error: unknown) => void;

@@ -1,4 +1,4 @@
-// Tests the clock that stands still while its process does.
+// Tests the clock that does not advance while its process is stalled.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createAwakeClock } from "../src/awake-clock.ts";

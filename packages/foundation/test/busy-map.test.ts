@@ -1,4 +1,4 @@
-// Tests of the Map for entries that come and go: it answers as a Map does, and what has gone does not fill the heap.
+// Tests of the Map for short-lived entries: it behaves like a Map, and deleted entries do not fill the heap.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";

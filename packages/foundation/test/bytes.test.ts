@@ -1,4 +1,4 @@
-// Tests of the byte reader and writer: every field comes back, and reading past the end is refused.
+// Tests of the byte reader and writer: every field round-trips, and reading past the end throws.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

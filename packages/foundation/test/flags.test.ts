@@ -1,4 +1,4 @@
-// Tests of command-line flags and their environment variables: defaults, limits, and the sentences about bad values.
+// Tests of command-line flags and their environment variables: defaults, limits, and the messages for bad values.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FlagError, oneOf, parseFlags, parseWords, wholeNumber } from "../src/flags.ts";

@@ -49,7 +49,7 @@ test("the process' own metrics are there when asked for", async () => {
 test("the event loop's delay is measured from the first reading on", async () => {
   const metrics = createPrometheusMetrics({ labels: {}, processMetrics: true });
   const longestDelay = async () => Number(/^nodejs_eventloop_lag_max_seconds (.*)$/m.exec(await metrics.expose())![1]);
-  // The measuring timer is one of the loop's: after these it has looked at least once.
+  // The monitor samples on a timer of the same event loop, so after these two timers it has run at least once.
   const looks = () => new Promise((resolve) => setTimeout(() => setTimeout(resolve, 15), 15));
   const stall = async (ms: number) => {
     await looks();

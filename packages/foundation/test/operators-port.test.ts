@@ -1,4 +1,4 @@
-// Each operators' port against the requests that tools and web pages send. The pages' requests are the ones to refuse.
+// Tests each admin port against the requests of tools, which it accepts, and of web pages, which it rejects.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findForeign, isOnThisMachine, operatorsPorts, type Sender } from "@azimuth/foundation/operators-port.ts";

@@ -1,4 +1,4 @@
-// Tests of the seeded random generator: the same seed gives the same draws, and draws keep to their bounds.
+// Tests of the seeded random generator: the same seed gives the same numbers, and they stay within their bounds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";

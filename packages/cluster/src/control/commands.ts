@@ -1,7 +1,7 @@
-// All commands that the control plane takes: table operations from routers (model/src/table-commands.ts),
-// registration from nodes, and the changes that the autoadmin decides on. Plain data for MessagePack.
+// All commands that the control plane accepts: table operations from routers (model/src/table-commands.ts),
+// registration from nodes, and the changes that the autoadmin decides on. They are plain data for MessagePack.
 //
-// A control request (method "control") carries a ControlRequest in its body; the answer is a ControlOutcome.
+// The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
 import type { Draw, Grants } from "@azimuth/capacity/draw.ts";
 import type { TableCommand, TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { SplitDone } from "../map/halves.ts";
@@ -12,9 +12,9 @@ export interface RegisterNodeCommand {
   readonly name: string;
   readonly zone: string;
   readonly endpoint: string;
-  /** Random identity of the data directory: another one means that the disk was lost. */
+  /** The random identity of the data directory. A different one means that the disk was lost. */
   readonly incarnation: string;
-  /** The number a founding member already goes by. Taken if it is free and reserved for founders. */
+  /** The node number that a founding member already uses. It is granted if it is free and reserved for founders. */
   readonly founder?: number | undefined;
 }
 
@@ -22,11 +22,11 @@ export interface SetNodeStateCommand {
   readonly operation: "SetNodeState";
   readonly node: number;
   readonly state: NodeState;
-  /** Only from this state. Absent: whatever it is. */
+  /** The state that the node must be in. If absent, any state matches. */
   readonly from?: NodeState;
 }
 
-/** What an operator wishes for a node. "use" ends a drain; "remove" is for a node that holds nothing. */
+/** The actions that an operator can request for a node. "use" ends a drain; "remove" is for a node without replicas. */
 export const nodeActions = ["drain", "use", "remove"] as const;
 export type NodeAction = (typeof nodeActions)[number];
 
@@ -39,7 +39,7 @@ export interface NodeActionCommand {
 export interface CreateCredentialCommand {
   readonly operation: "CreateCredential";
   readonly userName: string;
-  /** The access key that ends in the same step. Nothing is created if it is gone already. */
+  /** The access key that is deleted in the same step. If it is already deleted, nothing is created. */
   readonly replaces?: string;
 }
 
@@ -48,21 +48,24 @@ export interface DeleteCredentialCommand {
   readonly accessKeyId: string;
 }
 
-/** Is ignored unless the account is at this version. Without changes it only asks whether that is so. */
+/**
+ * Changes the account if it is at the given version, and is ignored otherwise. Without changes it only checks the
+ * version.
+ */
 export interface ChangeAccountCommand {
   readonly operation: "ChangeAccount";
   readonly version: number;
-  /** An empty text deletes its entry. */
+  /** The entries to write. An empty text deletes its entry. */
   readonly changes: readonly AccountEntry[];
 }
 
-/** Sets up an empty control plane: cluster id, the record of group 0, the first credential. */
+/** Initializes an empty control plane: the cluster id, the record of group 0 and the first credential. */
 export interface BootstrapCommand {
   readonly operation: "Bootstrap";
   readonly voters: readonly number[];
-  /** Numbers that the founding members took by their position, whether or not they hold group 0. */
+  /** The node numbers of the founding members, by their position in the list, whether or not they hold group 0. */
   readonly foundingNodes?: readonly number[];
-  /** The cluster has a key from its first start. */
+  /** True if the cluster has had an encryption key since its first start. */
   readonly isEncrypted?: boolean;
 }
 
@@ -71,27 +74,32 @@ export interface ArchiveEncryptedCommand {
   readonly operation: "ArchiveEncrypted";
 }
 
-/** The autoadmin's own. Each is decided again against the state, so that a repeated or late one does nothing. */
+/**
+ * An event that the autoadmin reports. Each is checked against the current state, so a repeated or late one has no
+ * effect.
+ */
 export interface TableEventCommand {
   readonly operation: "TableEvent";
   readonly tableId: number;
-  /** "filled" comes from the process that put items from elsewhere into a new table. */
+  /** The event. "filled" comes from the process that loaded items from another source into a new table. */
   readonly event: "partitions-ready" | "replicas-gone" | "filled";
-  /** With "partitions-ready": the stream that all of them have opened or closed, if it was changed. */
+  /** With "partitions-ready": the stream that all partitions have opened or closed, if it was changed. */
   readonly stream?: number | undefined;
 }
 
-/** What the partitions of a table have reported of its archive. */
+/** An event that the partitions of a table have reported about its archive. */
 export type ArchiveEventCommand = { readonly operation: "ArchiveEvent" } & (
-  /** All items are archived: every moment from `from` on can be had. */
+  /** All items are archived, so every point in time from `from` on can be restored. */
   | { readonly event: "based"; readonly tableId: number; readonly number: number; readonly from: number }
-  /** Nothing needs what changes from now on. */
+  /** Further changes need not be archived. */
   | { readonly event: "unneeded"; readonly tableId: number }
-  /** As "based", for a backup: it will be of this moment. */
+  /** Like "based", for a backup. `time` is the point in time that the backup captures. */
   | { readonly event: "backup-dated"; readonly backup: string; readonly time: number }
   | { readonly event: "backup-made"; readonly backup: string; readonly itemCount: number; readonly bytes: number }
   | { readonly event: "backup-expired"; readonly backup: string }
-  /** The archive is complete up to the moment that is to be restored; the restored table has all items. */
+  /**
+   * "restore-ready": the archive is complete up to the restore point. "restore-done": the restored table has all items.
+   */
   | { readonly event: "restore-ready" | "restore-done"; readonly tableId: number }
 );
 
@@ -99,7 +107,10 @@ export interface IndexEventCommand {
   readonly operation: "IndexEvent";
   readonly tableId: number;
   readonly indexId: number;
-  /** Its partitions have leaders; every base partition has filled it; no node holds a replica of it any more. */
+  /**
+   * "allocated": the index's partitions have leaders. "built": every base partition has backfilled it. "gone": no node
+   * holds a replica of it any more.
+   */
   readonly event: "allocated" | "built" | "gone";
 }
 
@@ -108,7 +119,7 @@ export interface ForgetNodeCommand {
   readonly node: number;
 }
 
-/** Opens a change of membership: `remove` (0: none) gives way to a new replica on node `node` (0: none). */
+/** Starts a membership change: a new replica on node `node` (0: none) replaces the replica `remove` (0: none). */
 export interface StartReplacementCommand {
   readonly operation: "StartReplacement";
   readonly partition: number;
@@ -117,30 +128,30 @@ export interface StartReplacementCommand {
   readonly node: number;
 }
 
-/** Asks for a split; an operator's or the autoadmin's. Refused while the partition's membership changes. */
+/** Requests a split, for an operator or the autoadmin. It is rejected during a membership change of the partition. */
 export interface StartSplitCommand {
   readonly operation: "StartSplit";
   readonly partition: number;
-  /** First token of the second half; the middle of the range when absent. */
+  /** The first token of the second half. The default is the middle of the range. */
   readonly at?: string | undefined;
-  /** The range that was looked at; absent: whichever it is. */
+  /** The epoch of the range on which the request is based. If absent, any epoch matches. */
   readonly epoch?: number | undefined;
 }
 
-/** The partition's log has the split: both halves as its leader reported them. */
+/** Records a split that is in the partition's log, with both halves as its leader reported them. */
 export interface RecordSplitCommand extends SplitDone {
   readonly operation: "RecordSplit";
   readonly partition: number;
 }
 
-/** Gives up a replacement whose new replica cannot come: the group does not have it (any more). */
+/** Cancels a replacement whose new replica cannot be set up and is not, or no longer, a member of the group. */
 export interface CancelReplacementCommand {
   readonly operation: "CancelReplacement";
   readonly partition: number;
   readonly configEpoch: number;
 }
 
-/** The group's own membership as of `configIndex` of its log, as one of its replicas reported it. */
+/** Records the group's membership as of `configIndex` in its log, as one of its replicas reported it. */
 export interface RecordMembershipCommand {
   readonly operation: "RecordMembership";
   readonly partition: number;
@@ -149,18 +160,18 @@ export interface RecordMembershipCommand {
   readonly voters: readonly number[];
 }
 
-/** A change of provisioned units that auto scaling makes. */
+/** A change of provisioned capacity by auto scaling. */
 export interface ScaleCommand {
   readonly operation: "Scale";
   readonly tableId: number;
-  /** Absent: the table's own capacity. */
+  /** The global index to scale. If absent, the table itself is scaled. */
   readonly index?: string | undefined;
   readonly direction: "read" | "write";
   readonly from: number;
   readonly units: number;
 }
 
-/** A router draws its part of what tables may use; nothing of it is stored. */
+/** Leases a router its share of the tables' capacity. The lease is not stored. */
 export interface DrawCapacityCommand {
   readonly operation: "DrawCapacity";
   readonly router: string;
@@ -175,23 +186,23 @@ export type ControlCommand =
   | CancelReplacementCommand | RecordMembershipCommand | StartSplitCommand | RecordSplitCommand
   | ScaleCommand;
 
-/** Everything that the control plane's leader is asked for. */
+/** Any request to the control plane's leader. */
 export type ControlRequest = ControlCommand | DrawCapacityCommand;
 
-/** Members depend on the operation. */
+/** The outcome of a control request. Which members are present depends on the operation. */
 export interface ControlOutcome extends TableCommandOutcome {
   readonly node?: NodeRecord;
-  /** StartSplit: number of the partition that will begin, and its first token. */
+  /** For StartSplit: the number of the new partition, and its first token. */
   readonly child?: number;
   readonly at?: string;
   readonly credential?: CredentialRecord;
-  /** ChangeAccount: the version after it. */
+  /** For ChangeAccount: the account's version after the change. */
   readonly accountVersion?: number;
-  /** ListTables: a revision of the map that has every change acknowledged before the command. */
+  /** For ListTables: a map revision that includes every change acknowledged before the command. */
   readonly mapRevision?: number;
-  /** DrawCapacity. */
+  /** For DrawCapacity: the leased capacity. */
   readonly grants?: Grants;
-  /** A command that came too late and changed nothing. */
+  /** True if the command came too late and changed nothing. */
   readonly ignored?: boolean;
 }
 
@@ -199,5 +210,5 @@ export type ControlAnswer =
   | { readonly status: "ok"; readonly outcome: ControlOutcome }
   /** `leader` is a node number, 0 when unknown. */
   | { readonly status: "not-leader"; readonly leader: number }
-  /** The command may or may not have been carried out. */
+  /** The command may or may not have been executed. */
   | { readonly status: "unavailable"; readonly reason: string };

@@ -1,7 +1,7 @@
-// Sends control commands to the leader of group 0. It tries the process that answered last, then the nodes
-// that hold group 0, one after another, and follows their hints. Until the deadline it repeats commands that
-// certainly were not carried out. A command whose outcome is unknown is repeated only when that does no harm,
-// or when the control plane can recognise it by its identity (control-plane, decide/once.ts).
+// Sends control commands to the leader of group 0. It tries the process that responded last, then each node that holds
+// group 0, and follows their leader hints. Until the deadline it retries commands that certainly were not executed. A
+// command with an unknown outcome is retried only if it is idempotent, or if the control plane can deduplicate it by
+// its request token (control-plane, decide/once.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
@@ -13,42 +13,42 @@ import { RetryCauses } from "../delivery/retry-causes.ts";
 
 export const controlMethod = "control";
 
-/** Pause before the next attempt when group 0 has no leader. */
+/** The pause before the next attempt when group 0 has no leader. */
 const retryPauseMs = 50;
-/** It may hold a command for a second (wait-queue.ts). */
+/** The timeouts of one attempt. The leader may hold a command for a second (wait-queue.ts). */
 const attemptTimeouts = { silenceMs: 1500, mostMs: 3000 };
 const noToken = new Uint8Array(0);
 
 export type ControlResult =
   | { readonly status: "ok"; readonly outcome: ControlOutcome }
-  /** No leader has answered in time. `mayHaveHappened`: what the command changes may have changed, or may yet. */
+  /** No leader responded in time. `mayHaveHappened` is true if the command may have taken effect, or still may. */
   | { readonly status: "unavailable"; readonly reason: string; readonly mayHaveHappened: boolean };
 
 export interface ControlSendOptions {
   readonly trace: string;
   readonly deadlineMs: number;
-  /** Doing it twice is as good as once. */
+  /** True if the command is idempotent. */
   readonly repeatable: boolean;
-  /** Of a command that is to be done once however often it is sent; the token has 16 bytes. */
+  /** The identity of a command that must execute only once however often it is sent. The token has 16 bytes. */
   readonly identity?: { readonly requestToken: Uint8Array; readonly firstAttempt: number } | undefined;
 }
 
 export interface ControlClient {
-  /** `done` runs exactly once. */
+  /** Sends a command, and calls `done` exactly once. */
   send(command: ControlRequest, options: ControlSendOptions, done: (result: ControlResult) => void): void;
 }
 
 export interface ControlClientDeps {
   readonly clock: Clock;
   readonly requester: Requester;
-  /** Names of processes that may hold group 0, best first. */
+  /** Returns the names of the processes that may hold group 0, the most likely first. */
   candidates(): readonly string[];
-  /** Names of all nodes that do not answer at present, for the reason of a failure. */
+  /** Returns the names of all nodes that are currently unreachable, for error messages. */
   outOfReach?(): readonly string[];
   nameOfNode(node: number): string | undefined;
 }
 
-/** The process to ask first; shared by all commands. */
+/** The process to try first, shared by all commands. */
 interface Aim {
   leader: string | undefined;
   turn: number;
@@ -61,7 +61,7 @@ export function createControlClient(deps: ControlClientDeps): ControlClient {
   };
 }
 
-/** One command on its way, over all its attempts. */
+/** One command in flight, across all its attempts. */
 class Errand {
   readonly #deps: ControlClientDeps;
   readonly #aim: Aim;
@@ -126,7 +126,7 @@ class Errand {
       return this.#redirected(target, decodeBody<{ readonly leader: number }>(result.body).leader);
     }
     this.#retryCauses.note(target, `${reasonIn(result.body) ?? result.status} at`);
-    // It may say so of a command that is in its log.
+    // A node may respond "unavailable" to a command that is already in its log.
     if (result.status === "unavailable") this.#lost();
     else this.#pauseThenRetry();
   }
@@ -140,7 +140,7 @@ class Errand {
     else this.#giveUp();
   }
 
-  /** The attempt may have taken effect, or may yet. */
+  /** Handles an attempt that may have taken effect, or still may. */
   #lost(): void {
     this.#mayHaveHappened = true;
     this.#attempts++;

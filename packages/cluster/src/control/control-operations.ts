@@ -1,4 +1,4 @@
-// The operations of the control plane by name, so that a process can tell a command it knows from one it does not.
+// The names of the control plane's operations, so that a process can recognize an unknown command.
 import type { ControlRequest } from "./commands.ts";
 
 const operations: Readonly<Record<ControlRequest["operation"], true>> = {

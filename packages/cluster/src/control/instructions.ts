@@ -1,7 +1,7 @@
-// The instructions that the autoadmin sends to the leader of a partition (notice topic "instruction"), and
-// how a node carries them out. Instructions may be lost, repeated or late. Each change carries the membership
-// that the autoadmin saw, and is proposed only while the group still has that membership. So a late copy does
-// no harm, and the autoadmin repeats an instruction until the reports show its effect.
+// The instructions that the autoadmin sends to the leader of a partition (notice topic "instruction"), and their
+// execution on a node. Instructions may be lost, repeated or late. Each change includes the membership that the
+// autoadmin saw, and is proposed only while the group still has that membership. A late copy is therefore harmless, and
+// the autoadmin repeats an instruction until the reports show its effect.
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import type { ConfigChangeStep } from "@azimuth/raft/types.ts";
@@ -14,9 +14,9 @@ export type Instruction = ChangeReplicasInstruction | TransferLeaderInstruction 
 export interface SplitInstruction {
   readonly kind: "split";
   readonly group: number;
-  /** Number of the partition that is to begin. */
+  /** The number of the new partition. */
   readonly child: number;
-  /** Its first token. */
+  /** The first token of the new partition. */
   readonly at: string;
 }
 
@@ -31,11 +31,11 @@ export interface ChangeReplicasInstruction {
 export interface TransferLeaderInstruction {
   readonly kind: "transfer-leader";
   readonly group: number;
-  /** Replica id of a voter. */
+  /** The replica id of the voter that is to become the leader. */
   readonly to: number;
 }
 
-/** Carries an instruction out if it still applies; returns whether anything was asked of the group. */
+/** Executes an instruction if it still applies. Returns whether it requested anything of the group. */
 export function executeInstruction(
   host: ReplicationHost,
   instruction: Instruction,

@@ -1,15 +1,15 @@
-// The report that a storage node sends to the control plane's leader every half second, and at once when a
-// role changes: which replicas it holds and how they are. The autoadmin knows the nodes only by these
-// reports. They are never stored, so a new leader of group 0 starts without any and measures every node's
-// silence from the start of its own leadership.
+// The report that a storage node sends to the control plane's leader every half second, and immediately when a role
+// changes: which replicas it holds, and their state. These reports are all that the autoadmin knows about the nodes.
+// They are never stored, so a new leader of group 0 starts without any and measures every node's silence from the start
+// of its own leadership.
 //
-// A report with a sequence not above the last one of the same session of the node is old and is dropped.
+// A report is dropped as stale unless its sequence number is above the last one of the same session.
 import type { GroupStatus, ReplicaStatus } from "@azimuth/replication/host-api.ts";
 import type { Served } from "@azimuth/capacity/heat-history.ts";
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
 import type { SplitDone } from "../map/halves.ts";
 
-/** Topic of the notice that carries a NodeReport. */
+/** The topic of the notice that contains a NodeReport. */
 export const nodeReportTopic = "node-report";
 
 type ReportedStatus = Pick<
@@ -21,65 +21,67 @@ export interface GroupReport extends ReportedStatus {
   /** The membership as of `applied`. */
   readonly voters: readonly number[];
   readonly learners: readonly number[];
-  /** Between two configurations: wait until it is left. */
+  /** True during joint consensus, in which no further membership change may start. */
   readonly joint: boolean;
   readonly items: number;
   readonly bytes: number;
-  /** The replica found its log or state damaged and stopped: it must be replaced. */
+  /** True if the replica found its log or state corrupted and stopped. It must be replaced. */
   readonly corrupted: boolean;
-  /** Global indexes added to the live table that hold everything this partition has; absent: none. */
+  /** The global indexes, added to the live table, that this partition has finished backfilling. Absent if none. */
   readonly builtIndexes?: readonly number[];
-  /** What the partition holds of its table's local indexes; absent: none. */
+  /** The sizes of this partition's parts of the table's local indexes. Absent if none. */
   readonly localIndexes?: readonly { readonly indexId: number; readonly items: number; readonly bytes: number }[];
-  /** The partition's last split; absent: none. */
+  /** The partition's last split. Absent if none. */
   readonly lastSplit?: SplitDone;
-  /** At the leader of a partition that has grown too large: where it would be divided best. */
+  /** The best token at which to split. Only the leader of a partition that has grown too large reports it. */
   readonly splitAt?: string;
-  /** At the leader: a split cannot begin now, since indexes are behind. */
+  /** True on the leader if a split cannot start now because indexes are lagging. */
   readonly splitRests?: boolean;
   /**
-   * The table's stream to which every change goes here (StreamDefinition.number); 0: none any more; "retired": the
-   * table was deleted, and only its streams are left. Absent: it never had any.
+   * The stream to which this partition writes its changes (StreamDefinition.number). 0 means none any more; "retired"
+   * means that the table was deleted and only its streams remain. Absent if it never had a stream.
    */
   readonly stream?: StreamReported;
-  /** How far the table's archive is here; absent: it never had any. */
+  /** The progress of the table's archive on this partition. Absent if it never had an archive. */
   readonly archived?: ArchiveReported;
-  /** What the replica has served since it was opened; absent: nothing. Every node of group 0 remembers it. */
+  /**
+   * The traffic that the replica has served since it was opened. Absent if none. Every node of group 0 remembers it.
+   */
   readonly served?: Served;
 }
 
 export interface ArchiveReported {
-  /** The highest TableArchiving.number that was on here, and whether it is. */
+  /** The highest TableArchiving.number that was enabled on this partition, and whether it still is. */
   readonly number: number;
   readonly isOpen: boolean;
-  /** Every moment from then on can be had; absent: the items are not archived yet. Milliseconds since 1970. */
+  /** The earliest point in time that can be restored, in epoch milliseconds. Absent until the items are archived. */
   readonly from?: number;
-  /** The archive is complete up to this moment. */
+  /** The point in time up to which the archive is complete. */
   readonly settled: number;
-  /** At the leader: the store could not be reached when it was last tried. */
+  /** True on the leader if the last access to the object store failed. */
   readonly isFailing?: boolean;
-  /** This partition of a restored table has its items. */
+  /** True once this partition of a restored table has its items. */
   readonly isRestored?: boolean;
 }
 
 export type StreamReported = number | "retired";
 
-/** Of GroupReport, what the partition itself counts (packages/partition/src/statistics.ts). */
+/** The members of GroupReport that the partition itself counts (packages/partition/src/statistics.ts). */
 export type PartitionCounts = Required<Pick<GroupReport, "items" | "bytes" | "builtIndexes" | "localIndexes">>
   & { readonly lastSplit: GroupReport["lastSplit"] | undefined };
 
 export interface NodeReport {
   readonly node: number;
   readonly incarnation: string;
-  /** Drawn anew by each start of the process; within it, `sequence` rises. */
+  /** A random id, generated at each start of the process. `sequence` increases within a session. */
   readonly session: string;
   readonly sequence: number;
-  /** All that the node holds; with `since`, only those that differ from the report of that sequence. */
+  /** All replicas on the node; or, with `since`, only those that differ from the report with that sequence number. */
   readonly groups: readonly GroupReport[];
   readonly since?: number;
 }
 
-/** The report of one group as the replication host sees it. */
+/** Builds the report of one group from the replication host's view of it. */
 export function groupReportOf(
   status: GroupStatus,
   corrupted: boolean,

@@ -1,28 +1,28 @@
-// Makes a node's reports small. Most replicas are idle and are as they were half a second ago, so a report names only
-// those that differ from the last whole report, and which that was. A loss does no harm: each report stands on a whole
-// one, and a receiver that lacks it asks for a new one.
+// Delta encoding of a node's reports. Most replicas are idle and unchanged after half a second, so a delta report lists
+// only those that differ from the last full report, and names that report. A lost report is harmless: each delta is
+// based on a full report, and a receiver that lacks it requests a new one.
 import type { GroupReport, NodeReport } from "./node-report.ts";
 
-/** Topic of the notice that asks a node for a whole report. */
+/** The topic of the notice that asks a node for a full report. */
 export const reportAllTopic = "report-all";
 
-/** After so many reports of changes comes a whole one, so that what changed once is not told for ever. */
+/** The number of delta reports between two full ones, so that a single change is not repeated forever. */
 const changesMax = 20;
-/** When a greater part than this has changed, all is told. */
+/** The share of changed replicas above which a full report is sent. */
 const changedShareMax = 0.25;
 
-/** At the sender. */
+/** Turns full reports into delta reports, on the sender. */
 export class ReportThinner {
   #whole: NodeReport | undefined;
   #groupsById = new Map<number, GroupReport>();
   #told = 0;
 
-  /** The next report will be whole. */
+  /** Makes the next report a full one. */
   forget(): void {
     this.#whole = undefined;
   }
 
-  /** What to send for a whole report. */
+  /** Returns the report to send in place of this full report. */
   thin(report: NodeReport): NodeReport {
     const changed = this.#changesIn(report);
     if (this.#whole === undefined || changed === undefined) {
@@ -35,7 +35,7 @@ export class ReportThinner {
     return { ...report, groups: changed, since: this.#whole.sequence };
   }
 
-  /** Undefined when it is better, or necessary, to tell all. */
+  /** Returns the changed replicas, or undefined if a full report is required or preferable. */
   #changesIn({ groups, incarnation }: NodeReport): readonly GroupReport[] | undefined {
     const isOther = incarnation !== this.#whole?.incarnation || groups.length !== this.#groupsById.size;
     if (isOther || this.#told >= changesMax) return undefined;
@@ -49,12 +49,12 @@ export class ReportThinner {
   }
 }
 
-/** At a receiver. */
+/** Turns delta reports back into full reports, on a receiver. */
 export class ReportCompleter {
-  /** The last whole report of each node. */
+  /** The last full report of each node. */
   readonly #wholeByNode = new Map<number, NodeReport>();
 
-  /** The report made whole again; undefined when the one that it stands on never came. */
+  /** Returns the full report, or undefined if the report on which the delta is based never arrived. */
   complete(report: NodeReport): NodeReport | undefined {
     const { since, ...rest } = report;
     const whole = this.#wholeByNode.get(report.node);
@@ -70,7 +70,7 @@ export class ReportCompleter {
   }
 }
 
-/** Of plain values: numbers, texts, lists and objects of them. */
+/** Compares plain values deeply: numbers, strings, and arrays and objects of them. */
 function isSame(left: unknown, right: unknown): boolean {
   if (left === right) return true;
   if (typeof left !== "object" || typeof right !== "object" || left === null || right === null) return false;

@@ -1,12 +1,12 @@
-// Delivers one command from a router or a storage node to the replica that can carry it out, and returns the outcome.
-// The sender finds that replica by the cluster map and by the nodes' answers: a hint to the leader, a stale epoch, a
-// broken connection. Until the deadline it tries again, so that a client sees a failover as latency and not as an
-// error. A write keeps its request token over all attempts, and every attempt after the first says so: the partition
-// then looks for an earlier one's record before deciding.
+// Delivers one command from a router or a storage node to the replica that can execute it, and returns the outcome. The
+// sender finds that replica from the cluster map and from the results of its attempts: a leader hint, a stale epoch, a
+// broken connection. It retries until the deadline, so that a client sees a failover as latency and not as an error. A
+// write keeps its request token across attempts, and a retry is marked as such: the partition then looks for the
+// idempotency record of an earlier attempt before it decides.
 //
-// A command for an item goes to the partition that holds the item's token, whichever that is at each attempt. A batch
-// of changes for an index was sorted by partition, so it is for one partition with the range it has now: when that
-// has changed the batch ends, and its sender sorts it anew.
+// A command for an item goes to the partition that holds the item's token at the time of each attempt. A batch of index
+// changes was grouped by partition, so it is valid only for one partition with its current range. If the range has
+// changed, the batch fails and its sender regroups it.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -28,28 +28,34 @@ import type { MapFollower } from "../map/map-follower.ts";
 import { RetryCauses } from "./retry-causes.ts";
 
 export interface DispatchContext {
-  /** The request id of the log lines. */
+  /** The request id for log lines. */
   readonly trace: string;
-  /** Clock time (Clock.now) after which no attempt is begun or waited for. */
+  /** The time (Clock.now) after which no attempt is started or awaited. */
   readonly deadline: number;
-  /** 16 bytes, for writes. */
+  /** The idempotency token of a write, 16 bytes. */
   readonly requestToken: Uint8Array;
-  /** Above 0 when the client itself has tried before. */
+  /** The number of the first attempt. It is above 0 when the client itself is retrying. */
   readonly firstAttempt: number;
-  /** An eventually consistent read goes to the leader as long as there may be one, to show every answered write. */
+  /**
+   * True if an eventually consistent read should go to the leader while there may be one, to see every acknowledged
+   * write.
+   */
   readonly prefersLeader?: boolean;
-  /** An eventually consistent read that computes for a while: a replica that is busy with it is waited for. */
+  /**
+   * True for an eventually consistent read that takes long to compute. The sender waits for a replica that is busy with
+   * it.
+   */
   readonly takesLong?: boolean;
-  /** Is told each time the command has to wait for something else than an answer, such as a leader. */
+  /** Is called each time the command has to wait for something other than a response, such as an election. */
   readonly onRetry?: () => void;
 }
 
-/** Which replica of which partition an answer came from. */
+/** The replica that sent a response. */
 export interface AnsweringReplica {
   readonly node: string;
   readonly partition: number;
   readonly replica: number;
-  /** It was the partition's leader, or took itself for it. */
+  /** True if it was the partition's leader, or believed so. */
   readonly leads: boolean;
 }
 
@@ -57,38 +63,40 @@ export type DispatchResult =
   | {
       readonly kind: "ok";
       readonly outcome: Outcome;
-      /** Undefined: no replica was asked. */
+      /** The replica that responded, or undefined if none was contacted. */
       readonly answeredBy: AnsweringReplica | undefined;
       /**
-       * Last token of the partition that answered, as it was then: a split may have moved the map on since. Undefined
-       * when the router refused the command itself.
+       * The last token of the responding partition at the time of the request; a split may have changed the map since.
+       * Undefined when the router rejected the command itself.
        */
       readonly lastToken: string | undefined;
     }
-  /** The table or its partition is no more; of a batch also: its partition has another range by now. */
+  /**
+   * The table or its partition no longer exists. A batch also ends like this when its partition's range has changed.
+   */
   | { readonly kind: "gone" }
-  /** A write may or may not have happened. `reason` says what kept it from being told (retry-causes.ts). */
+  /** A write may or may not have been applied. `reason` explains why that is unknown (retry-causes.ts). */
   | { readonly kind: "unknown"; readonly reason: string }
-  /** Nothing was done: no replica could answer in time. */
+  /** Nothing was executed: no replica could respond in time. */
   | { readonly kind: "unavailable"; readonly reason: string };
 
 export interface DispatchDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly requester: Requester;
-  /** Learns of splits from the replicas' answers, before group 0 has them recorded. */
+  /** The copy of the map. It learns of splits from the replicas' responses, before group 0 has recorded them. */
   readonly follower: MapFollower;
   readonly zone: string;
-  /** A node that could not be reached just now: others are asked first. Absent: not known of any. */
+  /** Returns whether a node was unreachable just now, in which case others are tried first. */
   isSilent?(name: string): boolean;
-  /** Names of all nodes that do not answer at present, for the reason of a failure. */
+  /** Returns the names of all nodes that are currently unreachable, for error messages. */
   outOfReach?(): readonly string[];
   refreshMap(done: () => void): void;
 }
 
 export interface Dispatcher {
   write(command: WriteCommand, context: DispatchContext, done: (result: DispatchResult) => void): void;
-  /** `token` picks the partition: of the item's key, or any within the range read. */
+  /** Sends a read. `token` selects the partition: it is that of the item's key, or any token in the range to read. */
   read(
     command: PointReadCommand | RangeReadCommand | StreamReadCommand,
     token: string,
@@ -98,11 +106,11 @@ export interface Dispatcher {
 }
 
 export interface BatchDispatcher extends Dispatcher {
-  /** To the leader of one partition. The pauses between attempts are equal, and nothing is drawn by chance. */
+  /** Sends a batch to the leader of one partition. The pauses between attempts are constant, without jitter. */
   batch(batch: Batch, deadline: number, done: (result: DispatchResult) => void): void;
 }
 
-/** What can be repeated at will and is for one partition only. */
+/** An idempotent request for exactly one partition. */
 export interface Batch {
   readonly partition: number;
   readonly method: string;
@@ -110,17 +118,17 @@ export interface Batch {
 }
 
 /**
- * For a leader that says nothing, and for one that is busy: that one has its time beyond the deadline, too, for what it
- * has begun is sooner done than done again. Another replica is asked sooner.
+ * The timeouts of an attempt at a leader that is silent, and at one that is busy. A busy leader gets its time even
+ * beyond the deadline, because finishing its work is faster than repeating it. Other replicas get a shorter timeout.
  */
 const attemptTimeouts = { silenceMs: 1000, mostMs: 3000 };
 const staleReadTimeoutMs = 300;
-/** How long an eventually consistent read looks for the leader before any replica will do. */
+/** How long an eventually consistent read tries to reach the leader before it accepts any replica. */
 const leaderSoughtMs = 2500;
-/** A batch is not held up by a busy leader: its sender has others to serve. */
+/** The timeout of a batch. It does not wait for a busy leader, because its sender has other partitions to serve. */
 const batchTimeoutMs = 1000;
 const pauseMs = 20;
-/** Hints and other quick corrections followed without a pause. */
+/** The number of leader hints and epoch corrections that are followed without a pause. */
 const quickCorrectionsMax = 3;
 
 export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
@@ -156,27 +164,27 @@ export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
   };
 }
 
-/** Of an eventually consistent read that only the leader may answer. */
+/** The method of an eventually consistent read that only the leader may serve. */
 export const leaderReadMethod = "read-at-leader";
 const noToken = new Uint8Array(0);
 
 type Response = Extract<RequestResult, { kind: "response" }>;
 
 type Address =
-  /** Of an item: the partition that holds it. Of a deleted table only the streams may be there still. */
+  /** The partition that holds an item's token. If the table was deleted, only its streams may still exist. */
   | { readonly tableId: number; readonly token: string; readonly isStream?: boolean }
-  /** Of a batch. */
+  /** The partition of a batch. */
   | { readonly partition: number };
 
 interface Parcel {
   readonly method: string;
   readonly body: Uint8Array;
   readonly address: Address;
-  /** Only the leader may answer; otherwise any replica, the own zone's first. */
+  /** True if only the leader may respond. Otherwise any replica may, preferably one in the sender's zone. */
   readonly atLeader: boolean;
 }
 
-/** One command on its way, over all its attempts. */
+/** One command in flight, across all its attempts. */
 class Delivery {
   readonly #deps: DispatchDeps;
   readonly #leaders: Map<number, number>;
@@ -191,7 +199,7 @@ class Delivery {
   #refreshes = 0;
   #mayHaveHappened = false;
   readonly #began: number;
-  /** Of the attempt under way: only the leader may answer. */
+  /** True if only the leader may respond to the current attempt. */
   #atLeader = false;
 
   constructor(
@@ -222,7 +230,7 @@ class Delivery {
     const node = this.#atLeader ? this.#leaderGuess(partition) : this.#nearestReplica(partition);
     const name = follower.node(node)?.name;
     if (name === undefined) {
-      // The node was forgotten with its lost disk: what is remembered of the leader must not lead there again.
+      // The node lost its disk and was removed from the map, so the cached leader must not point to it again.
       this.#leaders.delete(partition.partition);
       this.#turn++;
       return this.#refreshThenRetry();
@@ -292,7 +300,7 @@ class Delivery {
         this.#retryCauses.note(name, "leadership lost by");
         return this.#lost(partition);
       case "full":
-        // Nor could another leader take it, and room is not made in seconds.
+        // Another leader could not accept it either, and disk space is not freed within seconds.
         return this.#end(reasonIn(body) ?? "the disks are full");
       default:
         this.#retryCauses.note(name, `${reasonIn(body) ?? response.status} at`);
@@ -302,8 +310,8 @@ class Delivery {
   }
 
   /**
-   * A wrong-epoch answer carries the split that caused it, if there was one. The child is likely led from the same
-   * node.
+   * Handles a wrong-epoch response, which includes the split that caused it, if any. The child's leader is probably on
+   * the same node.
    */
   #rangeChanged(partition: PartitionRecord, node: number, body: Uint8Array): void {
     const told = body.length === 0 ? undefined : decodeBody<SplitTold>(body);
@@ -319,7 +327,7 @@ class Delivery {
     else this.#misdirected(partition);
   }
 
-  /** Its sender needs a map by which to sort it anew. */
+  /** Fails a batch, once there is a new map by which its sender can regroup it. */
   #endBatch(hasNewMap: boolean): void {
     if (hasNewMap) this.#done({ kind: "gone" });
     else this.#deps.refreshMap(() => this.#done({ kind: "gone" }));
@@ -335,7 +343,7 @@ class Delivery {
     const leaderName = leader === from ? undefined : this.#deps.follower.node(leader)?.name;
     const belief = leaderName === undefined ? "no leader known to" : `${leaderName} taken for the leader by`;
     this.#retryCauses.note(name, belief);
-    // A follower may still believe in a leader that cannot be reached; by the next try it may know better.
+    // A follower may still name a leader that is unreachable. By the next attempt it may know the new one.
     if (leader === 0 || leader === from || this.#isSilent(leader)) {
       if (this.#leaders.get(partition.partition) === from) this.#leaders.delete(partition.partition);
       this.#turn++;
@@ -347,7 +355,7 @@ class Delivery {
     this.#pauseThenRetry();
   }
 
-  /** No answer, or the node itself does not know: the attempt may still take effect. */
+  /** Handles an attempt without a response, or whose outcome the node does not know. It may still take effect. */
   #lost(partition: PartitionRecord): void {
     if (this.#parcel.method === "write") this.#mayHaveHappened = true;
     if (!this.#isBatch) this.#attempts++;
@@ -358,7 +366,7 @@ class Delivery {
 
   #refreshThenRetry(): void {
     if (++this.#refreshes > 2 && this.#find() === undefined) {
-      // What is gone may have been there when an attempt of this write was lost.
+      // The partition may still have existed when an earlier attempt of this write was lost.
       if (this.#mayHaveHappened) return this.#done({ kind: "unknown", reason: String(this.#retryCauses) });
       return this.#done({ kind: "gone" });
     }
@@ -380,7 +388,7 @@ class Delivery {
     this.#done({ kind: this.#mayHaveHappened ? "unknown" : "unavailable", reason });
   }
 
-  /** Without a majority of the replicas there is none. */
+  /** Returns whether a read should still try the leader. There is none without a majority of the replicas. */
   #isLeaderSought({ voters }: PartitionRecord): boolean {
     if (this.#context.prefersLeader !== true) return false;
     const heard = voters.filter((replica) => !this.#isSilent(nodeOfReplica(replica)));
@@ -414,12 +422,12 @@ class Delivery {
   }
 }
 
-/** Where a read that goes from partition to partition has come to; undefined when it cannot go on. */
+/** Returns the token that a read across partitions has reached, or undefined if it cannot continue. */
 export function partitionEndOf(result: DispatchResult): string | undefined {
   return result.kind === "ok" ? result.lastToken : undefined;
 }
 
-/** What a node says of why it cannot answer now. */
+/** Returns the reason that a node gave for being unable to serve a request. */
 export function reasonIn(body: Uint8Array): string | undefined {
   return body.length === 0 ? undefined : decodeBody<{ readonly reason?: string }>(body).reason;
 }

@@ -1,6 +1,6 @@
-// Explains why no process could carry out a command, for the client's error message and the log: how the last attempt
-// at each process ended, and which other processes are out of reach. Those are not asked while others answer,
-// although they may be the reason why the others cannot help.
+// Explains why no process could execute a command, for the client's error message and the log: how the last attempt at
+// each process ended, and which other processes are unreachable. Those are not tried while others respond, but they may
+// be the reason why the others cannot serve the command.
 import type { RequestResult } from "@azimuth/rpc/requests.ts";
 
 const noAnswer = "no answer from";
@@ -10,12 +10,12 @@ export class RetryCauses {
   readonly #outOfReach: () => readonly string[];
   readonly #whatByName = new Map<string, string>();
 
-  /** `outOfReach`: names of all nodes that do not answer at present. */
+  /** `outOfReach` returns the names of all nodes that are currently unreachable. */
   constructor(outOfReach: () => readonly string[] = () => []) {
     this.#outOfReach = outOfReach;
   }
 
-  /** `what` is followed by the name: "no answer from", "no leader known to". */
+  /** Records how an attempt ended. `what` is a phrase that the name completes, such as "no leader known to". */
   note(name: string, what: string): void {
     this.#whatByName.set(name, what);
   }
@@ -24,7 +24,9 @@ export class RetryCauses {
     this.note(name, kind === "timeout" ? noAnswer : noConnection);
   }
 
-  /** "no connection to node-1; no leader known to node-2 and node-3": first who says nothing. */
+  /**
+   * Returns a text such as "no connection to node-1; no leader known to node-2 and node-3", unreachable nodes first.
+   */
   toString(): string {
     const namesByWhat = new Map<string, string[]>([[noConnection, []], [noAnswer, []]]);
     const silent = this.#outOfReach().filter((name) => this.#whatByName.get(name) !== noConnection);
@@ -39,7 +41,7 @@ export class RetryCauses {
   }
 }
 
-/** "node-1, node-2 and node-3" */
+/** Joins names as in "node-1, node-2 and node-3". */
 export function listed(names: readonly string[]): string {
   return names.length === 1 ? (names[0] as string) : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }

@@ -1,56 +1,58 @@
-// The cluster map: the tables, partitions and nodes of the cluster as every process knows them. Group 0 keeps
-// it, and all other processes follow it through a watch. Records carry the revision (index in group 0's log)
-// that last changed them; a watcher asks for everything above the revision it has. Plain JSON-able data.
+// The cluster map: the tables, partitions and nodes of the cluster. Group 0 stores it, and all other processes follow
+// it through a watch. Each record has the revision (the index in group 0's log) that last changed it, and a watcher
+// requests everything above the revision that it has. The map is plain data that can be written as JSON.
 import type { TableDefinition } from "@azimuth/model/table.ts";
 
-/** The Raft group of the control plane. It is in no table, and its record stands apart from those of partitions. */
+/**
+ * The Raft group of the control plane. It belongs to no table, and its record is kept apart from those of partitions.
+ */
 export const controlGroup = 0;
 
 export type NodeState = "up" | "down" | "draining";
 
 export interface NodeRecord {
-  /** 1 to 4095; unique for ever: a node that lost its disk joins with another number. */
+  /** The node number, 1 to 4095. It is never reused: a node that lost its disk rejoins with a new number. */
   readonly number: number;
-  /** Process name, e.g. "node-1": its address for the transport. Kept over restarts. */
+  /** The process name, such as "node-1", which is its address for the transport. It survives restarts. */
   readonly name: string;
   readonly zone: string;
-  /** host:port of its gRPC listener. */
+  /** The host:port of the node's gRPC listener. */
   readonly endpoint: string;
-  /** Random identity of its data directory. */
+  /** The random identity of the node's data directory. */
   readonly incarnation: string;
   readonly state: NodeState;
-  /** Its disk was lost and its name has another number now: it never comes up again. */
+  /** True if the node lost its disk and its name now has another number. A retired node never returns. */
   readonly retired?: boolean;
 }
 
 export interface PartitionRecord {
-  /** Also the Raft group id; 1 and above (`controlGroup` is the control plane). */
+  /** The partition number, from 1, which is also its Raft group id (0 is `controlGroup`). */
   readonly partition: number;
   readonly tableId: number;
-  /** Tokens in [firstToken, lastToken], both included; 16 lower-case hex digits. */
+  /** The token range [firstToken, lastToken], both included, each as 16 lower-case hex digits. */
   readonly firstToken: string;
   readonly lastToken: string;
-  /** Version of the range; a split raises it. Requests carry it. */
+  /** The version of the range, which a split increments. Every request includes it. */
   readonly epoch: number;
-  /** Version of the membership. */
+  /** The version of the membership. */
   readonly configEpoch: number;
-  /** Replica ids (replication/host-api.ts); the node number is in the id. */
+  /** The replica ids (replication/host-api.ts). Each id contains its node number. */
   readonly voters: readonly number[];
   readonly learners: readonly number[];
   /**
-   * The replicas it was created with: only these bootstrap, all others wait for a snapshot. Empty once it was split, or
-   * when a split made it: then its first replicas come from those of the parent (packages/partition, split.ts).
+   * The replicas with which the partition was created. Only these bootstrap; all others wait for a snapshot. It is
+   * empty once the partition was split, or if a split created it: its first replicas are then derived from the parent's
+   * (packages/partition, split.ts).
    */
   readonly bootstrap: readonly number[];
   /**
-   * A change of membership under way: `add` is a learner until it has caught up, then takes the place of
-   * `remove`. `remove` 0: only add; `add` 0: only remove (the node that lost it gets a fresh replica
-   * afterwards).
+   * The membership change in progress: `add` is a learner until it has caught up, and then replaces `remove`. If
+   * `remove` is 0 it only adds; if `add` is 0 it only removes (the node that lost the replica gets a fresh one later).
    */
   readonly replacing: { readonly remove: number; readonly add: number } | undefined;
-  /** A split under way: the number and the first token of the partition that it makes. It is never taken back. */
+  /** The split in progress: the number and the first token of the new partition. A split is never rolled back. */
   readonly splitting?: { readonly child: number; readonly at: string };
-  /** Index in the group's own log whose configuration `voters` and `learners` show; absent until it changed once. */
+  /** The index in the group's log of the configuration in `voters` and `learners`. Absent until it first changes. */
   readonly configIndex?: number;
 }
 
@@ -62,13 +64,13 @@ export interface CredentialRecord {
   readonly createdAt: number;
 }
 
-/** A user, a role, a policy or the like as JSON, which only routers read (packages/iam, records.ts). */
+/** An IAM record, such as a user, role or policy, as JSON that only routers read (packages/iam, records.ts). */
 export interface AccountEntry {
   readonly id: string;
   readonly text: string;
 }
 
-/** The entry that counts the changes of the account. */
+/** The id of the entry that holds the account's version. */
 export const accountVersionId = "version";
 
 export function accountVersionOf(entryById: ReadonlyMap<string, AccountEntry>): number {
@@ -78,18 +80,18 @@ export function accountVersionOf(entryById: ReadonlyMap<string, AccountEntry>): 
 export interface ClusterMap {
   readonly clusterId: string;
   readonly revision: number;
-  /** Every table and index made so far has a smaller id: one below it that is not listed was deleted. */
+  /** The next table or index id. An id below it that is not listed was deleted. */
   readonly nextTable: number;
-  /** The same of partitions by their numbers. */
+  /** The next partition number. A number below it that is not listed was deleted, unless a split is creating it. */
   readonly nextPartition: number;
-  /** Every object of the archive is sealed under the cluster key. */
+  /** True if every object of the archive is encrypted under the cluster key. */
   readonly isArchiveEncrypted?: boolean;
-  /** The control plane's own group (0); undefined until it has been set up. */
+  /** The record of the control plane's own group (0). It is undefined until the cluster is initialized. */
   readonly control: PartitionRecord | undefined;
   readonly nodes: readonly NodeRecord[];
   readonly tables: readonly TableDefinition[];
   readonly partitions: readonly PartitionRecord[];
   readonly credentials: readonly CredentialRecord[];
-  /** Absent from maps that were stored before there were users. */
+  /** The IAM records. Absent from maps that older versions stored. */
   readonly account?: readonly AccountEntry[];
 }

@@ -1,26 +1,26 @@
-// Computes both halves of a partition's record from a split. Group 0 uses it to record the split, and other
-// processes use it when a replica tells them of the split before the map does (MapFollower.learnSplit).
+// Computes the records of both halves of a split partition. Group 0 uses it to record the split, and other processes
+// use it when a replica reports the split before the map shows it (MapFollower.learnSplit).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { previousToken } from "@azimuth/placement/token.ts";
 import type { PartitionRecord } from "./cluster-map.ts";
 import { generationOf } from "./replica-fate.ts";
 
-/** A split that the partition's log holds. */
+/** A split that is in the partition's log. */
 export interface SplitDone {
-  /** Number of the second half. */
+  /** The partition number of the second half. */
   readonly child: number;
-  /** Its first token. */
+  /** The first token of the second half. */
   readonly at: string;
-  /** The members of both groups at that moment. */
+  /** The voters of both groups at the time of the split. */
   readonly voters: readonly number[];
 }
 
-/** What a replica says that was asked by an epoch from before its last split; `epoch`: of both halves. */
+/** A replica's response to a request with an epoch from before its last split. `epoch` is that of both halves. */
 export interface SplitTold extends SplitDone {
   readonly epoch: number;
 }
 
-/** `at` is behind the first token of the range and in it. */
+/** Returns the records of both halves. `at` must be inside the range and above its first token. */
 export function halvesOf(
   record: PartitionRecord, { child, at, voters }: SplitDone,
 ): readonly [PartitionRecord, PartitionRecord] {
@@ -33,6 +33,7 @@ export function halvesOf(
     configEpoch: Math.max(...voters.map(generationOf)),
     voters, learners: [], bootstrap: [], replacing: undefined,
   };
-  // A founder that has not begun yet would begin with the range of now and the log of then: it waits for a snapshot.
+  // An initial replica that has not started yet would combine the new range with the old log, so it must wait for a
+  // snapshot.
   return [{ ...rest, lastToken, epoch, bootstrap: [] }, second];
 }

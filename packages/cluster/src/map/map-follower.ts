@@ -1,12 +1,12 @@
 // The copy of the cluster map that each router and storage node keeps, so that a request finds its partition without
-// asking the control plane. Changes from group 0 arrive through `applyDelta` (map-watch-client.ts). A delta that is
-// older than the copy changes nothing, so the copy never goes back. It may be out of date: requests carry the epoch
-// by which they were routed, and nodes refuse those that do not fit.
+// contacting the control plane. Changes from group 0 arrive through `applyDelta` (map-watch-client.ts). A delta that is
+// older than the copy changes nothing, so the copy never moves backwards. It may be stale: a request includes the epoch
+// by which it was routed, and nodes reject a wrong one.
 //
-// After a split the copy may also be ahead of group 0. A replica that refuses a request tells of the split, and
-// `learnSplit` adds both halves, so that requests find them even while group 0 is away. A storage node must not
-// create or destroy replicas by such news. So it keeps two copies: one that hears only group 0, and a mirror of it
-// that also learns splits and is used to send requests.
+// After a split the copy may also be ahead of group 0. A replica that rejects a request reports the split, and
+// `learnSplit` adds both halves, so that requests find them even while group 0 is unavailable. A storage node must not
+// create or destroy replicas on such evidence. It therefore keeps two copies: one that follows only group 0, and a
+// mirror of it that also learns splits and is used to route requests.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { AccountEntry, ClusterMap, CredentialRecord, NodeRecord, PartitionRecord } from "./cluster-map.ts";
@@ -16,11 +16,11 @@ import type { MapDelta } from "./watch.ts";
 
 export type DeltaResult =
   | "applied"
-  /** Nothing in it is new. */
+  /** The delta contains nothing new. */
   | "old"
-  /** It starts above the copy's revision: ask again from `revision`. */
+  /** The delta starts above the copy's revision. The caller must request the changes since `revision`. */
   | "gap"
-  /** It comes from another cluster than the copy. */
+  /** The delta comes from a different cluster. */
   | "foreign";
 
 export class MapFollower implements GroupLookup {
@@ -35,11 +35,11 @@ export class MapFollower implements GroupLookup {
   readonly #partitions = new Map<number, PartitionRecord>();
   readonly #credentials = new Map<string, CredentialRecord>();
   readonly #account = new Map<string, AccountEntry>();
-  /** Second halves that only replicas have told of, with the partition they come from. */
+  /** The second halves that only replicas have reported, each with its parent partition. */
   readonly #learned = new Map<number, number>();
   readonly #listeners = new Set<() => void>();
   readonly #mirrors: MapFollower[] = [];
-  /** Derived from the maps above; undefined after a change until the next look-up. */
+  /** An index derived from the maps above. It is undefined from a change until the next lookup. */
   #index: MapIndex | undefined = undefined;
 
   get clusterId(): string {
@@ -58,7 +58,10 @@ export class MapFollower implements GroupLookup {
     return this.#isArchiveEncrypted;
   }
 
-  /** A copy that follows this one automatically. Splits that replicas report to the copy do not reach this one. */
+  /**
+   * Returns a copy that follows this one automatically. Splits that the copy learns from replicas do not reach this
+   * one.
+   */
   mirror(): MapFollower {
     assert(this.#revision === 0, "a mirror follows from the beginning");
     const mirror = new MapFollower();
@@ -98,9 +101,9 @@ export class MapFollower implements GroupLookup {
   }
 
   /**
-   * A replica of the partition told that it was split: the copy shows both halves before group 0 has them recorded, so
-   * that requests find them even while it is away. False when that says nothing new, or too much. For copies that only
-   * lead to replicas, not for those by which a node makes and destroys its own.
+   * Applies a split that a replica reported, so that requests find both halves before group 0 has recorded them.
+   * Returns false if the split is already known or does not fit this copy. Use it only on copies that route requests,
+   * not on those by which a node creates and destroys its replicas.
    */
   learnSplit(partition: number, split: SplitTold): boolean {
     const record = this.#partitions.get(partition);
@@ -118,12 +121,12 @@ export class MapFollower implements GroupLookup {
     this.#forgetHalvesOf(id);
   }
 
-  /** What group 0 says of a partition holds; a split that it has not recorded will be told again. */
+  /** Drops the learned halves of a partition. Group 0's record wins; replicas will report an unrecorded split again. */
   #forgetHalvesOf(id: number): void {
     for (const [half, from] of [...this.#learned]) if (from === id) this.#forgetPartition(half);
   }
 
-  /** Returns what ends the subscription. */
+  /** Subscribes to changes, and returns the function that unsubscribes. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -137,17 +140,17 @@ export class MapFollower implements GroupLookup {
     return this.#tables.get(tableId);
   }
 
-  /** The table of this id, or that has the index of this id. */
+  /** Returns the table with this id, or the table that has the index with this id. */
   tableOwning(tableOrIndexId: number): TableDefinition | undefined {
     return this.#tables.get(tableOrIndexId) ?? this.#indexed().tableByIndex.get(tableOrIndexId);
   }
 
-  /** Of a table, or of a global index by its own id. In the order of their tokens. */
+  /** Returns the partitions of a table or a global index, in token order. */
   partitionsOf(tableId: number): readonly PartitionRecord[] {
     return this.#indexed().partitionsByTable.get(tableId) ?? [];
   }
 
-  /** The partition that holds a token; undefined when the table has none (it is unknown or being deleted). */
+  /** Returns the partition that holds a token, or undefined if the table is unknown or being deleted. */
   partitionFor(tableId: number, token: string): PartitionRecord | undefined {
     const partitions = this.partitionsOf(tableId);
     let low = 0;
@@ -162,7 +165,9 @@ export class MapFollower implements GroupLookup {
     return found;
   }
 
-  /** True when the table is no more or is going, which nothing can stop; false when it may be yet to come. */
+  /**
+   * Returns true if the table was deleted or is irrevocably being deleted, and false if it exists or may yet appear.
+   */
   wasDeleted(tableId: number): boolean {
     const table = this.#tables.get(tableId);
     if (table === undefined) return tableId < this.#nextTable;
@@ -202,7 +207,7 @@ export class MapFollower implements GroupLookup {
     return this.#account;
   }
 
-  /** The whole copy, for the console and for tests. */
+  /** Returns the whole copy, for the console and for tests. */
   map(): ClusterMap {
     return {
       clusterId: this.#clusterId,

@@ -1,6 +1,6 @@
-// Keeps a process's copy of the cluster map fresh: watches one process that holds group 0, and when that one
-// is silent, gone or has nothing to offer, the next. A light request every few seconds tells a dead watch
-// from a quiet one.
+// Keeps a process's copy of the cluster map current. It watches one process that holds group 0, and moves on to the
+// next when that one is silent, down or has no map. A cheap request every few seconds distinguishes a dead watch from
+// an idle one.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
@@ -14,10 +14,10 @@ const requestTimeoutMs = 1000;
 
 export interface MapWatchClient {
   start(): void;
-  /** A notice of topic "map" arrived. */
+  /** Handles a notice with the topic "map". */
   handleNotice(body: Uint8Array): void;
   peerDown(peer: string): void;
-  /** Asks at once for what is new; `done` runs when the answer has come or no process answered. */
+  /** Requests changes immediately. `done` runs when a response has arrived or no process responded. */
   refresh(done: () => void): void;
   stop(): void;
 }
@@ -27,7 +27,7 @@ export interface MapWatchDeps {
   readonly log: Logger;
   readonly requester: Requester;
   readonly follower: MapFollower;
-  /** Names of processes that may hold group 0. */
+  /** Returns the names of the processes that may hold group 0. */
   candidates(): readonly string[];
 }
 

@@ -7,18 +7,18 @@ import { controlGroup } from "./cluster-map.ts";
 import type { MapFollower } from "./map-follower.ts";
 
 export interface NodeNames {
-  /** Node numbers that group 0 starts on. */
+  /** The numbers of the nodes on which group 0 starts. */
   readonly founders: readonly number[];
   nameOf(node: number): string | undefined;
-  /** 0 when no node has this name. */
+  /** Returns the number of a node, or 0 if no node has this name. */
   numberOf(name: string): number;
-  /** Nodes that hold group 0. */
+  /** Returns the numbers of the nodes that hold group 0. */
   controlNodes(): readonly number[];
-  /** Their names, in the order in which to ask them. */
+  /** Returns the names of the nodes that hold group 0, in the order in which to try them. */
   controlNames(): readonly string[];
   /**
-   * Names to ask for the map: the nodes that hold group 0, then all others, because an old map may name none that still
-   * does.
+   * Returns the nodes to ask for the map: those that hold group 0, then all others, because a stale map may name none
+   * that still does.
    */
   watchCandidates(): readonly string[];
 }
@@ -26,19 +26,19 @@ export interface NodeNames {
 export interface NodeNamesOptions {
   readonly members: readonly Member[];
   readonly follower: MapFollower;
-  /** The name of this process if it is a node: it never asks itself for the map. */
+  /** The name of this process if it is a node. It never asks itself for the map. */
   readonly self?: string;
-  /** Learners of group 0 count as nodes that hold it: they have its state, though they decide nothing. */
+  /** True if learners count as nodes that hold group 0. They have its state, but do not vote. */
   readonly withLearners: boolean;
-  /** A node that did not answer just now: it is asked only when all are silent. Absent: not known of any. */
+  /** Returns whether a node was unreachable just now. Such a node is tried only when all are unreachable. */
   isSilent?(name: string): boolean;
 }
 
 export function createNodeNames(options: NodeNamesOptions): NodeNames {
   const { members, follower, self, withLearners, isSilent = () => false } = options;
   const founders = controlFounders(members);
-  // Founders go by their places in the list until they are in the map. Later nodes may have come and gone, so that a
-  // place says nothing about a node that the map knows by another number.
+  // Founding members are numbered by their position in the list until they are in the map. Nodes may have been added
+  // and removed since, so a position means nothing for a node that has another number in the map.
   const nameOf = (node: number): string | undefined => {
     const name = members[node - 1]?.name ?? "";
     return follower.node(node)?.name ?? (name === "" || follower.nodeByName(name) !== undefined ? undefined : name);

@@ -1,16 +1,16 @@
-// Decides by the cluster map which replicas a node should create or destroy, and gives new ones their ids. Creating
-// one is harmless. Destroying is not, and the node's map may be old (it restarted and asked a replica of group 0 that
-// lags). So a replica is destroyed only on proof that holds in every later map too:
+// Decides from the cluster map which replicas a node should create or destroy, and assigns the ids of new ones.
+// Creating a replica is harmless. Destroying one is not, and the node's map may be stale (after a restart it may have
+// read from a lagging replica of group 0). So a replica is destroyed only on proof that also holds in every later map:
 //
-//   - its partition is not listed although the map's counter has passed it, nor is it being made by a split: it was
+//   - its partition is not listed although the map's counter has passed it, and no split is creating it: it was
 //     deleted;
-//   - the record is at least as new as the replica (a replica's generation is the record's configEpoch at which it
-//     was named) and does not list it: it was removed, and ids are never used again.
+//   - the record is at least as new as the replica (a replica's generation is the configEpoch at which it was
+//     added) and does not list it: it was removed, and ids are never reused.
 import { nodeOfReplica, replicaIdOf, replicaIdsPerGeneration } from "@azimuth/replication/host-api.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { PartitionRecord } from "./cluster-map.ts";
 
-/** What the decisions need of a map; MapFollower has it. */
+/** The part of MapFollower that these decisions need. */
 export interface GroupLookup {
   readonly nextPartition: number;
   group(id: number): PartitionRecord | undefined;
@@ -21,7 +21,9 @@ export interface WantedReplica {
   readonly group: number;
   readonly replica: ReplicaId;
   readonly partition: PartitionRecord;
-  /** It starts with the partition, as a member of `partition.bootstrap`; otherwise it waits for a snapshot. */
+  /**
+   * True if the replica is in `partition.bootstrap` and starts with the partition. Otherwise it waits for a snapshot.
+   */
   readonly bootstraps: boolean;
 }
 
@@ -39,12 +41,12 @@ export function generationOf(replica: ReplicaId): number {
   return Math.floor(replica / replicaIdsPerGeneration);
 }
 
-/** The replica that a partition gets on a node at a version of its membership. */
+/** Returns the id of the replica that a partition gets on a node at this version of its membership. */
 export function newReplicaId(configEpoch: number, node: number): ReplicaId {
   return replicaIdOf(configEpoch, node);
 }
 
-/** Whether the map proves that this replica has no place any more. */
+/** Returns whether the map proves that this replica was removed or its partition deleted. */
 export function mustDestroy(map: GroupLookup, held: HeldReplica): boolean {
   const record = map.group(held.group);
   if (record === undefined) return held.group < map.nextPartition && !isBeingMade(map, held.group);
@@ -58,9 +60,9 @@ function isBeingMade(map: GroupLookup, group: number): boolean {
 }
 
 /**
- * What node `node` has to create and destroy, given what it holds. A group it must destroy first waits its
- * turn; and an old map may still list replicas that were removed from this node, which `wasRemoved` (the log
- * store's) knows.
+ * Returns the replicas that a node must create and destroy, given those that it holds. A replica is not created until
+ * the node's old replica of that group is destroyed. A stale map may still list replicas that were removed from this
+ * node; the log store's `wasRemoved` identifies them.
  */
 export function reconcile(
   map: GroupLookup,

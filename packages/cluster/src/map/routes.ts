@@ -1,15 +1,15 @@
-// Tells the transport at which address to reach each node. A node that only the cluster map names is reached at the
-// map's address. A node that the command line names as well may have two: the command line's is tried first, and
-// after every three failures the transport is switched to the other one.
+// Gives the transport the address of each node. A node that only the cluster map names is reached at the map's address.
+// A node that the command line also names may have two: the command line's is tried first, and after every three
+// failures the transport is switched to the other one.
 //
-// Either can be wrong. The map's is wrong after a start at other addresses, until the nodes have registered again;
-// another cluster may be listening there by then. The command line's is wrong when a node has moved since this
-// process started.
+// Either can be wrong. The map's is wrong after a restart at other addresses, until the nodes have registered again;
+// another cluster may be listening there by then. The command line's is wrong when a node has moved since this process
+// started.
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { NodeRecord } from "./cluster-map.ts";
 
-/** Dials that fail at one address before the other is tried. */
+/** The number of failed dials at one address before the other is tried. */
 const failuresPerAddress = 3;
 
 interface Addresses {
@@ -21,7 +21,7 @@ interface Addresses {
 
 export class Routes {
   readonly #transport: Pick<Transport, "setRoute" | "isConnected">;
-  /** Of those that the command line names. */
+  /** The addresses of the nodes that the command line names. */
   readonly #addressesByName = new Map<string, Addresses>();
 
   constructor(transport: Pick<Transport, "setRoute" | "isConnected">, members: readonly Member[]) {
@@ -32,7 +32,7 @@ export class Routes {
     }
   }
 
-  /** The map says where these are. */
+  /** Takes the nodes' addresses from the map. */
   follow(nodes: Iterable<NodeRecord>): void {
     for (const { name, endpoint, retired } of nodes) {
       if (retired === true || endpoint === "") continue;
@@ -46,7 +46,7 @@ export class Routes {
     }
   }
 
-  /** A connection broke or could not be made. */
+  /** Records that a connection broke or could not be made. */
   peerDown(name: string): void {
     const addresses = this.#addressesByName.get(name);
     if (addresses === undefined || addresses.recorded === addresses.given || this.#transport.isConnected(name)) return;

@@ -1,10 +1,11 @@
-// The protocol by which the cluster map reaches all processes, and its serving side; map-watch-client.ts is the other
-// side. A watcher sends a request (method "watch", body WatchRequest) to any process that holds a replica of group 0,
-// gets a MapDelta with everything above the revision it has, and from then on a notice (topic "map", body MapDelta)
-// whenever the map changes there. A broken connection ends the watch, and so does silence: the watcher asks again
-// every few seconds, there or elsewhere. A replica that lags behind the watcher has nothing to say yet.
+// The protocol that distributes the cluster map to all processes, and its server; map-watch-client.ts is the client. A
+// watcher sends a request (method "watch", body WatchRequest) to any process that holds a replica of group 0. It
+// receives a MapDelta with everything above its revision, and from then on a notice (topic "map", body MapDelta)
+// whenever the map changes there. A broken connection ends the watch, and so does inactivity: the watcher repeats its
+// request every few seconds, there or elsewhere. A replica that lags behind the watcher sends nothing until it has
+// caught up.
 //
-// Any other process that has a map answers "elsewhere" with all of it, if it is newer than the watcher's. So a
+// Any other process that has a map responds "elsewhere", with its whole map if that is newer than the watcher's. So a
 // process that knows only the founding nodes finds group 0 even if none of them holds it any more.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { AccountEntry, ClusterMap, CredentialRecord, NodeRecord, PartitionRecord } from "./cluster-map.ts";
@@ -15,17 +16,17 @@ export const watchMethod = "watch";
 export const mapTopic = "map";
 
 export interface WatchRequest {
-  /** Revision that the watcher has; 0 when it has nothing. */
+  /** The revision that the watcher has, or 0 if it has no map. */
   readonly since: number;
 }
 
 export interface MapDelta {
   readonly clusterId: string;
-  /** The map's revision once this is applied. */
+  /** The map's revision once this delta is applied. */
   readonly revision: number;
-  /** What the delta starts from: it applies to any map at this revision or above. 0 when `full`. */
+  /** The base revision: the delta applies to any map at this revision or above. It is 0 when `full` is set. */
   readonly since: number;
-  /** Everything: what is not listed does not exist. */
+  /** True if the delta is the whole map, so that anything not listed does not exist. */
   readonly full: boolean;
   readonly nextTable: number;
   readonly nextPartition: number;
@@ -45,42 +46,42 @@ export interface MapDelta {
   };
 }
 
-/** Throws unless the body, which travels on as it is, looks like a change of the map. */
+/** Throws unless the body, which is forwarded unchanged, has the shape of a MapDelta. */
 export function expectMapDelta(body: Uint8Array): void {
   const lists = { nodes: "list", tables: "list", partitions: "list", credentials: "list" } as const;
   const shape = { clusterId: "string", revision: "number", since: "number", deleted: "object", ...lists } as const;
   expectShape(decodeShaped<MapDelta>(body, shape).deleted, lists);
 }
 
-/** A copy of the map as a delta that applies to any older one. */
+/** Returns the map as a delta that applies to any older copy. */
 export function wholeMap(map: ClusterMap): MapDelta {
   return { ...map, since: 0, full: true, deleted: { nodes: [], tables: [], partitions: [], credentials: [] } };
 }
 
 export interface MapSource {
   map(): ClusterMap;
-  /** Undefined when there is nothing above `revision`. */
+  /** Returns the changes above `revision`, or undefined if there are none. */
   changesSince(revision: number): MapDelta | undefined;
   subscribe(listener: () => void): () => void;
 }
 
 export interface WatchServer {
-  /** Registers a watcher (again) and returns what it lacks, if anything. */
+  /** Registers or renews a watcher, and returns the changes that it lacks, if any. */
   add(watcher: string, since: number): MapDelta | undefined;
   remove(watcher: string): void;
   close(): void;
 }
 
-/** A watcher that has not asked for so long watches another process by now. */
+/** The time after its last request at which a watcher is assumed to have moved to another process. */
 const watchLastsMs = 10_000;
 
 interface Watcher {
-  /** Revision up to which it has been sent the map. */
+  /** The revision up to which the watcher has been sent the map. */
   sent: number;
   askedAt: number;
 }
 
-/** Remembers what each watcher has been sent and sends the rest on every change. */
+/** Creates the server, which tracks what each watcher has been sent and sends the rest on every change. */
 export function createWatchServer(
   clock: Pick<Clock, "now">,
   source: MapSource,

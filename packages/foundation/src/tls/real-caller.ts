@@ -1,10 +1,10 @@
-// Finds out whether a caller on loopback belongs to another user of the machine. This process's own user and the
-// superuser can read the cluster's files, so a secret tells them nothing new. Linux lists the owner of every socket in
-// /proc/net (proc_net(5)); other systems do not, and there no caller is known to be another user.
+// Determines whether a client on loopback belongs to another user of the machine. This process's own user and the
+// superuser can read the cluster's files, so they may also be given its secrets. Linux lists the owner of every socket
+// in /proc/net (proc_net(5)); other systems do not, and there no client is known to be another user.
 import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 
-/** The kernel may leave a socket out of a listing during which others come and go. */
+/** The number of attempts to find a socket. The kernel may omit one from a listing while others open and close. */
 const listingsMax = 3;
 
 export async function isOfAnotherUser({ localPort = 0, remotePort = 0 }: Socket): Promise<boolean> {

@@ -1,5 +1,6 @@
-// Where a process gets its certificates: from the cluster's authority, a folder that only its owner can read, or from
-// the user's own files. Both are asked at every new connection, so a renewal needs neither a timer nor a restart.
+// Supplies a process's certificates: from the cluster's certificate authority, a folder that only its owner can read,
+// or from the user's own files. The source is checked at every new connection, so renewal needs neither a timer nor a
+// restart.
 import { createHmac, createPrivateKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
@@ -10,7 +11,7 @@ import { makeFolders } from "../real-folders.ts";
 import type { CertificateFiles } from "./tls-flags.ts";
 import { writeCertificate } from "./x509.ts";
 
-/** Gives PEM texts under node:tls's names; the same object until they are renewed. */
+/** Returns PEM texts under node:tls's option names. It returns the same object until they are renewed. */
 export type Certificates = () => { readonly cert: string; readonly key: string; readonly ca?: string };
 
 export const loopbackNames: readonly string[] = ["localhost", "127.0.0.1", "::1"];
@@ -25,7 +26,10 @@ export function authorityFile(folder: string): string {
   return join(folder, "authority.pem");
 }
 
-/** Makes the authority if there is none. Of several processes that do so at once, the first to rename wins. */
+/**
+ * Creates the certificate authority if there is none. If several processes do so concurrently, the first to rename
+ * wins.
+ */
 export function ensureAuthority(folder: string): void {
   if (existsSync(authorityFile(folder))) return;
   makeFolders(dirname(resolve(folder)));
@@ -43,13 +47,15 @@ export function ensureAuthority(folder: string): void {
   }
 }
 
-/** 32 bytes that only readers of the authority's key can know. */
+/** Derives a secret of 32 bytes from the authority's private key. */
 export function authoritySecret(folder: string, purpose: string): Buffer {
   ensureAuthority(folder);
   return createHmac("sha256", readFileSync(join(folder, keyFile))).update(purpose).digest();
 }
 
-/** Their keys exist in this process's memory only, and are replaced after a day. */
+/**
+ * Issues certificates for these hosts. Their keys exist only in this process's memory, and are replaced after a day.
+ */
 export function issuedCertificates(folder: string, hosts: readonly string[], now = Date.now): Certificates {
   ensureAuthority(folder);
   const ca = readFileSync(authorityFile(folder), "utf8");
@@ -69,17 +75,17 @@ export function issuedCertificates(folder: string, hosts: readonly string[], now
 interface PublicPort {
   readonly certificate: CertificateFiles | undefined;
   readonly folder: string | undefined;
-  /** Where it listens, and what else clients call it. */
+  /** The host on which the port listens, and other names that clients use for it. */
   readonly hosts: readonly string[];
 }
 
-/** For the endpoint and the console: the user's own, or else the authority's; undefined without both. */
+/** Returns the certificates of the endpoint or the console: the user's own, else the authority's, else undefined. */
 export function publicCertificates({ certificate, folder, hosts }: PublicPort, log: Logger): Certificates | undefined {
   if (certificate !== undefined) return ownCertificates(certificate, log);
   return folder === undefined ? undefined : issuedCertificates(folder, publicNames(hosts));
 }
 
-/** All that clients may call a port with these hosts. */
+/** Returns all names by which clients may address a port with these hosts. */
 export function publicNames(hosts: PublicPort["hosts"]): readonly string[] {
   const names = hosts.flatMap((host) => (host === "0.0.0.0" || host === "::" ? namesOfMachine() : host));
   return [...new Set([...names, ...loopbackNames])];
@@ -89,7 +95,10 @@ function namesOfMachine(): readonly string[] {
   return [hostname(), ...Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address))];
 }
 
-/** Throws if the files are no pair. Later, as when one is replaced before the other, the last good pair serves. */
+/**
+ * Loads the user's certificate and key, and throws if they do not match. If they stop matching later, as when one is
+ * replaced before the other, the last valid pair stays in use.
+ */
 function ownCertificates(files: CertificateFiles, log: Logger): Certificates {
   let current: ReturnType<Certificates> | undefined;
   let lastProblem = "";

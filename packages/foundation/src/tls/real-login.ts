@@ -1,5 +1,5 @@
-// The login of a console or an agent: NAME:PASSWORD, by HTTP's Basic scheme. A port that leaves loopback is never
-// without one by oversight: if none is given, one is made.
+// The login of a console or an agent: NAME:PASSWORD, with HTTP Basic authentication. A port that other machines can
+// reach is never left unprotected by oversight: if no login is given, one is generated.
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { FlagError, type FlagValues } from "../flags.ts";
 import { authoritySecret } from "./real-certificates.ts";
@@ -8,14 +8,14 @@ export const loginFlags = { login: { kind: "text" }, "no-login": { kind: "boolea
 
 export interface LoginOptions {
   readonly given: string | undefined;
-  /** True: something else protects the port, so none is made. One that is given holds all the same. */
+  /** True if something else protects the port, so that no login is generated. A given one still applies. */
   readonly isWaived: boolean;
 }
 
 export interface Login {
-  /** NAME:PASSWORD. */
+  /** The login as NAME:PASSWORD. */
   readonly text: string;
-  /** False: only callers from other machines are asked. */
+  /** False if only clients on other machines must log in. */
   readonly isAskedOnLoopback: boolean;
 }
 
@@ -24,13 +24,13 @@ export function loginIn({ login, "no-login": isWaived }: FlagValues<typeof login
   return { given: login || undefined, isWaived };
 }
 
-/** With an authority's folder it is the same at every start. */
+/** Generates a login. With a certificate authority's folder it is the same at every start. */
 export function makeLogin(folder: string | undefined): string {
   const secret = folder === undefined ? randomBytes(16) : authoritySecret(folder, "login");
   return `azimuth:${secret.toString("hex", 0, 16)}`;
 }
 
-/** Compares hashes, so that the time tells nothing of the password or its length. */
+/** Checks an Authorization header. It compares hashes, so that timing reveals neither the password nor its length. */
 export function bringsLogin(authorization: string | undefined, { text }: Login): boolean {
   const given = Buffer.from(/^Basic +(\S+)$/i.exec(authorization ?? "")?.[1] ?? "", "base64");
   return timingSafeEqual(createHash("sha256").update(given).digest(), createHash("sha256").update(text).digest());

@@ -1,5 +1,5 @@
-// Lets a node:http server for operators take TLS on the port where it takes plain HTTP. The first byte of a connection
-// tells the two apart. Certificates are made at the first handshake, so a start does not wait for them.
+// Lets an admin server (node:http) accept TLS on the same port as plain HTTP. The first byte of a connection
+// distinguishes the two. Certificates are issued at the first handshake, so start-up does not wait for them.
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
@@ -10,17 +10,17 @@ import { httpsAcceptor, type MutualTls, openMutualTls } from "./real-tls.ts";
 import type { PortTls } from "./tls-flags.ts";
 
 const tlsHandshake = 0x16;
-/** From accepting a connection. */
+/** The time that an accepted connection has to send its first byte. */
 const firstByteMsMax = 10_000;
 
-/** For agents, nodes and routers. A handshake succeeds only with a certificate of the cluster. */
+/** Adds mutual TLS, for agents, nodes and routers. A handshake succeeds only with a certificate of the cluster. */
 export function acceptMembers(server: Server, tls: PortTls | undefined, failed: (error: unknown) => void): void {
   if (tls?.folder === undefined) return;
   const { folder, isStrict } = tls;
   divide(server, { open: (secured) => openMutualTls(folder)!.acceptor(secured), takesPlain: !isStrict, failed });
 }
 
-/** For the console, whose callers have no certificates. */
+/** Adds server-only TLS, for the console, whose clients have no certificates. */
 export function acceptHttps(server: Server, certificates: Certificates, failed: (error: unknown) => void): void {
   divide(server, { open: (secured) => httpsAcceptor(certificates, secured, ["http/1.1"]), takesPlain: true, failed });
 }
@@ -38,7 +38,7 @@ export function lacksCertificate(request: IncomingMessage, tls: PortTls | undefi
 interface Division {
   readonly open: MutualTls["acceptor"];
   readonly takesPlain: boolean;
-  /** Is told when no certificate can be made, as when the authority's folder cannot be read. */
+  /** Is called when no certificate can be issued, as when the authority's folder cannot be read. */
   readonly failed: (error: unknown) => void;
 }
 

@@ -1,4 +1,4 @@
-// Puts TLS on sockets: mutual between the processes of a cluster, and one-sided for the endpoint's clients.
+// Adds TLS to sockets: mutual TLS between the processes of a cluster, and server-only TLS for the endpoint's clients.
 import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type SecureContext, type Server, type TlsOptions } from "node:tls";
 import { type Certificates, issuedCertificates, loopbackNames } from "./real-certificates.ts";
@@ -9,17 +9,17 @@ export interface MutualTls {
   call(host: string, port: number): Socket;
   /** Starts the client's handshake on a socket that is already connected. */
   secure(socket: Socket): Socket;
-  /** Returns what takes accepted sockets; `secured` gets those whose caller has a certificate of the cluster. */
+  /** Returns a handler for accepted sockets. `secured` receives those whose client has a certificate of the cluster. */
   acceptor(secured: TakeSocket): TakeSocket;
 }
 
-/** The name in every process's certificate: it proves membership, whatever the address. */
+/** The name in every process's certificate. It proves membership of the cluster, whatever the address. */
 export const memberName = "member.azimuth.invalid";
 const handshakeMsMax = 10_000;
 /** AES-128 is the cheapest cipher on processors with AES instructions. */
 const betweenMembers = { minVersion: "TLSv1.3", ciphers: "TLS_AES_128_GCM_SHA256" } as const;
 
-/** `folder` has the cluster's authority; without one there is no TLS. */
+/** Opens mutual TLS with the certificate authority in `folder`. Returns undefined without a folder. */
 export function openMutualTls(folder: string | undefined): MutualTls | undefined {
   if (folder === undefined) return undefined;
   const certificates = issuedCertificates(folder, [memberName, ...loopbackNames]);
@@ -46,7 +46,7 @@ function acceptor(certificates: Certificates, options: TlsOptions, secured: Take
   return (socket) => void server().emit("connection", socket);
 }
 
-/** Makes something once for each certificate. */
+/** Caches the result of `make` until the certificate is renewed. */
 function renewing<Made>(certificates: Certificates, make: (pair: ReturnType<Certificates>) => Made): () => Made {
   let last: { readonly pair: unknown; readonly made: Made } | undefined;
   return () => {

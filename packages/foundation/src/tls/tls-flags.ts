@@ -1,26 +1,27 @@
-// The flags by which processes find their cluster's authority. A local cluster's instance names the folder too, so
-// that a node or router started by hand joins it with --instance alone, if its user may read that folder.
+// The flags by which processes find their cluster's certificate authority. A local cluster's instance id also contains
+// the folder, so that a node or router started by hand joins it with --instance alone, if its user may read that
+// folder.
 import { FlagError, type FlagValues } from "../flags.ts";
 
-/** Each names the folder. */
+/** The flags that name the authority's folder. */
 export const portTlsFlags = { tls: { kind: "text" }, "strict-tls": { kind: "text" } } as const;
 export const tlsFlags = {
   ...portTlsFlags, "plain-peers": { kind: "boolean" }, "tcp-peers": { kind: "boolean" },
 } as const;
 export const certificateFlags = { "tls-cert": { kind: "text" }, "tls-key": { kind: "text" } } as const;
 
-/** How the ports for operators are protected. */
+/** The protection of the admin ports. */
 export interface PortTls {
-  /** The authority's folder; undefined: they are plain and open. */
+  /** The authority's folder. If undefined, the ports serve plain HTTP to anyone. */
   readonly folder: string | undefined;
-  /** True: not even the routes of plain-routes.ts are answered without a certificate. */
+  /** True if even the routes of plain-routes.ts require a certificate. */
   readonly isStrict: boolean;
 }
 
 export interface TlsSettings extends PortTls {
-  /** The same folder, unless links between processes are plain. */
+  /** The authority's folder, or undefined if connections between processes use no TLS. */
   readonly peersFolder: string | undefined;
-  /** The same, unless processes of one machine are to use ports, too. */
+  /** The same as `peersFolder`, or undefined if processes of one machine must use TCP instead of Unix sockets. */
   readonly localFolder: string | undefined;
 }
 

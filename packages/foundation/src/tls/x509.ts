@@ -1,13 +1,13 @@
-// Writes X.509 certificates (RFC 5280) for P-256 keys, which Node can read and verify but not make. Only the layout is
-// here: signing, parsing and all checks are OpenSSL's. docs/internals/decisions/0019-tls.md says why this is no
-// library.
+// Writes X.509 certificates (RFC 5280) for P-256 keys, which Node can read and verify but not create. Only the encoding
+// is here: signing, parsing and all checks are OpenSSL's. docs/internals/decisions/0019-tls.md explains why no library
+// is used.
 import { createHash, createPublicKey, type KeyObject, sign, X509Certificate } from "node:crypto";
 
 export interface CertificateOrder {
-  /** Both are private keys. With the same one twice, the certificate is the authority's own. */
+  /** The private keys of the subject and the authority. If they are the same, the certificate is self-signed. */
   readonly key: KeyObject;
   readonly authorityKey: KeyObject;
-  /** Names and IP addresses. */
+  /** The host names and IP addresses to certify. */
   readonly hosts: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
@@ -24,7 +24,7 @@ const identifiers = {
   server: "2b06010505070301", client: "2b06010505070302",
 } as const;
 
-/** Returns PEM. */
+/** Returns the certificate as PEM. */
 export function writeCertificate({ key, authorityKey, hosts, fromMs, untilMs }: CertificateOrder): string {
   const algorithm = sequence(identifier("ecdsaWithSha256"));
   const critical = value(tag.boolean, Buffer.of(0xff));

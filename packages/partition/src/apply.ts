@@ -1,7 +1,7 @@
-// Applies committed entries, on every replica. What an entry changes goes into the engine's batch: its effects, the
-// record by which a retry of the write is recognised, the partition's figures, changes that wait for global indexes,
-// and the records of change streams. The entry of a split divides the replica. Once the batch is visible in the engine,
-// the parts of the partition that wait for it are told.
+// Applies committed entries, on every replica. An entry's changes go into the engine's batch: its effects, the
+// idempotency record that identifies a retry of the write, the partition's statistics, changes queued for global
+// indexes, and change stream records. A split entry divides the replica. Once the batch is visible in the engine, the
+// parts of the partition that wait for it are notified.
 //
 // Invariants: a replica's engine content is a pure function of the applied entries; an entry decided under another
 // range epoch changes nothing.
@@ -26,7 +26,7 @@ import { idempotencyRanges } from "./stored-ranges.ts";
 import { applyStreamWork, splitStreams } from "./streams/apply-stream-work.ts";
 import type { WritePath } from "./writes/write-path.ts";
 
-/** What apply returns to the proposer's waiter. */
+/** The result that apply returns to the proposer's waiter. */
 export type ApplyVerdict = "applied" | "wrong-epoch" | "not-split";
 
 /**
@@ -58,7 +58,7 @@ export class EntryApplier {
   readonly #indexQueue: IndexQueue;
   readonly #splitter: Splitter;
   #statisticsOperation: { readonly batch: WriteOperation[]; readonly operation: StatisticsWrite } | undefined;
-  /** Entries applied since the queue was last told have put changes into it. */
+  /** Whether entries have added changes to the index queue since it was last woken. */
   #hasQueued = false;
 
   constructor(
@@ -79,7 +79,7 @@ export class EntryApplier {
     if (decoded.epoch !== epoch) return "wrong-epoch";
     const { split, effects, streamWork, archiveWork } = decoded;
     if (split !== undefined) return this.#applySplit(entry.index, { ...decoded, split }, batch, config);
-    // Of a deleted table only old records go, and what of them is still to be archived.
+    // In a deleted table, entries may only expire old records or mark the remaining changes as archived.
     const isOver = state.streams.isRetired === true && !decoded.expires && streamWork?.kind !== "trim"
       && archiveWork?.kind !== "archived";
     if (isOver) return "wrong-epoch";
@@ -163,7 +163,7 @@ export class EntryApplier {
     this.#state.statistics = { ...statistics, queued, indexVersion, builtIndexes };
   }
 
-  /** One statistics record per batch: later entries of the same batch overwrite it in place. */
+  /** Writes one statistics record per batch: later entries of the same batch overwrite it in place. */
   #writeStatistics(batch: WriteOperation[]): void {
     const { descriptor: { partition }, statistics } = this.#state;
     if (this.#statisticsOperation?.batch === batch) {
@@ -187,7 +187,7 @@ export class EntryApplier {
     this.#indexQueue.wake();
   }
 
-  /** What this replica remembers of the range that it gave away goes; writes that waited come back elsewhere. */
+  /** Drops in-memory state for the range that was split off. Writes that waited are retried at the right partition. */
   #completeSplits(): void {
     const state = this.#state;
     if (state.unborn.length === 0) return;

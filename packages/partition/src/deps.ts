@@ -1,5 +1,5 @@
-// The interfaces (doors) through which a replica of a partition reaches the outside: clock, engine, replication, the
-// node's copy of the cluster map, and the ways to other partitions.
+// The dependencies of a partition replica: clock, engine, replication, the node's copy of the cluster map, and clients
+// for other partitions.
 import type { ObjectStore, StoreProblem } from "@azimuth/archive/object-store.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -19,68 +19,68 @@ export interface PartitionDeps {
   readonly log: Logger;
   readonly engine: Engine;
   readonly host: ReplicationHost;
-  /** States of the engine from before, for reads that ask for them. Absent: there are none. */
+  /** Earlier states of the engine, for stale reads. Absent if none are kept. */
   readonly past?: Pick<PastStates, "open">;
-  /** For the vectors of the node's partitions. Absent: each search reads them from the engine. */
+  /** The node's memory and settings for vector indexes. If absent, each search reads vectors from the engine. */
   readonly vectors?: VectorDeps;
-  /** The table of this id, or that has the index of this id, as this node's copy of the map knows it. */
+  /** Returns the table with this id, or the table of the index with this id, from this node's copy of the map. */
   findTable(tableOrIndexId: number): TableDefinition | undefined;
   readonly indexes: IndexDeps;
   readonly transactions: TransactionDeps;
-  /** Absent: this node keeps no archive, and restores nothing. */
+  /** Absent if this node neither archives nor restores. */
   readonly archive?: ArchiveDeps | undefined;
-  /** Absent: nothing is metered. */
+  /** Absent if nothing is metered. */
   readonly capacity?: CapacityDeps;
-  /** Why the disks of a partition's replicas have no room for more; undefined: they have. Absent: they always have. */
+  /** Returns why the replicas' disks have no space for this growth, or undefined. If absent, there is always space. */
   fullDisks?(partition: number, growth: Growth): string | undefined;
-  /** The deletion of an expired item of this table was committed. Absent: such deletions are not counted. */
+  /** Counts a committed deletion of an expired item. */
   expired?(table: TableDefinition): void;
-  /** Something about this replica is worth a report at once. */
+  /** Signals a change that the node should report immediately. */
   changed(): void;
-  /** A split of this replica is in the engine: the child's replica is to be created. `leads`: it should lead. */
+  /** Asks the node to create the child's replica, once a split is in the engine. `leads`: the child should lead. */
   childCreated(pendingChild: PendingChild, leads: boolean): void;
-  /** The range is another one than before, by a snapshot: what overlapped with it may not any more. */
+  /** Signals that a snapshot changed the range, so it may no longer overlap another replica's. */
   rangeReplaced(): void;
 }
 
 /** How a partition reaches the partitions of indexes. */
 export interface IndexDeps {
-  /** The partition of an index that holds a token; undefined when this node's map knows none. */
+  /** Returns the index partition that holds a token; undefined when this node's map has none. */
   locate(indexId: number, token: string): number | undefined;
-  /** Asks the leader of an index partition to take a batch; `done` runs once, with true when it has. */
+  /** Sends a batch to the leader of an index partition. `done` runs once, with true if the batch was applied. */
   deliver(partition: number, command: IndexWriteCommand, done: (taken: boolean) => void): void;
 }
 
-/** What the partitions of vector indexes on one node share. */
+/** The resources that a node's vector index partitions share. */
 export interface VectorDeps {
   readonly memory: VectorMemory;
   /** The partitions of an index with more vectors than this get graphs. */
   readonly exactVectorsMax: number;
-  /** A search compared all vectors in memory, walked their graph, or read them from the engine. */
+  /** Counts a search by its method: comparing all vectors in memory, walking the graph, or reading the engine. */
   searched(way: "exact" | "graph" | "disk"): void;
 }
 
-/** How a partition asks the ledger of transactions. */
+/** How a partition queries the transaction ledger. */
 export interface TransactionDeps {
-  /** What the ledger says of a lock's run; "unknown" when it cannot be asked. */
+  /** Looks up the state of a lock's run in the ledger; "unknown" when the ledger is unreachable. */
   stateOf(lock: Lock, done: (state: "pending" | "committed" | "over" | "unknown") => void): void;
 }
 
-/** Where tables are archived, for backups and restores to a moment. */
+/** Where tables are archived, for backups and point-in-time recovery. */
 export interface ArchiveDeps {
   readonly store: ObjectStore;
-  /** Something could not be read or written; it is tried again. */
+  /** Reports a failed read or write, which will be retried. */
   failed(problem: StoreProblem): void;
-  /** So much was written. */
+  /** Counts bytes written to the archive. */
   archived(bytes: number): void;
 }
 
-/** What a partition may serve, and whether more than that is refused. */
+/** A partition's throughput limit, and whether requests above it are throttled. */
 export interface CapacityDeps {
   readonly random: Random;
   /** Units per second of one partition. */
   readonly ceiling: Throughput;
-  /** How long a partition is too busy before it is split. */
+  /** How long a partition must be hot before it is split. */
   readonly heatWindowMs: number;
   isEnforced(table: TableDefinition): boolean;
 }

@@ -1,17 +1,17 @@
 // The description of a partition: its number, its table or index, its range of tokens, and the version of that range
-// (epoch), by which requests with an old map are noticed. A storage node creates each replica from one and stores it,
-// to find the replica's data again after a restart.
+// (epoch), which detects requests routed by a stale map. A storage node creates each replica from one and stores it, to
+// find the replica's data again after a restart.
 export interface PartitionDescriptor {
   readonly partition: number;
   readonly tableId: number;
   readonly firstToken: string;
   readonly lastToken: string;
   readonly epoch: number;
-  /** Ids of the local secondary indexes whose entries lie in this partition; absent: none. */
+  /** The ids of the local secondary indexes stored in this partition; absent if there are none. */
   readonly localIndexes?: readonly number[];
 }
 
-/** What a split changes of a partition's range. */
+/** The part of a partition's range that a split changes. */
 export interface RangeVersion {
   readonly epoch: number;
   readonly lastToken: string;

@@ -14,15 +14,15 @@
 //                                                                    when flags & hasSplit
 //   effects: count varint, then each: kind u8 | key bytes | value bytes (puts only)
 //
-// Keys are whole engine keys. `generation` stamps idempotency records and, with flag `expires`, tells which
-// generations are dropped.
+// Keys are whole engine keys. `generation` stamps idempotency records and, with flag `expires`, says which generations
+// are dropped.
 //
-// `extensions` are further flags. An entry with one that is not known here was written by a later version, and a
-// replica that left out what it says would differ from the others, so it is refused. What an extension adds to an
-// entry stands before the effects, in the order of the flags:
+// `extensions` are further flags. An entry with an unknown one was written by a later version. A replica that ignored
+// it would diverge from the others, so the entry is rejected. An extension's data comes before the effects, in the
+// order of the flags:
 //
-//   [what it does to change streams (streams/stream-work.ts)]            when extensions & hasStreamWork
-//   [what it does for the table's archive (archiving/archive-work.ts)]    when extensions & hasArchiveWork
+//   [change stream work (streams/stream-work.ts)]            when extensions & hasStreamWork
+//   [archive work (archiving/archive-work.ts)]    when extensions & hasArchiveWork
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { readArchiveWork, writeArchiveWork, type ArchiveWork } from "./archiving/archive-work.ts";
@@ -40,7 +40,7 @@ const hasLocalDeltas = 16;
 const hasSplit = 32;
 const hasExtensions = 128;
 const knownFlags = hasRecord | isRetry | expires | hasIndexWork | hasLocalDeltas | hasSplit | hasExtensions;
-/** Of the extensions. */
+/** The extension flags. */
 const hasStreamWork = 1;
 const hasArchiveWork = 2;
 const knownExtensions = hasStreamWork | hasArchiveWork;
@@ -52,7 +52,7 @@ export interface IdempotencyRecord {
   readonly requestToken: Uint8Array;
   /** Token of the item's partition key, 16 hex digits: the record lives where the item lives. */
   readonly token: string;
-  /** MessagePack of the outcome, to answer a retry with. */
+  /** The outcome in MessagePack, which is returned to a retry. */
   readonly outcome: Uint8Array;
   readonly isRetry: boolean;
 }
@@ -61,24 +61,24 @@ export type EntryEffect =
   | { readonly kind: "put"; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly kind: "delete"; readonly key: Uint8Array };
 
-/** A change that a global secondary index is to hear of; it goes into the queue (index-queue.ts). */
+/** A change for a global secondary index; it goes into the queue (index-queue.ts). */
 export interface QueuedChange {
   readonly indexId: number;
-  /** Of the index's own partition key. */
+  /** The token of the index's own partition key. */
   readonly token: string;
-  /** Below the index's prefix. */
+  /** The key, without the index's prefix. */
   readonly key: Uint8Array;
-  /** Undefined: the entry goes. */
+  /** The new index entry; undefined deletes it. */
   readonly value: Uint8Array | undefined;
 }
 
-/** What an entry of a table with global secondary indexes has besides its effects. */
+/** The extra data in an entry of a table with global secondary indexes. */
 export interface IndexWork {
   /** TableDefinition.indexVersion under which this was decided. */
   readonly indexVersion: number;
-  /** Records that the effects take out of the queue. */
+  /** The number of records that the effects remove from the queue. */
   readonly removed: number;
-  /** When not empty: the global indexes that this partition has filled, in place of those it had. */
+  /** If not empty, the new list of global indexes that this partition has backfilled. */
   readonly built: readonly number[];
   readonly changes: readonly QueuedChange[];
 }
@@ -86,16 +86,16 @@ export interface IndexWork {
 export interface PartitionEntry {
   /** The partition's range epoch under which this was decided. */
   readonly epoch: number;
-  /** Of the record (record-generations.ts); with `expires`, the last generation to drop. */
+  /** The idempotency record's generation (record-generations.ts); with `expires`, the last generation to drop. */
   readonly generation: number;
   readonly expires: boolean;
   readonly itemCountDelta: number;
   readonly itemBytesDelta: number;
   readonly record: IdempotencyRecord | undefined;
   readonly indexWork?: IndexWork | undefined;
-  /** Of local indexes; absent and empty are the same. */
+  /** Size changes of local indexes; absent and empty are equivalent. */
   readonly localDeltas?: readonly IndexSizeDelta[] | undefined;
-  /** Divides the partition; the effects then are on the child's records. */
+  /** Splits the partition; the effects then write the child's records. */
   readonly split?: Split | undefined;
   readonly streamWork?: StreamWork | undefined;
   readonly archiveWork?: ArchiveWork | undefined;
@@ -138,7 +138,7 @@ export function encodeEntry(entry: PartitionEntry): Uint8Array {
   return writer.finish();
 }
 
-/** Byte fields are views of `bytes`. */
+/** Decodes an entry. Its byte fields are views of `bytes`. */
 export function decodeEntry(bytes: Uint8Array): PartitionEntry {
   const reader = new ByteReader(bytes);
   assert(reader.uint8() === version, "unknown version of a partition entry");
@@ -239,7 +239,7 @@ function readChange(reader: ByteReader): QueuedChange {
   return { indexId, token, key, value: kind === 1 ? reader.bytes() : undefined };
 }
 
-/** The form in which a change rests in the queue. */
+/** Encodes a change as it is stored in the queue. */
 export function encodeChange(change: QueuedChange): Uint8Array {
   const writer = new ByteWriter(64 + change.key.length + (change.value?.length ?? 0));
   writeChange(writer, change);

@@ -1,69 +1,69 @@
-// Limits of one partition replica: how much may wait, be read, decided or sent at a time, how long records of writes
+// Limits of one partition replica: how much may wait, be read, decided or sent at a time, how long idempotency records
 // are kept, and how long a split may hold writes back.
 
-/** Writes waiting to be decided or under way, before new ones are refused as unavailable. */
+/** Writes queued or in flight, before new ones are rejected as unavailable. */
 export const writesInFlightMax = 10_000;
-/** Writes whose keys are read from the engine in one go before deciding. */
+/** Writes whose keys are fetched with one engine read before deciding. */
 export const decideBatchMax = 512;
 /** Bytes pulled from the engine's iterator at a time by a range read. */
 export const rangeChunkBytes = 256 << 10;
-/** What a node keeps of its vector indexes in memory, at most: some 500,000 vectors of 384 dimensions. */
+/** A node's maximum memory for vector indexes: about 500,000 vectors of 384 dimensions. */
 export const vectorBytesMax = 2 ** 30;
-/** Since their last search, before a partition's vectors give way to another's. */
+/** The time since their last search after which a partition's vectors may be evicted for another's. */
 export const vectorsIdleMs = 60_000;
 /** An index with more vectors than this is searched by graphs, which may miss some of the nearest. */
 export const exactVectorsMax = 200_000;
 /** A smaller partition of such an index has no graph, because a walk would compare too many of its vectors. */
 export const graphRowsMin = 4_000;
-/** Between two turns of linking rows into a graph; the second while a search of the partition needs the thread. */
+/** The pause between two rounds of linking rows into a graph; the second applies while a search is running. */
 export const linkingPauseMs = 1;
 export const linkingPauseInSearchMs = 50;
 /** The share of a partition's vectors that a walk of its graph may compare; beyond that, comparing all is as fast. */
 export const walkedShareMax = 0.4;
 /** The share of a partition's vectors that may wait to be linked while its graph is used. */
 export const unlinkedShareMax = 0.1;
-/** Pairs of numbers that a search of vectors compares before it lets others have the thread: some 4 ms. */
+/** The number pairs that a vector search compares before it yields the thread: about 4 ms of work. */
 export const comparedAtOnce = 2_000_000;
-/** Dimensions from which a vector takes longer to compare than to filter. */
+/** The number of dimensions from which a vector takes longer to compare than to filter. */
 export const filteredFirstFrom = 128;
 /** Items fetched at a time for the entries of a local index: the entries may be small and the items large. */
 export const fetchedItemsMax = 32;
-/** Records of answered writes are kept at least this long, and those of one generation go together. */
+/** How long idempotency records are kept at least. Records of one generation are deleted together. */
 export const recordsKeptMs = 120_000;
 export const generationLastsMs = 60_000;
 
 /** Changes that wait for a global index, before writes to the table are throttled. */
 export const queuedChangesMax = 100_000;
-/** The same for retries, which cannot be refused: they are asked to come again. Some clients send nothing else. */
+/** The same limit for retries, which cannot be throttled and get "unavailable". Some clients send only retries. */
 export const queuedChangesOfRetriesMax = 2 * queuedChangesMax;
-/** Above this many, what fills a new index or deletes expired items waits. */
+/** Queued changes above which index backfills and TTL sweeps pause. */
 export const queuedChangesForSweepMax = 2_000;
 /** Changes, and bytes of them, read from the queue and sent at a time. */
 export const queueBatchMax = 500;
 export const queueBatchBytes = 512 << 10;
-/** Before a sending that failed is tried again. */
+/** The pause before a failed delivery is retried. */
 export const queueRetryPauseMs = 50;
-/** Items and local index entries of one partition key, in tables with local secondary indexes: 10 GB. */
+/** The size limit of an item collection (items and local index entries of one partition key): 10 GB. */
 export const collectionBytesMax = 10 * 2 ** 30;
-/** How long a split holds writes back until the indexes have taken what waits for them. */
+/** How long a split may hold writes back while the index queue drains. */
 export const sealedMsMax = 1000;
 /** Pause after a split gave up waiting for the indexes. */
 export const sealedInVainPauseMs = 10_000;
-/** Above this many, a split does not begin to hold writes back; filling an index leaves fewer. */
+/** Queued changes above which a split does not start holding writes back. A backfill stays below this. */
 export const queuedChangesForSplitMax = 4_000;
-/** Items that a sweep (of a new index, of expired items) has under way at a time. */
+/** Items that a sweep (index backfill or TTL) has in flight at a time. */
 export const sweepItemsMax = 256;
 
-/** Recorded changes are archived when there are so many bytes of them, or after so long. */
+/** Recorded changes are archived when they reach this size or this age. */
 export const recordedBytesMax = 4 << 20;
 export const recordedForMs = 60_000;
-/** Of one object of an archive. */
+/** The target size of one archive object. */
 export const archivedPieceBytes = 8 << 20;
-/** All items are archived anew when the changes since then are as large as they are, but no less than this. */
+/** All items are archived again when the changes since the last copy exceed both its size and this minimum. */
 export const changesBetweenItemsMin = 64 << 20;
-/** The same by time, if anything has changed: what is older than a table's recovery period can then go. */
+/** All items are also archived again after this time if any changed, so that old objects can be deleted. */
 export const itemsLastMs = 24 * 60 * 60_000;
-/** Before the archive is tried again after it failed. */
+/** The pause before the archive is retried after a failure. */
 export const archiveRetryPauseMs = 5000;
 /** Items of a restored table in one log entry. */
 export const restoredItemsPerEntry = 100;

@@ -1,8 +1,8 @@
-// Keeps the states that a node's engine had within the last second, so that reads can be answered from one of them.
-// Routers ask for that when an application is to meet the oldest answers that DynamoDB may give to an eventually
-// consistent read (`--reads worst`, the fault `stale-reads`). A node keeps past states only while routers ask for it.
+// Keeps the states that a node's engine had within the last second, to serve stale reads. Routers request this when an
+// application should see the oldest data that DynamoDB may return for an eventually consistent read (`--reads worst`,
+// the fault `stale-reads`). A node keeps past states only while routers request them.
 //
-// A state is an engine's snapshot. One that is being read from stays open until the read has ended.
+// A state is an engine snapshot. It stays open until the reads that use it have ended.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Engine, EngineSnapshot } from "@azimuth/storage/engine.ts";
 
@@ -24,7 +24,7 @@ interface PastState {
 export class PastStates {
   readonly #engine: Engine;
   readonly #clock: Clock;
-  /** The oldest first. */
+  /** The states, oldest first. */
   #states: PastState[] = [];
   #keptUntil = 0;
   #timer: Timer | undefined;
@@ -39,7 +39,7 @@ export class PastStates {
     if (this.#timer === undefined) this.#take();
   }
 
-  /** To be called before the engine closes. */
+  /** Releases all states. Call it before the engine closes. */
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -47,8 +47,8 @@ export class PastStates {
   }
 
   /**
-   * The state of `ageMs` ago, or the oldest one that is kept, if it was there at `since`. Undefined: only the present
-   * one will do.
+   * Opens the state of `ageMs` ago, or else the oldest one kept, unless it was taken before `since`. Returns undefined
+   * if only the current state can be used.
    */
   open(ageMs: number, since: number): EngineSnapshot | undefined {
     const now = this.#clock.now();

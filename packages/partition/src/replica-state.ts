@@ -2,9 +2,9 @@
 // splits, expiry. It decides nothing; partition.ts says which part does what.
 //
 // `descriptor`, `statistics`, `streams` and `archive` are replicated: they follow from the entries applied so far,
-// which may be a little more than reads of the engine show (`whenVisible`). Locks, watches and the ages of record
-// generations are this replica's own memory of the same entries. Role, leader and `readyTerm` are what Raft last
-// said.
+// which may be slightly ahead of what engine reads show (`whenVisible`). Locks, watches and the ages of record
+// generations are this replica's in-memory view of the same entries. Role, leader and `readyTerm` are as Raft last
+// reported them.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Role } from "@azimuth/raft/types.ts";
@@ -19,7 +19,7 @@ import type { VectorRows } from "./vectors/vector-rows.ts";
 import { RecordGenerations } from "./writes/record-generations.ts";
 import { RetriedRequests } from "./writes/retried-requests.ts";
 
-/** What a state in the engine says of itself. */
+/** The metadata of a state stored in the engine. */
 export interface StoredFigures {
   readonly statistics: PartitionStatistics;
   readonly streams: StreamState;
@@ -29,28 +29,28 @@ export interface StoredFigures {
 }
 
 export class ReplicaState {
-  /** Which range of which table, and its epoch: after every split that is applied. */
+  /** The table, range and epoch, as of the last applied split. */
   descriptor: PartitionDescriptor;
-  /** The range in a state that says nothing of it. */
+  /** The range to assume when the stored state records none. */
   readonly origin: RangeVersion;
   statistics: PartitionStatistics = emptyStatistics;
   streams: StreamState = noStreams;
   archive: ArchiveState = noArchive;
   readonly changeClock = new ChangeClock();
-  /** Of changes that wait to be archived, about: this replica's own count. */
+  /** This replica's estimate of the bytes of changes waiting to be archived. */
   recordedBytes = 0;
-  /** These are those of the state in the engine. */
+  /** Whether the fields above were loaded from the engine. */
   isLoaded = false;
-  /** How often the state was loaded: more often than before means that it is another one. */
+  /** How often the state was loaded. An increase means that the state was replaced. */
   loads = 0;
-  /** When it was loaded for the last time, by the clock's `now`: the engine held another state before. */
+  /** When the state was last loaded, in Clock.now time. The engine held another state before. */
   loadedAt = 0;
-  /** The replica leaves this node. */
+  /** Whether the replica is being removed from this node. */
   isClosed = false;
 
   readonly recordGenerations: RecordGenerations;
   retried = new RetriedRequests();
-  /** Of a child: what its parent knew of the state that is loaded first. */
+  /** In a child, the parent's retried requests, which apply to the first state loaded. */
   inherited: RetriedRequests | undefined = undefined;
   readonly locks: LockTable;
   readonly watches: ReadWatches;
@@ -61,7 +61,7 @@ export class ReplicaState {
   /** Term in which this replica leads and may decide; 0 while it may not. */
   readyTerm = 0;
 
-  /** Only of a vector index that is searched: its vectors in memory. */
+  /** The in-memory vectors, only in a vector index that has been searched. */
   vectors: VectorRows | undefined = undefined;
 
   /** Children made by splits that are applied and perhaps not visible yet. */
@@ -71,7 +71,7 @@ export class ReplicaState {
   visibleIndex = 0;
   #whenVisible: (() => void)[] = [];
 
-  /** `range`: what the range was last known to be, for as long as this replica has no state. */
+  /** `range` is the last known range, which is used until this replica has a state. */
   constructor(clock: Clock, descriptor: PartitionDescriptor, range?: RangeVersion) {
     this.descriptor = { ...descriptor, ...range };
     this.origin = rangeVersionOf(descriptor);
@@ -84,18 +84,18 @@ export class ReplicaState {
     return nodeOfReplica(this.leader);
   }
 
-  /** The last token that its state may reach to: before that is loaded, it may be from before a split that is known. */
+  /** The last token that the stored state may cover. Until it is loaded, the state may predate a known split. */
   get reachesTo(): string {
     return this.isLoaded ? this.descriptor.lastToken : this.origin.lastToken;
   }
 
-  /** The engine holds another state than before. */
+  /** Adopts the state that the engine now holds. */
   loaded({ statistics, streams, archive, changedAt }: StoredFigures): void {
     this.statistics = statistics;
     this.streams = streams;
     this.archive = archive;
     this.changeClock.load(changedAt);
-    // How much waits is not known.
+    // The amount waiting to be archived is unknown.
     this.recordedBytes = archive.isOpen ? 1 : 0;
     this.isLoaded = true;
     this.vectors = undefined;
@@ -108,13 +108,13 @@ export class ReplicaState {
     this.inherited = undefined;
   }
 
-  /** Runs `callback` once every entry applied so far is visible in the engine; perhaps at once. */
+  /** Runs `callback` once every entry applied so far is visible in the engine; perhaps immediately. */
   whenVisible(callback: () => void): void {
     if (this.visibleIndex >= this.appliedIndex) callback();
     else this.#whenVisible.push(callback);
   }
 
-  /** Runs what waits for entries that are visible by now; to be called when `visibleIndex` has grown. */
+  /** Runs the callbacks whose entries are now visible. Call it when `visibleIndex` has grown. */
   tellVisible(): void {
     for (const callback of this.#whenVisible.splice(0)) this.whenVisible(callback);
   }

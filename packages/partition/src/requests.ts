@@ -1,5 +1,5 @@
-// The requests to a partition and its answers. Answers other than "ok" tell the router how to correct its map or
-// its choice of replica. Only "unknown" means that the write may or may not happen.
+// The requests to a partition and its replies. Replies other than "ok" let the router correct its map or its choice of
+// replica. Only "unknown" means that the write may or may not happen.
 import type { Outcome } from "@azimuth/operations/operation.ts";
 
 export interface WriteRequest<Command> {
@@ -15,7 +15,7 @@ export interface WriteRequest<Command> {
 export interface ReadRequest<Command> {
   readonly command: Command;
   readonly epoch: number;
-  /** An eventually consistent read that only the leader may answer, so that it shows every answered write. */
+  /** Marks an eventually consistent read that only the leader may serve, so that it sees every acknowledged write. */
   readonly atLeader?: boolean;
 }
 
@@ -24,8 +24,8 @@ export type PartitionReply =
   /** `leader` is a node number, 0 when unknown. Nothing was done. */
   | { readonly status: "not-leader"; readonly leader: number }
   | { readonly status: "wrong-epoch" }
-  /** The replica cannot answer now (no state yet, too much waiting). Nothing was done. */
+  /** The replica cannot serve the request now (no state yet, or overloaded). Nothing was done. */
   | { readonly status: "unavailable"; readonly reason: string }
-  /** The disks have no room for it, nor would another leader's. Nothing was done. */
+  /** The disks have no space for the write, and another leader would not help. Nothing was done. */
   | { readonly status: "full"; readonly reason: string }
   | { readonly status: "unknown" };

@@ -1,6 +1,6 @@
-// Running figures of a partition, part of its replicated state: how many items and bytes it holds, which idempotency
-// generations have records, so that expiry and snapshots know their ranges without a search, how far the filling of
-// global secondary indexes is, how much its local ones hold, and, after a split, its range.
+// The statistics of a partition, part of its replicated state: its item and byte counts, which idempotency generations
+// have records (so that expiry and snapshots know their ranges without a search), the progress of global index
+// backfills, the sizes of its local indexes, and, after a split, its range.
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import type { IndexSizeDelta } from "@azimuth/operations/index-entries.ts";
 import type { RangeVersion } from "./descriptor.ts";
@@ -14,11 +14,13 @@ export interface PartitionStatistics {
   readonly queued: number;
   /** Highest TableDefinition.indexVersion under which anything was decided here. */
   readonly indexVersion: number;
-  /** Global indexes made on the live table that hold everything this partition has. */
+  /** Global indexes added to the live table for which this partition has finished the backfill. */
   readonly builtIndexes: readonly number[];
-  /** What the local indexes hold here. */
+  /** The sizes of the local indexes in this partition. */
   readonly localIndexes: readonly IndexSize[];
-  /** Since the last split, or since the one that made this partition; undefined: the range is as the map gave it. */
+  /**
+   * The range since the last split, or the split that created this partition; undefined if it is as the map gave it.
+   */
   readonly range: RangeVersion | undefined;
   /** The last split of this partition, until the next. */
   readonly lastSplit: LastSplit | undefined;
@@ -59,13 +61,13 @@ export function decodeStatistics(bytes: Uint8Array): PartitionStatistics {
   const size = reader.varint();
   const generations: number[] = [];
   for (let count = reader.varint(); count > 0; count--) generations.push(reader.varint());
-  // Records from before there were indexes end here.
+  // Records written by versions without indexes end here.
   if (reader.remaining === 0) return { ...emptyStatistics, items, bytes: size, generations };
   const queued = reader.varint();
   const indexVersion = reader.varint();
   const builtIndexes: number[] = [];
   for (let count = reader.varint(); count > 0; count--) builtIndexes.push(reader.varint());
-  // Records from before local indexes were counted end here.
+  // Records written by versions that did not count local indexes end here.
   const localIndexes = reader.remaining === 0 ? [] : readSizes(reader);
   return { items, bytes: size, generations, queued, indexVersion, builtIndexes, localIndexes, ...readRange(reader) };
 }
@@ -83,7 +85,7 @@ export function readSizes(reader: ByteReader): readonly IndexSize[] {
   return sizes;
 }
 
-/** Nothing at all for a partition that was never split. */
+/** Writes nothing for a partition that was never split. */
 function writeRange(writer: ByteWriter, { range, lastSplit }: PartitionStatistics): void {
   if (range === undefined) return;
   writer.varint(range.epoch).hex(range.lastToken).varint(lastSplit?.child ?? 0);
@@ -107,7 +109,7 @@ function readToken(reader: ByteReader): string {
   return reader.hex(8);
 }
 
-/** Not below zero: entries from before they were counted may go. */
+/** Adds deltas to sizes, clamped at zero: entries written before sizes were counted may be deleted. */
 export function withDeltas(sizes: readonly IndexSize[], deltas: readonly IndexSizeDelta[]): readonly IndexSize[] {
   const sizeById = new Map(sizes.map((size) => [size.indexId, size]));
   for (const { indexId, items, bytes } of deltas) {
@@ -118,7 +120,7 @@ export function withDeltas(sizes: readonly IndexSize[], deltas: readonly IndexSi
   return [...sizeById.values()];
 }
 
-/** `generations` with `added` in its place; the same array when it is there already. */
+/** Returns `generations` with `added` inserted in order; the same array if it is already there. */
 export function withGeneration(generations: readonly number[], added: number): readonly number[] {
   if (generations.includes(added)) return generations;
   return [...generations, added].sort((left, right) => left - right);

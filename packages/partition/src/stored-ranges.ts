@@ -31,7 +31,7 @@ export function rangesOf(descriptor: PartitionDescriptor, generations: readonly 
   ];
 }
 
-/** The items and what follows from them: nothing of it is left when the table is deleted. */
+/** Returns the ranges of the items and their derived data, all of which is deleted with the table. */
 export function itemRangesOf(
   { partition, tableId, firstToken, lastToken, localIndexes = [] }: PartitionDescriptor,
 ): readonly KeyRange[] {
@@ -50,7 +50,7 @@ export function idempotencyRanges(
   return generations.map((generation) => idempotencyRange(tableId, generation, firstToken, lastToken));
 }
 
-/** The figures that are part of the state; those of an empty partition where there is no state. */
+/** Reads the state's metadata, or returns that of an empty partition if there is no state. */
 export function readFigures(
   reader: EngineReader, { partition }: PartitionDescriptor, done: (figures: StoredFigures) => void,
 ): void {
@@ -67,7 +67,7 @@ export function readFigures(
   });
 }
 
-/** The times that changes had are in their records: the last one has the latest. */
+/** Reads the change clock from the last archive record, which has the latest time. */
 function readClock(
   reader: EngineReader, partition: number, { through, clock }: ArchiveState, done: (changedAt: number) => void,
 ): void {

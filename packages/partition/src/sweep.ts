@@ -1,7 +1,7 @@
-// Walks over all items of a partition, on its leader, and turns some of them into tasks: to fill a new index, or to
-// delete expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds
-// no snapshot open and never has more than a few hundred tasks under way. A task looks at its item again. While many
-// changes wait for an index it waits, too, so that they do not become too many for the writes of clients.
+// Scans all items of a partition, on its leader, and turns some into tasks: to backfill a new index, or to delete
+// expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds no snapshot
+// open and has at most a few hundred tasks in flight. A task reads its item again. The sweep pauses while the index
+// queue is long, so that it does not cause clients' writes to be throttled.
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
@@ -12,7 +12,7 @@ import type { WritePath } from "./writes/write-path.ts";
 import type { WriteTask } from "./writes/write-task.ts";
 
 export interface Sweep {
-  /** The task for an item as it was found; undefined: none. Keys are whole. */
+  /** Returns the task for an item as it was read, or undefined to skip it. Keys are full engine keys. */
   taskOf(key: Uint8Array, value: Uint8Array): WriteTask | undefined;
   /** Receives the outcome of each task that succeeded. */
   succeeded?(outcome: Outcome): void;
@@ -37,7 +37,7 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
       const chunk = pairs.slice(0, sweepItemsMax).map(({ key, value }) =>
         ({ key: Uint8Array.from(key), value: Uint8Array.from(value) }));
       iterator.close();
-      // What was read under another range may be another partition's by now.
+      // After a range change, the items read may belong to another partition.
       if (isOver()) return sweep.done(false);
       if (chunk.length === 0) return sweep.done(true);
       run(chunk);

@@ -1,9 +1,8 @@
-// Deletes expired items, on the partition's leader. The storage node has it go over all items once per interval. Each
-// deletion is an ordinary write, decided on the present state of the item, so that an item whose time was prolonged
-// meanwhile stays.
+// Deletes expired items, on the partition's leader. The storage node runs a sweep once per interval. Each deletion is
+// an ordinary write, decided on the current state of the item, so that an item whose TTL was extended meanwhile stays.
 //
 // An item has expired when the table's TTL attribute is a number of seconds since 1970 that is past, but not by more
-// than five years (then it is taken for a mistake, as DynamoDB does).
+// than five years (then it is treated as malformed, as DynamoDB does).
 import { probe } from "@azimuth/foundation/probe.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -30,7 +29,7 @@ export class TimeToLive {
     this.#writes = writes;
   }
 
-  /** Goes over the items once; does nothing on followers, for tables without TTL, and while a sweep is under way. */
+  /** Sweeps the items once. Does nothing on followers, for tables without TTL, and while a sweep is running. */
   sweep(): void {
     const { descriptor, readyTerm } = this.#state;
     if (readyTerm === 0 || this.#sweeping) return;

@@ -1,5 +1,5 @@
-// Applies what log entries say of their table's archive, on every replica. The record of a change is the entry itself:
-// it has the item's key and new value, and is written as it came, so recording costs one more put.
+// Applies the archive work of log entries, on every replica. The record of a change is the entry itself: it has the
+// item's key and new value and is stored unchanged, so recording costs one more put.
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import { archiveRecordKey, archiveStateKey } from "@azimuth/storage/keys/archive-key.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
@@ -15,13 +15,13 @@ export function applyArchiveWork(
   switch (work.kind) {
     case "change":
       changeClock.applied(work.clock);
-      // It was decided while the entry that closed the archive was under way.
+      // The change was decided while the entry that closed the archive was in flight.
       if (!archive.isOpen) return;
       state.recordedBytes += data.length;
       batch.push({ kind: "put", key: archiveRecordKey(partition, index), value: data });
       return;
     case "open": {
-      // A leader may have asked twice.
+      // A leader may have proposed this twice.
       if (work.number <= archive.number) return;
       changeClock.applied(work.time);
       const { from: _from, items: _items, ...rest } = archive;
@@ -41,7 +41,7 @@ export function applyArchiveWork(
       changeClock.applied(work.time);
       return become(state, archive, batch);
     case "archived": {
-      // A leader may have proposed it that had lost its leadership.
+      // A deposed leader may have proposed this.
       if (!archive.isOpen || work.through < archive.through) return;
       dropRecords(partition, archive.through, work.through, batch);
       return become(state, {
@@ -60,7 +60,7 @@ export function applyArchiveWork(
   }
 }
 
-/** At a split both halves go on with what they have. Records stay with the parent, under the range they are from. */
+/** At a split, both halves keep the archive state. Records stay with the parent, under their original range. */
 export function splitArchive(
   state: ReplicaState, index: number, before: PartitionDescriptor, child: PartitionDescriptor,
   batch: WriteOperation[],

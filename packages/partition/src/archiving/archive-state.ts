@@ -1,38 +1,38 @@
-// What a partition's replicas know of its table's archive, as part of the replicated state: whether changes are
-// recorded for it, and how far they are in it. A change is recorded by the entry that makes it; the record goes when
-// the leader has logged that it is archived. So neither a split nor a change of leader loses one.
+// The replicated state of a partition's archiving: whether changes are recorded, and how far they are archived. A
+// change is recorded by the entry that makes it, and the record is deleted once the leader has logged that it is
+// archived. So neither a split nor a leader change loses one.
 //
-// Each change has a time. It is the leader's wall clock, but never earlier than a time that was given here before
-// (ChangeClock), and the parts of a transaction have the time of its commit. So an item as of a moment is its last
-// version that is not later, and all partitions together show a transaction or do not.
+// Each change has a timestamp. It is the leader's wall clock, but never earlier than a timestamp already issued here
+// (ChangeClock), and all parts of a transaction have its commit time. So an item at a point in time is its last version
+// up to that time, and a transaction is visible in all partitions or in none.
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 
 export interface ArchiveState {
-  /** The highest number of an archiving (TableDefinition.archiving) that began here. */
+  /** The highest archiving number (TableDefinition.archiving) that was opened here. */
   readonly number: number;
   readonly isOpen: boolean;
-  /** Changes by entries up to this one are in the archive, and their records are gone. */
+  /** Changes up to this log index are archived, and their records are deleted. */
   readonly through: number;
-  /** Every other change is later; milliseconds since 1970. */
+  /** Every change that is not archived yet is later than this time, in milliseconds since 1970. */
   readonly settled: number;
-  /** Of the first archived items of this number: from then on every moment can be had. Absent: there are none yet. */
+  /** The time of this archiving's first copy of all items: the earliest restore point. Absent until there is one. */
   readonly from?: number;
-  /** The newest archived items. */
+  /** The newest archived copy of all items. */
   readonly items?: { readonly time: number; readonly bytes: number };
-  /** Of changes archived since those items. */
+  /** The bytes of changes archived since that copy. */
   readonly bytesSince: number;
-  /** Ranges that the partition had when it recorded changes that are not archived yet, the oldest first. */
+  /** Earlier ranges of the partition whose recorded changes are not archived yet, oldest first. */
   readonly former: readonly FormerRange[];
-  /** No change from now on is earlier; as of the last record that is gone. */
+  /** A lower bound on the time of future changes, as of the last deleted record. */
   readonly clock: number;
-  /** Of a table that is restored: the key of the last item that is loaded; "all" when nothing is left to do. */
+  /** In a restored table, the key of the last item loaded; "all" when the restore is complete. */
   readonly restored?: Uint8Array | "all";
 }
 
 export interface FormerRange {
   readonly epoch: number;
   readonly lastToken: string;
-  /** Index of the split. */
+  /** The log index of the split. */
   readonly through: number;
 }
 
@@ -48,19 +48,19 @@ export function decodeArchiveState(value: Uint8Array): ArchiveState {
   return decodeBody<ArchiveState>(value);
 }
 
-/** Gives changes their times. */
+/** Issues the timestamps of changes. */
 export class ChangeClock {
-  /** By the entries applied. */
+  /** The latest time among the applied entries. */
   #applied = 0;
-  /** At the leader: by its decisions, too. */
+  /** On the leader, the latest time including decided entries. */
   #decided = 0;
 
-  /** No change that is not applied yet is earlier. */
+  /** A lower bound on the time of every change that is not applied yet. */
   get now(): number {
     return this.#applied;
   }
 
-  /** For a decision; `wallNow` unless later times were given. */
+  /** Returns the timestamp for a decision: `wallNow`, unless a later one was already issued. */
   next(wallNow: number): number {
     this.#decided = Math.max(this.#decided, this.#applied, wallNow);
     return this.#decided;
@@ -70,7 +70,7 @@ export class ChangeClock {
     this.#applied = Math.max(this.#applied, time);
   }
 
-  /** What was decided and is not applied may be lost. */
+  /** Forgets decided times, because entries that are not applied yet may be lost. */
   leadershipLost(): void {
     this.#decided = 0;
   }

@@ -1,4 +1,5 @@
-// What a log entry does for the archive of its table, besides its effects, and its form in the entry (entry-codec.ts).
+// What a log entry does for the archive of its table, besides its effects, and its encoding in the entry
+// (entry-codec.ts).
 //
 //   kind u8, then
 //   1 change    time varint | clock varint: by how much the partition's clock is ahead of that
@@ -19,7 +20,7 @@ export type ArchiveWork =
   | { readonly kind: "open"; readonly number: number; readonly time: number }
   | { readonly kind: "close"; readonly number: number }
   | { readonly kind: "advance"; readonly time: number }
-  /** ArchiveState.through and settled, and the size of what was archived. */
+  /** The new ArchiveState.through and settled, and the size of the archived changes. */
   | { readonly kind: "archived"; readonly through: number; readonly settled: number; readonly bytes: number }
   | { readonly kind: "items"; readonly time: number; readonly bytes: number }
   | { readonly kind: "restored"; readonly upTo: Uint8Array | "all" };

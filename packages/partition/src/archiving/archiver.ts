@@ -1,15 +1,15 @@
-// Archives a partition's part of its table, on the leader, apart from the write path. Point-in-time recovery and
-// backups read it (packages/archive):
+// Archives a partition's part of its table, on the leader, outside the write path. Point-in-time recovery and backups
+// read the archive (packages/archive):
 //
-//   the map says that the table is archived → log that changes are recorded → archive all items as of one entry
-//   → from then on archive the recorded changes, now and then, and log how far that is
+//  the map says that the table is archived → log that changes are recorded → archive all items as of one entry
+//   → from then on archive the recorded changes periodically, and log the progress
 //
-// When a moment is to be restorable at once, the map says so (TableArchiving.through). Then the leader logs that no
-// later change is from before it, and archives up to there. A transaction that was prepared before the moment may
-// still be committed with an earlier time, so its lock is waited for.
+// When a point in time must be restorable immediately, the map says so (TableArchiving.through). The leader then logs
+// that all future changes are later, and archives up to that time. A transaction that was prepared before that time may
+// still commit with an earlier timestamp, so the archiver waits for its lock.
 //
-// What is archived follows from the log. So a new leader that does the last step again changes nothing, and one that
-// was deposed and does not know it does no harm.
+// The archived content is determined by the log. So a new leader that repeats the last step changes nothing, and a
+// deposed leader that is still running does no harm.
 import { ChangesWriter, encodeItems, type ArchivedChange, type ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import {
   changesKey, itemsKey, wholeItemsKey, type ArchivedRange, type ItemsObject,
@@ -44,7 +44,7 @@ export class Archiver {
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #busy = new Set<"table" | "changes" | "items">();
-  /** By Clock.now. */
+  /** The end of the backoff after a failure, in Clock.now time. */
   #restsUntil = 0;
   readonly #backoff = new Backoff();
   #sentAt = 0;
@@ -55,18 +55,18 @@ export class Archiver {
     this.#writes = writes;
   }
 
-  /** The store could not be reached when it was last tried. */
+  /** Whether the last attempt to reach the object store failed. */
   get isFailing(): boolean {
     return this.#restsUntil > 0;
   }
 
-  /** Does what is due; to be called when the map has changed, and now and then. */
+  /** Starts the work that is due. Call it periodically and when the map changes. */
   look(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
     const { archive: deps, findTable, clock } = this.#deps;
     const table = findTable(tableId);
     if (deps === undefined || readyTerm === 0 || table?.tableId !== tableId) return;
-    // The archive goes by the table's UUID, which no other table ever has.
+    // The archive is keyed by the table's UUID, which is never reused.
     const { archiving, uuid } = table;
     if (archiving === undefined) return;
     const work = this.#wantedBy(archiving);
@@ -88,7 +88,7 @@ export class Archiver {
     }).finally(() => this.#busy.delete(what));
   }
 
-  /** What is to be logged so that this partition does what the map says. */
+  /** Returns the work to log so that this partition matches the map. */
   #wantedBy({ number, isOn, through = 0 }: TableArchiving): (() => ArchiveWork) | undefined {
     const { archive, changeClock, streams } = this.#state;
     if (streams.isRetired === true) return undefined;
@@ -111,7 +111,7 @@ export class Archiver {
 
   async #archiveChanges(deps: ArchiveDeps, table: string): Promise<void> {
     const { archive, descriptor, readyTerm, recordedBytes } = this.#state;
-    // What was recorded before a split goes first, under the range that it is from.
+    // Changes recorded before a split are archived first, under their original range.
     const [former] = archive.former;
     const range = { ...descriptor, ...(former && { epoch: former.epoch, lastToken: former.lastToken }) };
     const through = former?.through ?? this.#applied();
@@ -138,7 +138,7 @@ export class Archiver {
     if (isDone) this.#state.recordedBytes -= Math.min(recordedBytes, this.#state.recordedBytes);
   }
 
-  /** Every change that is not applied yet is later than this. */
+  /** Returns a time that precedes every change not yet applied. */
   #settled(): number {
     const { archive, changeClock, locks, streams } = this.#state;
     if (streams.isRetired === true) return endOfTime;
@@ -147,7 +147,7 @@ export class Archiver {
     return Math.max(archive.settled, earliest - 1);
   }
 
-  /** Changes recorded by the entries (after, through], or by the first of them: as many as one object may have. */
+  /** Reads the changes recorded by the entries (after, through], or as many of the first as fit in one object. */
   #recordedIn(
     after: number, through: number,
   ): Promise<{ readonly changes: ChangesWriter; readonly through: number; readonly isLast: boolean }> {
@@ -178,7 +178,7 @@ export class Archiver {
 
   async #archiveItems(deps: ArchiveDeps, table: string): Promise<void> {
     const { readyTerm } = this.#state;
-    // Changes that were decided before they were recorded are applied before this.
+    // This entry is a barrier: changes decided before recording began are applied before it.
     const isLogged = await this.#propose(() => ({ kind: "advance", time: this.#state.changeClock.next(0) }));
     if (!isLogged || this.#isOver(readyTerm)) return;
     for (const { value } of this.#state.locks.all()) {
@@ -186,7 +186,7 @@ export class Archiver {
       probe("an archive waited for a transaction from before it");
       return;
     }
-    // In one turn: the next entry may be applied right after, and would be missing in the snapshot.
+    // Done in one turn, because the next entry may be applied right after and would be missing from the snapshot.
     const { descriptor, time, index, snapshot } = await this.#visible(() => ({
       descriptor: this.#state.descriptor, time: this.#state.changeClock.now, index: this.#applied(),
       snapshot: this.#deps.engine.snapshot(),
@@ -221,7 +221,7 @@ export class Archiver {
     if (!this.#isOver(readyTerm)) await this.#propose(() => ({ kind: "items", time, bytes }));
   }
 
-  /** Index of the last entry applied; the state counts only those since it was loaded that do something. */
+  /** Returns the last applied index. The replica state counts only non-empty entries applied since it was loaded. */
   #applied(): number {
     const { appliedIndex, descriptor: { partition } } = this.#state;
     return Math.max(appliedIndex, this.#deps.host.status(partition)?.applied ?? 0);
@@ -231,7 +231,7 @@ export class Archiver {
     return this.#state.readyTerm !== term || this.#deps.findTable(this.#state.descriptor.tableId) === undefined;
   }
 
-  /** What `look` gives at a moment when every entry applied is visible in the engine. */
+  /** Calls `read` once every applied entry is visible in the engine, and returns its result. */
   #visible<Seen>(look: () => Seen): Promise<Seen> {
     return new Promise((resolve) => this.#state.whenVisible(() => resolve(look())));
   }
@@ -257,7 +257,7 @@ function changeIn(entry: Uint8Array, index: number, tableId: number): ArchivedCh
   return { index, time: archiveWork.time, key, value: effect.kind === "put" ? effect.value : undefined };
 }
 
-/** Copies of what there is in a range. */
+/** Yields copies of the pairs in a range, page by page. */
 async function* pagesOf(
   reader: EngineReader, range: { readonly start: Uint8Array; readonly end: Uint8Array },
 ): AsyncGenerator<readonly KeyValue[]> {

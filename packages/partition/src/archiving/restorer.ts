@@ -1,6 +1,6 @@
-// Loads the items of a restored table, on the leader of each of its partitions, from the archive of the source. They
-// take the path of writes, so the replicas and the table's indexes get them as they get any change. How far that is
-// goes into the log with every page, and the next leader goes on from there: to load an item twice changes nothing.
+// Loads the items of a restored table from the source's archive, on the leader of each partition. Items go through the
+// write path, so replicas and indexes receive them like any change. Progress is logged with every page, and the next
+// leader resumes from there: loading an item twice is idempotent.
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
@@ -25,7 +25,7 @@ export class Restorer {
   readonly #indexQueue: IndexQueue;
   readonly #backoff = new Backoff();
   #isBusy = false;
-  /** By Clock.now. */
+  /** The end of the backoff after a failure, in Clock.now time. */
   #restsUntil = 0;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
@@ -35,7 +35,7 @@ export class Restorer {
     this.#indexQueue = indexQueue;
   }
 
-  /** Begins if there is something to load; to be called now and then. */
+  /** Starts loading if a restore is pending. Call it periodically. */
   look(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
     const { archive: deps, clock } = this.#deps;
@@ -72,7 +72,7 @@ export class Restorer {
     this.#deps.changed();
   }
 
-  /** Puts some items with one log entry. */
+  /** Returns a task that puts several items with one log entry. */
   #put(items: readonly ArchivedItem[]): WriteTask {
     const { descriptor } = this.#state;
     const known = this.#deps.findTable(descriptor.tableId) as TableDefinition;
@@ -118,7 +118,7 @@ function* piecesOf(page: readonly ArchivedItem[]): Generator<readonly ArchivedIt
   if (items.length > 0) yield items;
 }
 
-/** One decision that does what all of these do, in their order. */
+/** Merges decisions into one, in order. */
 function together(decisions: readonly TaskDecision[]): TaskDecision {
   const sum = (figure: "itemCountDelta" | "itemBytesDelta"): number =>
     decisions.reduce((total, decision) => total + decision[figure], 0);

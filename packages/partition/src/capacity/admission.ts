@@ -1,8 +1,8 @@
-// Stands before the reads and writes of a replica: meters what they consume, and where the table's capacity is enforced
-// refuses those for which the partition has nothing left (packages/capacity). Where it is not, they are let in and only
-// counted, so that people see what the service would have throttled.
+// Admission control for a replica's reads and writes (packages/capacity). It meters consumed capacity and, where the
+// table's capacity is enforced, throttles requests once the partition has none left. Otherwise they are admitted and
+// only counted, so that users see what DynamoDB would have throttled.
 //
-// A retry is never refused: an earlier attempt may have been carried out, and only the write path can tell.
+// A retry is never throttled: an earlier attempt may have been executed, and only the write path can find that out.
 import { probe } from "@azimuth/foundation/probe.ts";
 import { nothingMetered, PartitionMeter, type Metered } from "@azimuth/capacity/partition-meter.ts";
 import { throttled } from "@azimuth/capacity/throttling.ts";
@@ -15,7 +15,7 @@ import { isCharged, unitsOf } from "./consumption.ts";
 
 type Command = WriteCommand | PointReadCommand | RangeReadCommand;
 type Done = (reply: PartitionReply) => void;
-/** Carries the request out. */
+/** Executes the request. */
 type Submit = (done: Done) => void;
 
 export class Admission {
@@ -34,7 +34,7 @@ export class Admission {
     return this.#meter?.metered ?? nothingMetered;
   }
 
-  /** Where traffic divides in a partition that has long been too busy. */
+  /** The token that divides the traffic of a partition that has been hot for long enough to split. */
   get splitAt(): string | undefined {
     const at = this.#meter?.splitAt;
     if (at !== undefined) probe("a partition was too busy and its traffic could be divided");

@@ -1,8 +1,8 @@
-// Computes what a request consumed, in capacity units, from its command and its outcome. Nodes meter partitions by it,
-// routers meter tables. What a table's local indexes took is the table's own; global indexes are charged apart.
+// Computes the capacity units that a request consumed, from its command and outcome. Nodes use it to meter partitions,
+// routers to meter tables. Local indexes are charged to the table; global indexes are charged separately.
 //
-// A failed condition is charged, and so is each attempt of an SDK. A transaction is charged double, all of it when it
-// prepares its items: its other steps, and its ledger, are the cluster's own work.
+// A failed condition is charged, and so is each SDK attempt. A transaction is charged double, entirely when it prepares
+// its items: its other steps and its ledger are internal work.
 import type { Outcome, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { readUnits, type IndexUnits } from "@azimuth/operations/request/capacity.ts";
@@ -13,7 +13,7 @@ import { isTransactionCommand, type PreparedOutcome } from "../transactions/tran
 type AnyCommand = WriteCommand | PointReadCommand | RangeReadCommand;
 type Charged = Outcome & { readonly units?: number; readonly indexUnits?: IndexUnits };
 
-/** False for the steps that cost a client nothing; they are neither refused nor counted. */
+/** Returns false for steps that cost a client nothing; they are neither throttled nor counted. */
 export function isCharged(command: AnyCommand): boolean {
   if (command.kind === "write") {
     return command.operation !== "Ledger"
@@ -22,7 +22,7 @@ export function isCharged(command: AnyCommand): boolean {
   return !isTransactionRead(command) || command.step === "look";
 }
 
-/** Of the table or index whose partition carried the command out. */
+/** Returns the units charged to the table or index whose partition executed the command. */
 export function unitsOf(command: AnyCommand, outcome: Outcome): number {
   if (command.kind === "range-read") return unitsOfPage(command, outcome as PageOutcome);
   if (command.kind === "point-read") {
@@ -33,7 +33,7 @@ export function unitsOf(command: AnyCommand, outcome: Outcome): number {
   return answer === undefined ? ownUnits(outcome) : ownUnits(answer) + (transactionFactor - 1) * answer.units;
 }
 
-/** Write units by the names of the table's global indexes. */
+/** Returns the write units of each global index, by index name. */
 export function globalUnitsOf(command: AnyCommand, outcome: Outcome): IndexUnits["global"] | undefined {
   if (command.kind !== "write") return undefined;
   const charged = isTransactionCommand(command) ? (outcome as Partial<PreparedOutcome>).answer : outcome;

@@ -1,12 +1,12 @@
-// Fills a global secondary index that was added to a table with items. The leader of each of the table's partitions
-// goes over its items and puts each one into the index's queue.
+// Backfills a global secondary index that was added to a table with items. The leader of each of the table's partitions
+// scans its items and puts each one into the index queue.
 //
-// An item takes the path of a write for that: it is read once more, and a log entry queues it. So old items and new
-// writes reach the index in the right order. Before it begins, the leader logs the version of the table's indexes.
-// A later leader with an older map then refuses writes until it knows the index, so no write misses it.
+// Each item goes through the write path: it is read again, and a log entry queues it. So old items and new writes reach
+// the index in the right order. Before it starts, the leader logs the version of the table's indexes. A later leader
+// with an older map then rejects writes until it knows the index, so no write misses it.
 //
-// When the index has taken everything queued up to the end of the walk, the leader logs that this partition is
-// done. The control plane makes the index ACTIVE once all partitions are. A new leader begins again from the start.
+// When the index has applied everything queued up to the end of the scan, the leader logs that this partition is done.
+// The control plane makes the index ACTIVE once all partitions are. A new leader restarts the backfill.
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { indexEntryOf } from "@azimuth/operations/index-entries.ts";
@@ -33,7 +33,7 @@ export class IndexBuilds {
     this.#queue = queue;
   }
 
-  /** Starts building if there is an index to build; to be called now and then. */
+  /** Starts a backfill if an index needs one. Call it periodically. */
   look(): void {
     const { readyTerm } = this.#state;
     if (readyTerm === 0 || this.#building) return;
@@ -67,7 +67,7 @@ export class IndexBuilds {
     });
   }
 
-  /** An item that is not in the index now will come to it by the write that puts it there. */
+  /** Skips an item that does not belong in the index now: the write that makes it belong will queue it. */
   #taskOf(indexId: number, key: Uint8Array, found: Uint8Array): WriteTask | undefined {
     const { descriptor } = this.#state;
     const current = this.#deps.findTable(descriptor.tableId);

@@ -1,10 +1,9 @@
-// Sends changes to global secondary indexes. The leader goes through this partition's queue in order, sends the
-// changes to the leaders of the index partitions concerned, and removes a batch from the queue through the log
-// when all of it is acknowledged. It never gives up: a batch that cannot be delivered is sent again, to the
-// partitions that the map shows by then.
+// Sends changes to global secondary indexes. The leader reads this partition's queue in order, sends the changes to the
+// leaders of the index partitions, and removes a batch from the queue through the log once all of it is acknowledged.
+// It never gives up: an undelivered batch is sent again, to the partitions that the map shows by then.
 //
-// Nothing is remembered across leaders. A new one begins with the oldest record, and the index partitions' marks
-// (index-writes.ts) make the repetition harmless. Changes for a deleted index are removed unsent.
+// No progress is kept across leaders. A new one starts at the oldest record, and the index partitions' high-water marks
+// (index-writes.ts) discard duplicates. Changes for a deleted index are removed unsent.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { decodeIndexQueueKey, indexQueueRange, type QueuePosition } from "@azimuth/storage/keys/index-queue-key.ts";
@@ -26,7 +25,7 @@ export class IndexQueue {
   readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
-  /** Rises whenever what is under way has lost its meaning. */
+  /** Incremented by each reset, which invalidates the work in flight. */
   #run = 0;
   #busy = false;
   #mayHaveMore = false;
@@ -44,18 +43,18 @@ export class IndexQueue {
     this.#writes = writes;
   }
 
-  /** All that was queued by entries up to this one has been taken by the indexes. */
+  /** Returns whether the indexes have acknowledged all changes queued up to this log index. */
   isThrough(index: number): boolean {
     if (this.#oldest !== undefined) return this.#oldest > index;
     return !this.#busy && !this.#mayHaveMore;
   }
 
-  /** What was last sent was not taken, and is being tried again. */
+  /** Whether the last delivery failed and is being retried. */
   get isFailing(): boolean {
     return this.#isFailing;
   }
 
-  /** Leadership or the state changed: what is under way does not count any more. */
+  /** Abandons the work in flight, after a change of leadership or state. */
   reset(): void {
     this.#run++;
     this.#busy = false;
@@ -67,7 +66,7 @@ export class IndexQueue {
     this.#isFailing = false;
   }
 
-  /** There may be something in the queue. */
+  /** Starts reading the queue, which may have new changes. */
   wake(): void {
     if (this.#state.readyTerm === 0) return;
     this.#mayHaveMore = true;
@@ -96,7 +95,7 @@ export class IndexQueue {
     });
   }
 
-  /** Sends what of a batch is not acknowledged yet, each index partition's part at once. */
+  /** Sends the unacknowledged changes of a batch, to all their index partitions concurrently. */
   #deliver(batch: readonly WaitingRecord[], remaining: readonly WaitingRecord[]): void {
     const run = this.#run;
     const { wanted, unplaced } = this.#sort(remaining);
@@ -122,13 +121,13 @@ export class IndexQueue {
     }
   }
 
-  /** By the partition that holds them; changes of indexes that are given up are left out. */
+  /** Groups changes by index partition, and drops those of deleted indexes. */
   #sort(records: readonly WaitingRecord[]) {
     const { tableId } = this.#state.descriptor;
     const table = this.#deps.findTable(tableId);
     const live = new Set((table?.indexes ?? [])
       .filter((index) => index.status !== "DELETING").map((index) => index.indexId));
-    // By an older map an index that is not known may be a new one, and not one that is no more.
+    // With a stale map, an unknown index may be a new one rather than a deleted one.
     const isOld = table === undefined || (table.indexVersion ?? 0) < this.#state.statistics.indexVersion;
     const wanted = new Map<number, WaitingRecord[]>();
     const unplaced: WaitingRecord[] = [];
@@ -163,7 +162,7 @@ export class IndexQueue {
     this.#read();
   }
 
-  /** One entry at a time, so that each record is counted out once. */
+  /** Removes acknowledged records, one entry at a time, so that each is subtracted from the count only once. */
   #remove(): void {
     if (this.#removing || this.#toRemove.length === 0) return;
     const run = this.#run;
@@ -183,7 +182,7 @@ export class IndexQueue {
       this.#removing = false;
       if (status === "ok") return this.#remove();
       if (status === "wrong-epoch") {
-        // The range has changed meanwhile: begin again with what is in the queue now.
+        // The range has changed: start over with the current queue.
         this.reset();
         return this.wake();
       }

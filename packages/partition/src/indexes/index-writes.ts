@@ -1,11 +1,11 @@
 // The batches of changes that a base partition sends to a partition of one of its global indexes, and how they are
 // applied there.
 //
-// The sender goes through its queue in order and sends the next batch only when the last is acknowledged, again and
-// again until it is; a new leader of the base partition begins with the oldest record that is still in the queue. So
-// the changes of one source arrive in order, with repetitions. The index partition keeps a mark per source, the
-// position of the last change applied, written with the change. Changes at or below the mark are dropped. Each change
-// thus takes effect once, and a late copy of an old batch can undo nothing.
+// The sender reads its queue in order and retries each batch until it is acknowledged before it sends the next; a new
+// leader of the base partition begins with the oldest record that is still in the queue. So the changes of one source
+// arrive in order, with duplicates. The index partition keeps a high-water mark per source, the position of the last
+// change applied, written with the change. Changes at or below the mark are dropped. Each change thus takes effect
+// once, and a late copy of an old batch can undo nothing.
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
 import {
   decodeIndexMark, encodeIndexMark, indexMarkKey,
@@ -19,13 +19,13 @@ import { nothingToDo, type TaskDecision, type WriteTask } from "../writes/write-
 export const indexWriteMethod = "index-write";
 
 export interface IndexWriteChange {
-  /** In the source's queue. */
+  /** The change's position in the source's queue. */
   readonly index: number;
   readonly ordinal: number;
   readonly token: string;
-  /** Below the index's prefix. */
+  /** The key, without the index's prefix. */
   readonly key: Uint8Array;
-  /** Null: the entry goes. */
+  /** The new index entry; null deletes it. */
   readonly value: Uint8Array | null;
 }
 
@@ -33,13 +33,13 @@ export interface IndexWriteCommand {
   readonly indexId: number;
   /** The base partition. */
   readonly source: number;
-  /** In the order of their positions. */
+  /** The changes, in queue order. */
   readonly changes: readonly IndexWriteChange[];
 }
 
 const noToken = new Uint8Array(0);
 
-/** Undefined when not all of it belongs into this partition. */
+/** Returns the task that applies a batch; undefined if any of its changes belongs to another partition. */
 export function indexWrite(
   command: IndexWriteCommand,
   epoch: number,

@@ -1,15 +1,15 @@
-// Waits until the global indexes have taken what a partition has written so far. A router asks for that before it reads
-// an index for a client that is to see its own writes (`--reads kind`). An index that takes nothing now is not waited
-// for, nor is one longer than a second.
+// Waits until the global indexes have applied a partition's writes so far. A router requests this before it reads an
+// index for a client that must see its own writes (`--reads kind`). The wait lasts at most a second, and is skipped
+// while deliveries to an index are failing.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { PartitionReply } from "../requests.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { IndexQueue } from "./index-queue.ts";
 
-/** The request for it, to the leader of one partition of the table. */
+/** The RPC method, sent to the leader of one partition of the table. */
 export const settleIndexesMethod = "settle-indexes";
 export const settleWithinMs = 1_000;
-/** Half of the changes have reached their index after about 9 ms. */
+/** The median delay until a change reaches its index is about 9 ms. */
 const lookPeriodMs = 3;
 
 export function settleIndexes(

@@ -1,9 +1,9 @@
-// Counts the items and bytes that a split will give to the child, while writes go on. It walks over an engine
-// snapshot and at the end corrects the count for every key that was written since. The snapshot's values of those
-// keys are looked up at the end of the walk, so that little is left to do once writes are held back.
+// Counts the items and bytes that a split will give to the child, while writes continue. It walks over an engine
+// snapshot and at the end corrects the count for every key that was written since. The snapshot's values of those keys
+// are looked up at the end of the walk, so that little is left to do once writes are held back.
 //
-// Writes are noted from before the snapshot is taken: a key noted too early costs a look, one noted too late would be
-// counted wrongly.
+// Writes are tracked from before the snapshot is taken: a key tracked too early costs a lookup, one tracked too late
+// would be counted wrongly.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName, compareBytes } from "@azimuth/foundation/bytes.ts";
 import type { Engine, EngineIterator, EngineSnapshot } from "@azimuth/storage/engine.ts";
@@ -23,29 +23,29 @@ interface Counted {
 interface Touched {
   readonly key: Uint8Array;
   readonly of: Counted;
-  /** Of the value in the snapshot, once it is looked up, and now; undefined: there is none. */
+  /** The value's length in the snapshot (once looked up) and now; undefined if there is no value. */
   lengthBefore: number | undefined;
   length: number | undefined;
 }
 
-/** Looked up at a time. */
+/** Keys looked up at a time. */
 const lookUpMax = 1000;
 
 export class SplitMeasure {
   readonly #counted: readonly Counted[];
   readonly #touched = new Map<string, Touched>();
-  /** Those of them that are not looked up yet. */
+  /** The touched keys that are not looked up yet. */
   readonly #unknown: Touched[] = [];
   #snapshot: EngineSnapshot | undefined;
   #iterator: EngineIterator | undefined;
   #closed = false;
 
-  /** Of what lies under these ids (the table's or index's own, local indexes') with tokens in [first, last]. */
+  /** Measures the data under these ids (the table or index, then local indexes) with tokens in [first, last]. */
   constructor(ids: readonly number[], first: string, last: string) {
     this.#counted = ids.map((indexId) => ({ indexId, ...partitionRange(indexId, first, last), items: 0, bytes: 0 }));
   }
 
-  /** To be told every effect that is applied, from the construction on. */
+  /** Must be called with every effect applied after construction. */
   touched(effect: EntryEffect): void {
     const { key } = effect;
     const of = this.#counted.find(({ start, end }) => compareBytes(key, start) >= 0 && compareBytes(key, end) < 0);
@@ -62,7 +62,7 @@ export class SplitMeasure {
     this.#unknown.push(touched);
   }
 
-  /** Call when everything applied before the construction is visible in the engine. */
+  /** Counts the snapshot. Call it when everything applied before construction is visible in the engine. */
   walk(engine: Pick<Engine, "snapshot">, done: () => void): void {
     this.#snapshot = engine.snapshot();
     this.#walkOver([...this.#counted], done);
@@ -86,7 +86,7 @@ export class SplitMeasure {
     pull();
   }
 
-  /** What there is now, in the order of the ids; call after the walk, when nothing is being written. */
+  /** Returns the current sizes, in the order of the ids. Call it after the walk, when no write is in flight. */
   finish(done: (sizes: readonly IndexSize[]) => void): void {
     this.#lookUp(() => {
       for (const { of, lengthBefore, length } of this.#touched.values()) {
@@ -110,7 +110,7 @@ export class SplitMeasure {
     });
   }
 
-  /** Ends it: no callback runs any more. */
+  /** Stops the measurement; no more callbacks run. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;

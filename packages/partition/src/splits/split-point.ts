@@ -1,8 +1,8 @@
 // Finds the point at which the leader would divide a partition that has grown too large: before the partition key at
-// which half of its bytes are reached, so that both halves have about as much, however the keys are spread. A walk
-// over the first half of the items finds it; it is found anew when the partition has grown by a quarter since, or has
-// another leader. Until then the one before holds, or a partition that grows by a quarter between two questions would
-// never have any.
+// which half of its bytes are reached, so that both halves are about the same size, however the keys are spread. A walk
+// over the first half of the items finds it; it is recomputed when the partition has grown by a quarter or has a new
+// leader. The previous point stays valid during the walk; otherwise a partition that grows by a quarter between two
+// calls would never have one.
 //
 // A partition that holds a single partition key cannot be divided.
 import type { Engine } from "@azimuth/storage/engine.ts";
@@ -15,14 +15,14 @@ import type { ReplicaState } from "../replica-state.ts";
 interface Found {
   readonly epoch: number;
   readonly term: number;
-  /** That the partition had when it was looked for. */
+  /** The partition's size when the search started. */
   readonly bytes: number;
-  /** While it is looked for, the one before, of this range; undefined when there is none. */
+  /** The split point, or during a search the previous one for this range; undefined if there is none. */
   at: string | undefined;
 }
 
 const growthBeforeNext = 1.25;
-/** The part of all bytes that the first half has at least, if there is a choice. */
+/** The minimum share of all bytes in the first half, if there is a choice. */
 const smallestPart = 0.25;
 
 export class SplitPoint {
@@ -35,7 +35,7 @@ export class SplitPoint {
     this.#state = state;
   }
 
-  /** First token of the second half; undefined while it is not known or not needed. To be asked now and then. */
+  /** Returns the first token of the second half; undefined while it is unknown or not needed. Call it periodically. */
   find(bytesMax: number): string | undefined {
     const { readyTerm: term, statistics: { bytes }, descriptor: { epoch } } = this.#state;
     if (term === 0 || bytes <= bytesMax) return undefined;

@@ -4,16 +4,16 @@
 //                                       child  [at, last] of epoch e + 1, a group of its own with the same voters
 //
 // No data moves: keys are ordered by table and token, so the child's are in the engine already, on every replica that
-// has applied the entry, and the same on all of them. Its group begins there with the made-up past that every group
-// begins with. A replica that had not applied the entry when it was replaced by a snapshot has no part in that; it
-// gets the child by a snapshot, too.
+// has applied the entry, and the same on all of them. Its group starts from there with the synthetic initial log
+// position of every new group. A replica that had not applied the entry when it was replaced by a snapshot gets the
+// child by a snapshot, too.
 //
 // The leader prepares the entry (splitter.ts); every replica checks it again when it is applied, by the log alone.
 // Invariants:
-// - nothing waits in the parent's index queue, so all that it ever sent is acknowledged and the child begins a
-//   history of its own, as another source;
-// - nothing was applied between what the entry was prepared on and the entry, so its figures and marks are exact;
-// - the group is in no change of membership: its voters are the child's.
+// - the parent's index queue is empty, so every change it sent is acknowledged and the child starts as a new source;
+// - nothing was applied between the preparation of the entry and the entry itself, so its statistics and marks are
+//   exact;
+// - no membership change is in progress: the group's voters are the child's.
 import type { ConfigState } from "@azimuth/raft/types.ts";
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import { previousToken } from "@azimuth/placement/token.ts";
@@ -24,16 +24,16 @@ import { rangeVersionOf, type PartitionDescriptor } from "../descriptor.ts";
 import { withDeltas, type IndexSize, type PartitionStatistics } from "../statistics.ts";
 import type { RetriedRequests } from "../writes/retried-requests.ts";
 
-/** What the entry of a split says. */
+/** The content of a split entry. */
 export interface Split {
-  /** Number of the partition that begins with it. */
+  /** The number of the new partition. */
   readonly child: number;
-  /** Its first token, 16 hex digits. */
+  /** The child's first token, 16 hex digits. */
   readonly at: string;
   readonly voters: readonly number[];
   /** Index of the last entry applied when it was prepared. */
   readonly preparedAt: number;
-  /** Of the child's range. */
+  /** The size of the child's range. */
   readonly items: number;
   readonly bytes: number;
   readonly localIndexes: readonly IndexSize[];
@@ -43,7 +43,7 @@ export interface Split {
 export interface PendingChild {
   readonly descriptor: PartitionDescriptor;
   readonly voters: readonly number[];
-  /** The parent's, as of the split. It is not stored: after a restart the child does without. */
+  /** The parent's retried requests as of the split. They are not stored: after a restart the child has none. */
   readonly retried?: RetriedRequests;
 }
 
@@ -59,7 +59,7 @@ export function maySplit(
     && index === split.preparedAt + 1 && queued === 0;
 }
 
-/** No change of membership is under way. */
+/** Returns true if no membership change is in progress. */
 export function isSettled({ votersOutgoing, learners, learnersNext }: ConfigState): boolean {
   return votersOutgoing.length + learners.length + learnersNext.length === 0;
 }
@@ -74,7 +74,7 @@ export function childOf(descriptor: PartitionDescriptor, { child, at }: Split): 
   return { ...descriptor, partition: child, firstToken: at, epoch: descriptor.epoch + 1 };
 }
 
-/** The figures of both halves. What is not counted by range holds for each as it held for the whole. */
+/** Returns the statistics of both halves. Values that are not counted by range are copied to both. */
 export function divide(
   statistics: PartitionStatistics, split: Split, parent: PartitionDescriptor, child: PartitionDescriptor,
 ): { readonly parent: PartitionStatistics; readonly child: PartitionStatistics } {

@@ -1,14 +1,13 @@
 // Splits a partition, on its leader, in these steps:
 //
-//   count what the child will have, while writes go on (split-measure.ts)
-//   → hold new writes back until those before are applied and the indexes have taken what was queued for them
-//   → propose the entry, with exact figures and, in a partition of an index, the child's marks
-//   → let go: writes that waited are told that the range has changed, and come back to where they belong
+//  count the child's data, while writes continue (split-measure.ts)
+//   → hold new writes back until earlier ones are applied and the index queue is empty
+//   → propose the entry, with exact statistics and, in an index partition, the child's high-water marks
+//   → release: writes that waited get "wrong-epoch" and are retried at the right partition
 //
-// Writes wait for a few milliseconds; when the indexes do not come after in time, they go on and the split is tried
-// another time: when less is queued, and not soon, so that an index that is away does not stop the table's writes
-// over and over. Only the entry is replicated. No step survives a change of leader, so the control plane repeats
-// its request.
+// Writes wait for a few milliseconds. If the indexes do not catch up in time, writes resume and the split is retried
+// when less is queued, and only after a pause, so that an unreachable index does not stall the table's writes
+// repeatedly. Only the entry is replicated. No step survives a leader change, so the control plane repeats its request.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
@@ -26,15 +25,15 @@ import { openShard } from "../streams/stream-state.ts";
 import type { WritePath } from "../writes/write-path.ts";
 
 export interface SplitRequest {
-  /** Number of the partition that is to begin. */
+  /** The number of the new partition. */
   readonly child: number;
-  /** Its first token. */
+  /** The child's first token. */
   readonly at: string;
 }
 
 interface Run extends SplitRequest {
   readonly measure: SplitMeasure;
-  /** The entry is being put together or is under way. */
+  /** Whether the entry is being built or is in flight. */
   proposing: boolean;
 }
 
@@ -44,7 +43,7 @@ export class Splitter {
   readonly #writes: WritePath;
   readonly #indexQueue: IndexQueue;
   #run: Run | undefined;
-  /** Clock.now, after an attempt in vain. */
+  /** The end of the backoff after an attempt timed out, in Clock.now time. */
   #restsUntil = 0;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
@@ -55,7 +54,7 @@ export class Splitter {
   }
 
   /**
-   * False when it does not begin: another is under way, this replica does not lead, the range is another by now, the
+   * Starts a split. Returns false if another is in progress, this replica does not lead, the range has changed, the
    * membership is changing, or the indexes are too far behind.
    */
   begin(wish: SplitRequest): boolean {
@@ -72,17 +71,17 @@ export class Splitter {
     return true;
   }
 
-  /** The indexes are too far behind, or were just waited for in vain. */
+  /** Whether the indexes are too far behind, or a wait for them has just timed out. */
   get rests(): boolean {
     return this.#deps.clock.now() < this.#restsUntil || this.#isIndexBehind();
   }
 
-  /** To be told every effect that is applied. */
+  /** Must be called with every applied effect. */
   touched(effect: EntryEffect): void {
     this.#run?.measure.touched(effect);
   }
 
-  /** Leadership or the range changed, or the attempt has ended: nothing of it goes on. */
+  /** Abandons the attempt, when it has ended or when leadership or the range has changed. */
   reset(): void {
     const run = this.#run;
     if (run === undefined) return;
@@ -96,7 +95,7 @@ export class Splitter {
     return config !== undefined && isSettled(config);
   }
 
-  /** More is queued than can be sent while writes are held back, or it cannot be sent. */
+  /** Returns true if more is queued than can be sent while writes are held back, or if deliveries are failing. */
   #isIndexBehind(): boolean {
     return this.#state.statistics.queued > queuedChangesForSplitMax || this.#indexQueue.isFailing;
   }
@@ -119,7 +118,7 @@ export class Splitter {
     });
   }
 
-  /** How far a partition of an index has taken what each base partition sends it. */
+  /** Reads an index partition's high-water mark for each base partition. */
   #readMarks(done: (marks: readonly KeyValue[]) => void): void {
     const marks: KeyValue[] = [];
     const range = { ...indexMarkRange(this.#state.descriptor.partition), chunkBytes: rangeChunkBytes };
@@ -135,7 +134,7 @@ export class Splitter {
     if (!isSettled(status.config)) return this.reset();
     const { child, at } = run;
     const { items, bytes } = own;
-    // As if another entry, a change of membership say, had come after what was measured.
+    // Simulates another entry, such as a membership change, arriving after the measurement.
     const preparedAt = status.applied - (buggify("an entry overtakes that of a split") ? 1 : 0);
     const split = { child, at, voters: status.config.voters, preparedAt, items, bytes, localIndexes };
     const effects = marks.map(({ key, value }): EntryEffect =>

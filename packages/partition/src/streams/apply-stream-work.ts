@@ -1,4 +1,4 @@
-// Applies what log entries say of change streams, on every replica: writes the record of a change beside the change
+// Applies the change stream work of log entries, on every replica: writes the record of a change beside the change
 // itself, in the same batch, and keeps the list of shards. Like all of apply it reads nothing: the new image of an item
 // is in the entry's own effect.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -26,7 +26,7 @@ export function applyStreamWork(
     case "open": {
       if (work.stream > streams.newest) return become(state, withOpened(streams, work, descriptor, index), batch);
       const open = openShard(streams);
-      // A leader may have asked twice.
+      // A leader may have proposed this twice.
       if (open?.stream !== work.stream || open.view === work.view) return;
       return become(state, withView(streams, work.view), batch);
     }
@@ -57,7 +57,7 @@ function addRecord(
   batch: WriteOperation[],
 ): void {
   const open = openShard(streams);
-  // It was decided while the entry that closed the stream was under way.
+  // The change was decided while the entry that closed the stream was in flight.
   if (open?.stream !== stream) return;
   const effect = changedItem(effects, tableId);
   assert(effect !== undefined, "the record of a change without a change");
@@ -68,7 +68,7 @@ function addRecord(
   batch.push({ kind: "put", key: streamRecordKey(partition, index), value });
 }
 
-/** The items and all that follows from them goes; from now on the partition only serves its streams. */
+/** Deletes the items and all derived data; from now on the partition only serves its streams. */
 function retire(state: ReplicaState, time: number, index: number, batch: WriteOperation[]): void {
   for (const range of itemRangesOf(state.descriptor)) batch.push({ kind: "delete-range", ...range });
   state.statistics = { ...state.statistics, items: 0, bytes: 0, queued: 0, localIndexes: [] };
@@ -77,7 +77,7 @@ function retire(state: ReplicaState, time: number, index: number, batch: WriteOp
   become(state, { ...withClosed(state.streams, time, index), isRetired: true }, batch);
 }
 
-/** At a split: writes the streams of both halves. A table that never had one has nothing to write. */
+/** Writes the stream state of both halves of a split, unless the table never had a stream. */
 export function splitStreams(
   state: ReplicaState,
   at: { readonly time: number; readonly index: number },

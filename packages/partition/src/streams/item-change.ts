@@ -1,8 +1,8 @@
-// Tells what the record of a decision is: the leader compares the item before and after. It does so for every decision,
-// whatever made it (a client's write, the commit of a transaction, an expiry), so that no way to change an item can
-// leave the stream out. A write that leaves the item as it was has no record.
+// Computes the stream record of a decision: the leader compares the item before and after. It does so for every
+// decision, whatever made it (a client's write, the commit of a transaction, an expiry), so that no change of an item
+// can bypass the stream. A write that leaves the item as it was has no record.
 //
-// Whether a stream is open follows from the entries of the log, not from the map, so that every leader knows it alike.
+// Whether a stream is open follows from the entries of the log, not from the map, so that every leader agrees on it.
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { equalItems } from "@azimuth/model/value-compare.ts";
@@ -21,7 +21,7 @@ export interface Circumstances {
   readonly isExpiry: boolean;
 }
 
-/** Undefined when nothing has changed. `open`: the shard that the change goes to. */
+/** Returns the stream work for a change, or undefined if nothing changed. `open` is the shard that receives it. */
 export function changeOf(
   open: Pick<Shard, "stream" | "view">, effects: readonly EntryEffect[], look: Look,
   { tableId, time, isExpiry }: Circumstances,
@@ -38,12 +38,12 @@ export function changeOf(
   return { kind: "change", stream: open.stream, time, existed: before !== undefined, isExpiry, before: shown };
 }
 
-/** The effect on an item of the table; an entry has one at most. */
+/** Returns the effect on an item of the table; an entry has at most one. */
 export function changedItem(effects: readonly EntryEffect[], tableId: number): EntryEffect | undefined {
   return effects.find(({ key }) => isKeyOfTable(key, tableId));
 }
 
-/** The same attributes in another order are another encoding of the same item. */
+/** Compares items by value, because the same attributes in another order encode differently. */
 function isSame(before: Uint8Array | undefined, after: Uint8Array | undefined): boolean {
   if (before === undefined || after === undefined) return before === after;
   if (before.length !== after.length) return false;

@@ -1,8 +1,8 @@
-// Keeps a partition's streams as the map says, on its leader. When the table has got a stream, or lost it, or is
-// deleted, the leader proposes an entry that says so. The control plane takes the change for done when every partition
-// reports it (plan-tables.ts): from then on no change is left out. What is older than a day goes by such an entry, too.
+// Reconciles a partition's streams with the map, on its leader. When a stream is enabled or disabled, or the table is
+// deleted, the leader proposes an entry for that. The control plane considers the change complete when every partition
+// reports it (plan-tables.ts): from then on no change is missed. Records older than a day are trimmed by an entry, too.
 //
-// A map that is out of date changes nothing: streams have numbers, and one that was open here is never opened again.
+// A stale map changes nothing: streams are numbered, and one that was open here is never reopened.
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { indexOfStreamRecord, streamRange, streamRecordKey } from "@azimuth/storage/keys/stream-key.ts";
 import { streamRetentionMs } from "@azimuth/streams/limits.ts";
@@ -28,7 +28,7 @@ export class StreamManager {
     this.#writes = writes;
   }
 
-  /** Follows the map; to be called when it has changed, and now and then. */
+  /** Reconciles with the map. Call it periodically and when the map changes. */
   look(): void {
     const work = this.#state.readyTerm === 0 || this.#isBusy ? undefined : this.#wanted();
     if (work !== undefined) this.#submit(work);
@@ -47,12 +47,13 @@ export class StreamManager {
       return open !== undefined && open.stream === latest ? { kind: "close", stream: latest, time } : undefined;
     }
     const { number: stream, view } = written;
-    // Records that hold more than is needed harm nobody; ones that a leader with an old map made too small would.
+    // The view only widens: records with too much data are harmless, but a leader with a stale map must not write too
+    // little.
     const isTooSmall = open?.stream === stream && open.view !== view && view === "NEW_AND_OLD_IMAGES";
     return stream > streams.newest || isTooSmall ? { kind: "open", stream, view, time } : undefined;
   }
 
-  /** Removes what is older than a day; to be called now and then. */
+  /** Removes records older than a day. Call it periodically. */
   trim(): void {
     const { readyTerm, streams, descriptor: { partition } } = this.#state;
     if (readyTerm === 0 || this.#isBusy || streams.shards.length === 0) return;
@@ -79,7 +80,7 @@ export class StreamManager {
   }
 }
 
-/** Log index of the last record, from the first on, that is no younger than `latest`. */
+/** Returns the log index of the last record in the leading run of records no newer than `latest`. */
 function lastOf(pairs: readonly KeyValue[], latest: number): number | undefined {
   const young = pairs.findIndex(({ value }) => timeOfRecord(value) > latest);
   const last = pairs.at((young < 0 ? pairs.length : young) - 1);

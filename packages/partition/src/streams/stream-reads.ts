@@ -1,6 +1,6 @@
-// Answers for the change streams of a partition: which shards there are, where an iterator begins, and the records
-// after it. Only the leader answers, once it has confirmed its leadership, so that no consumer ever sees a change that
-// a failover takes back.
+// Serves reads of the change streams of a partition: which shards there are, where an iterator begins, and the records
+// after it. Only the leader responds, once it has confirmed its leadership, so that no consumer ever sees a change that
+// a failover rolls back.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type {
   Outcome, ShardPositionOutcome, ShardsOutcome, StreamReadCommand, StreamRecordsOutcome, StreamStart,
@@ -37,13 +37,13 @@ export class StreamReads {
     const { readyTerm, loads, leaderNode } = state;
     if (readyTerm === 0) return done({ status: "not-leader", leader: leaderNode });
     const answer: Answer = (outcome) => {
-      // What was read while the state went may be nothing where there was something.
+      // A read that overlaps the deletion of the state may miss records that exist.
       if (state.isClosed || state.loads !== loads) done({ status: "unavailable", reason: "this replica has no state" });
       else done({ status: "ok", outcome });
     };
     this.#deps.host.readIndex(state.descriptor.partition, (result) => {
       if (result.kind === "not-leader") return done({ status: "not-leader", leader: nodeOfReplica(result.leader) });
-      // The list of shards may be ahead of the records: a shard that is closed there could lack its last ones here.
+      // The shard list may be ahead of the engine, where a closed shard could still lack its last records.
       state.whenVisible(() => {
         if (isElsewhere()) return done({ status: "wrong-epoch" });
         try {
@@ -82,7 +82,7 @@ export class StreamReads {
     next();
   }
 
-  /** Log index of a closed shard's last record; where it began, if it has none. */
+  /** Finds the log index of a closed shard's last record, or of its start if it is empty. */
   #lastOf({ after }: Shard, through: number, done: (index: number) => void): void {
     const iterator = this.#deps.engine.iterate({ ...this.#between(after + 1, through), reverse: true });
     iterator.next(1, ([last]) => {
@@ -115,7 +115,7 @@ export class StreamReads {
     }
   }
 
-  /** The first log index in [from, to] whose record, and all after it, is of this time or later. */
+  /** Finds the first log index in [from, to] from which all records have this time or a later one. */
   #seek(from: number, to: number, time: number, done: (index: number) => void): void {
     if (from >= to) return done(to);
     const middle = from + Math.floor((to - from) / 2);
@@ -153,7 +153,7 @@ export class StreamReads {
     });
   }
 
-  /** Throws when a record that the reader has not seen is gone. */
+  /** Throws if a record that the reader has not seen was trimmed. */
   #refuseTrimmed({ after }: Shard, position: number): void {
     if (this.#state.streams.trimmed < Math.max(position, after + 1)) return;
     throw new DynamoDbException("TrimmedDataAccessException",

@@ -1,5 +1,5 @@
-// What a partition's replicas know of its change streams, as part of the replicated state: the shards that can be read
-// here, and how far old records were removed. A shard has the changes of one stream to one range of tokens:
+// The replicated state of a partition's change streams: the shards that can be read here, and how far old records were
+// removed. A shard has the changes of one stream to one range of tokens:
 //
 //   enabling a stream opens a shard, disabling it closes the shard;
 //   a split closes the partition's shard and opens one in each half, whose parent it is.
@@ -18,17 +18,17 @@ export interface Shard {
   readonly id: string;
   /** StreamDefinition.number. */
   readonly stream: number;
-  /** What new records hold; it may be more than the stream shows. */
+  /** The images that new records hold, which may be more than the stream shows. */
   readonly view: StreamView;
-  /** Of the partition's range while the shard was open. */
+  /** The epoch of the partition's range while the shard was open. */
   readonly epoch: number;
-  /** Milliseconds since 1970; two shards of one partition never have the same. */
+  /** Milliseconds since 1970; unique among the shards of one partition. */
   readonly openedAt: number;
-  /** Its records have larger log indexes. */
+  /** All records of the shard have a log index above this one. */
   readonly after: number;
-  /** The shard that a split closed. Absent: none. */
+  /** The shard that a split closed to create this one, if any. */
   readonly parent?: string;
-  /** Absent while it is open. `through`: no record has a larger log index. */
+  /** Absent while the shard is open. `through` is the highest log index that a record can have. */
   readonly closed?: { readonly at: number; readonly through: number };
 }
 
@@ -38,7 +38,7 @@ export interface StreamState {
   readonly shards: readonly Shard[];
   /** Log index of the last record that was removed for its age. */
   readonly trimmed: number;
-  /** The table was deleted: there are only its streams any more. */
+  /** Whether the table was deleted, so that only its streams remain. */
   readonly isRetired?: boolean;
 }
 
@@ -62,28 +62,28 @@ export function withOpened(
   return { ...rest, newest: stream, shards: [...shards, shard] };
 }
 
-/** From now on the records of the open shard hold something else. */
+/** Changes the view of the open shard's future records. */
 export function withView(state: StreamState, view: StreamView): StreamState {
   const open = openShard(state);
   assert(open !== undefined, "only an open shard gets new records");
   return { ...state, shards: [...state.shards.slice(0, -1), { ...open, view }] };
 }
 
-/** The same state when no shard is open. */
+/** Closes the open shard; returns the same state if none is open. */
 export function withClosed(state: StreamState, at: number, index: number): StreamState {
   const open = openShard(state);
   if (open === undefined) return state;
   return { ...state, shards: [...state.shards.slice(0, -1), { ...open, closed: { at, through: index } }] };
 }
 
-/** Without the shards that were closed more than a day before `now`, and records up to `through` gone. */
+/** Drops the shards closed more than a day before `now`, and marks the records up to `through` as trimmed. */
 export function withTrimmed(state: StreamState, through: number, now: number): StreamState {
   const shards = state.shards.filter(({ closed }) => closed === undefined || closed.at > now - streamRetentionMs);
   const gone = state.shards.filter((shard) => !shards.includes(shard)).map(({ closed }) => closed?.through ?? 0);
   return { ...state, shards, trimmed: Math.max(state.trimmed, through, ...gone) };
 }
 
-/** Of both halves after the split at `index`; the child's log begins anew. */
+/** Returns the stream state of both halves after the split at `index`. The child starts a new log. */
 export function divideStreams(
   state: StreamState,
   { time, index }: { readonly time: number; readonly index: number },

@@ -1,6 +1,6 @@
-// What a log entry does to the partition's change streams, besides its effects, and its form in the entry
-// (entry-codec.ts). A change of an item says only what the entry does not say anyway: the new image and the key are in
-// the effect that writes the item.
+// What a log entry does to the partition's change streams, besides its effects, and its encoding in the entry
+// (entry-codec.ts). A change of an item holds only what the entry lacks: the new image and the key are in the effect
+// that writes the item.
 //
 //   kind u8, then
 //   1 change   stream varint | time varint | flags u8 (1 the item was there before, 2 expired, 4 an image follows)
@@ -22,7 +22,7 @@ export type StreamWork =
       readonly kind: "change";
       readonly stream: number;
       readonly time: number;
-      /** The item was there before. */
+      /** Whether the item existed before. */
       readonly existed: boolean;
       readonly isExpiry: boolean;
       /** The item before the change, where the stream's view shows it. */
@@ -32,9 +32,9 @@ export type StreamWork =
     }
   | { readonly kind: "open"; readonly stream: number; readonly time: number; readonly view: StreamView }
   | { readonly kind: "close"; readonly stream: number; readonly time: number }
-  /** Records up to this log index go, and shards that were closed a day before `time`. */
+  /** Deletes records up to this log index, and shards that were closed a day before `time`. */
   | { readonly kind: "trim"; readonly through: number; readonly time: number }
-  /** The table is deleted: everything but its streams goes. */
+  /** The table is deleted: everything but its streams is removed. */
   | { readonly kind: "retire"; readonly time: number }
   | { readonly kind: "divide"; readonly time: number };
 

@@ -1,5 +1,5 @@
-// The watches on items that transactional reads look at. A watch tells whether any applied entry has touched the item
-// or its lock since the leader began to look (transaction-reads.ts).
+// Watches on the items that transactional reads have read. A watch reports whether any applied entry has touched the
+// item or its lock since the leader began the read (transaction-reads.ts).
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 
@@ -15,7 +15,7 @@ interface Watch {
 
 export class ReadWatches {
   readonly #clock: Clock;
-  /** In the order in which they were opened. */
+  /** The watches, in the order in which they were opened. */
   readonly #watches = new Map<string, Watch>();
   readonly #byItem = new Map<string, Set<Watch>>();
 
@@ -23,7 +23,7 @@ export class ReadWatches {
     this.#clock = clock;
   }
 
-  /** From now on, until asked. A watch that is open stays as it is. */
+  /** Watches an item until `close`. A watch that is already open is unchanged. */
   open(name: string, itemKey: Uint8Array): void {
     this.#forgetOld();
     if (this.#watches.has(name)) return;
@@ -34,13 +34,13 @@ export class ReadWatches {
     else others.add(watch);
   }
 
-  /** To be told the key of every effect applied: an item's or its lock's. */
+  /** Must be called with the key of every applied effect, whether of an item or of its lock. */
   touched(key: Uint8Array): void {
     if (this.#watches.size === 0) return;
     for (const watch of this.#byItem.get(itemName(key)) ?? []) watch.clean = false;
   }
 
-  /** Whether nothing touched the item since the watch was opened here; ends the watch. */
+  /** Ends the watch, and returns whether the item is untouched since it was opened here. */
   close(name: string): boolean {
     const watch = this.#watches.get(name);
     if (watch === undefined) return false;
@@ -69,7 +69,7 @@ export class ReadWatches {
   }
 }
 
-/** Item and lock have one name: their keys differ in the first byte only. */
+/** Returns one name for an item and its lock, whose keys differ only in the first byte. */
 function itemName(key: Uint8Array): string {
   return bytesName(key.subarray(1));
 }

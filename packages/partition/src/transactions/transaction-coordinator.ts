@@ -1,11 +1,11 @@
-// Carries out one TransactWriteItems, on the process that got the request
-// (docs/internals/decisions/0007-transactions.md):
+// Executes one TransactWriteItems, on the process that got the request (docs/internals/decisions/0007-transactions.md):
 //
-//   begin in the ledger → prepare every item → commit in the ledger → commit every item → answer → finish in the ledger
+//   begin in the ledger → prepare every item → commit in the ledger → commit every item → respond → finish in the
+//   ledger
 //
 // The coordinator has no state that matters: the ledger's record decides (operations, transaction-ledger.ts). It may
-// die at any step, and another coordinator may take the transaction over. It only ever commits a run whose items it
-// has all seen prepared, and only tells a client of success once every item shows it.
+// die at any step, and another coordinator may take the transaction over. It only ever commits a run whose items it has
+// all seen prepared, and only reports success once every item shows it.
 import { hash } from "node:crypto";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -24,47 +24,47 @@ export type DeliveryResult =
   | { readonly kind: "ok"; readonly outcome: Outcome }
   | DeliveryFailure;
 
-/** The table is gone; it is unknown whether it was done; or nothing was done. `reason` says what was in the way. */
+/** The table is deleted; the outcome is unknown; or nothing was done. `reason` gives the cause. */
 export type DeliveryFailure =
   | { readonly kind: "gone" }
   | { readonly kind: "unknown" | "unavailable"; readonly reason: string };
 
-/** Gets a write to the leader of its item's partition, trying again until the deadline (Clock.now). */
+/** Sends a write to the leader of its item's partition, retrying until the deadline (in Clock.now time). */
 export type Deliver = (command: WriteCommand, deadline: number) => Promise<DeliveryResult>;
 
 export interface CoordinatorDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly deliver: Deliver;
-  /** True when the table is known to be no more, not merely unknown here. */
+  /** Returns true if the table is known to be deleted, not merely unknown here. */
   wasDeleted(tableId: number): boolean;
 }
 
 export interface WriteTransaction {
-  /** 16 bytes; requests of one client token have the same. */
+  /** The transaction's id, 16 bytes; the same for all requests with one client token. */
   readonly id: Uint8Array;
   readonly payloadHash: string;
   readonly parts: readonly WriteCommand[];
   /** Id of the ledger's table. */
   readonly ledger: number;
   readonly deadline: number;
-  /** Above 0: the client has tried before, and what is under way with this id may be that, which it joins. */
+  /** The client's attempt. A retry (number above 0) joins an earlier attempt that is in progress with this id. */
   readonly attempt?: ClientAttempt;
 }
 
-/** Without an answer: a table is gone; the outcome is unknown; or nothing was done, and nothing will be. */
+/** A result, or a failure: a table is deleted; the outcome is unknown; or nothing was done, and nothing will be. */
 export type TransactionResult = TransactWriteResult | DeliveryFailure;
 
 const tookTooLong = "the transaction took too long and was ended";
 const nameBytes = 16;
-/** Share of the time left that prepares may take: the rest is for ending what they began. */
+/** The share of the remaining time that prepares may take; the rest is for committing or aborting. */
 const prepareShare = 0.6;
 const finishWithinMs = 5000;
-/** How long to wait for items that younger transactions hold, looking again after about so long. */
+/** How long to wait for items that younger transactions hold, and the average pause between attempts. */
 const waitForYoungerMs = 500;
 const waitPauseMs = 15;
 const ageDigits = 15;
-/** Before a retry looks again whether its first attempt has ended. */
+/** The pause before a retry checks again whether its first attempt has ended. */
 const joinPauseMs = 100;
 
 export async function runTransaction(
@@ -94,8 +94,8 @@ export async function runTransaction(
 }
 
 /**
- * A retry waits for its first attempt, whose coordinator may still be at work or gone: then the ledger lets this one
- * take over after a while. A first attempt with an id that is in use is told so at once.
+ * A retry waits for its first attempt, whose coordinator may be running or dead; if it is dead, the ledger lets this
+ * one take over after a while. A first attempt whose id is in use gets "in-progress" immediately.
  */
 async function beginOrJoin(
   deps: CoordinatorDeps, transaction: WriteTransaction, event: LedgerEvent,
@@ -148,8 +148,8 @@ async function prepareAndCommit(
 }
 
 /**
- * An item that a younger transaction holds is waited for a little; one that an older one holds is a conflict at once.
- * So of transactions that stand in each other's way one always gets through, and none waits in a circle.
+ * Prepares an item by the wait-die rule: a lock of a younger transaction is waited for briefly, and a lock of an older
+ * one is an immediate conflict. So one of several conflicting transactions always proceeds, and none deadlock.
  */
 async function prepareItem(
   deps: CoordinatorDeps,
@@ -172,8 +172,8 @@ async function prepareItem(
 }
 
 /**
- * An earlier run of the same transaction, which a client was told has failed, may have left its lock. It is no
- * conflict, but only the ledger can tell that the run is over, and that is for good. False when the lock stays.
+ * Removes a lock left by an earlier run of the same transaction, which was reported to the client as failed. It is not
+ * a conflict, but only the ledger can confirm that the run is over, which is final. Returns false if the lock stays.
  */
 async function endOwnRun(
   deps: CoordinatorDeps, transaction: WriteTransaction, run: string, item: ParticipantItem,
@@ -185,7 +185,9 @@ async function endOwnRun(
   return ended.kind === "ok";
 }
 
-/** An archive shows a transaction at one time, at which none of its items may have had a later change. */
+/**
+ * Returns the earliest commit time: an archive shows a transaction at one time, after all earlier changes of its items.
+ */
 function latestTimeIn(results: readonly DeliveryResult[]): { readonly notBefore?: number } {
   const times = results.map((result) => (result.kind === "ok" ? (result.outcome as PreparedOutcome).since : undefined))
     .filter((time) => typeof time === "number");
@@ -197,7 +199,7 @@ function answerOf(result: DeliveryResult): PartAnswer | undefined {
   return prepared ? (result.outcome as PreparedOutcome).answer : undefined;
 }
 
-/** Not every item was prepared. The ledger says whether another coordinator of the same run was luckier. */
+/** Cancels a run that did not prepare every item, unless the ledger says that another coordinator committed it. */
 async function cancel(
   deps: CoordinatorDeps,
   transaction: WriteTransaction,
@@ -216,7 +218,7 @@ async function cancel(
   return { kind: "unavailable", reason: firstReason(results) };
 }
 
-/** Ends the run's locks. Partitions that cannot be reached now release theirs later (transaction-recovery.ts). */
+/** Releases the run's locks. Partitions that cannot be reached now release theirs later (transaction-recovery.ts). */
 async function endAll(
   deps: CoordinatorDeps,
   transaction: WriteTransaction,
@@ -227,7 +229,7 @@ async function endAll(
     deps.deliver(itemCommand("TransactionAbort", transaction, run, item), transaction.deadline)));
 }
 
-/** Brings a committed transaction to every item, and then says so in the ledger. */
+/** Commits every item of a committed transaction, and then records that in the ledger. */
 async function complete(
   deps: CoordinatorDeps,
   transaction: Pick<WriteTransaction, "id" | "ledger" | "deadline">,
@@ -240,9 +242,9 @@ async function complete(
 }
 
 /**
- * Commits every item of a committed transaction, then finishes it in the ledger without waiting for that. Returns
- * what was in the way when some item could not be reached in time: its partition will ask the ledger later. A table
- * that was deleted took its items with it.
+ * Commits every item of a committed transaction, then finishes it in the ledger without waiting for that. Returns the
+ * cause if an item could not be reached in time: its partition will ask the ledger later. Items of a deleted table
+ * count as committed.
  */
 export async function commitAll(
   deps: CoordinatorDeps,
@@ -266,7 +268,7 @@ function firstReason(results: readonly DeliveryResult[]): string {
   return isOver ? tookTooLong : "an item's partition is being moved";
 }
 
-/** The ledger did not answer, or its table is gone. */
+/** The ledger did not respond, or its table is deleted. */
 interface SilentLedger {
   readonly state: "silent";
   readonly reason: string;

@@ -16,26 +16,26 @@ import type { EntryEffect } from "../entry-codec.ts";
 import type { Look } from "../writes/write-task.ts";
 import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 
-/** A coordinator that has committed nothing for so long is given up, unless the lock gives it more time. */
+/** How long a coordinator may take to commit before it is presumed dead, unless the lock gives it more time. */
 export const coordinatorMs = 6000;
 
 export interface Lock {
-  /** Of the transaction, 16 bytes; with `ledger`, the id of the ledger's table, it leads to its record. */
+  /** The transaction's id, 16 bytes. With `ledger`, the id of the ledger's table, it locates the ledger record. */
   readonly id: Uint8Array;
   readonly run: string;
   readonly ledger: number;
-  /** Where the transaction stands among others: the smaller text is the older one. */
+  /** The transaction's priority in conflicts: the smaller string is the older transaction. */
   readonly age: string;
-  /** How long its coordinator may take, where that is more than coordinatorMs. */
+  /** The coordinator's timeout, if longer than coordinatorMs. The name is part of the stored format. */
   readonly patienceMs?: number | undefined;
   /** What a commit does to the item (`committedItem`): one effect at most. */
   readonly effects: readonly LockedEffect[];
   readonly answer: PartAnswer;
-  /** Its change will not be earlier in the table's archive. Absent: nothing was archived when the lock was made. */
+  /** A lower bound on the change's archive timestamp. Absent if archiving was off when the lock was made. */
   readonly since?: number;
 }
 
-/** Keys are below the table's prefix. */
+/** An effect kept in a lock. Keys do not include the table's prefix. */
 type LockedEffect =
   | { readonly kind: "put"; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly kind: "delete"; readonly key: Uint8Array };
@@ -43,7 +43,7 @@ type LockedEffect =
 export interface HeldLock {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
-  /** By this process's clock. */
+  /** When this replica first saw the lock, by this process's clock. */
   readonly seenAt: number;
 }
 
@@ -60,29 +60,29 @@ export class LockTable {
     return this.#held.size;
   }
 
-  /** False as long as no transaction has come near this replica: then no read needs to look for locks. */
+  /** False until a transaction reaches this replica; until then, reads need not check for locks. */
   get inUse(): boolean {
     return this.#used;
   }
 
-  /** A prepare is about to be decided here. */
+  /** Records that a prepare is about to be decided here. */
   noteUse(): void {
     this.#used = true;
   }
 
-  /** The lock under a lock's key, as of what this replica has applied. */
+  /** Returns the lock stored under a lock key, as of the entries that this replica has applied. */
   get(key: Uint8Array): Uint8Array | undefined {
     return this.#held.size === 0 ? undefined : this.#held.get(bytesName(key))?.value;
   }
 
-  /** To be told every effect that is applied. */
+  /** Must be called with every applied effect. */
   applied(effect: EntryEffect): void {
     if (!isLockKey(effect.key)) return;
     if (effect.kind === "delete") this.#held.delete(bytesName(effect.key));
     else this.#hold(effect.key, effect.value);
   }
 
-  /** What the engine holds, when this replica begins with it. */
+  /** Adds the locks stored in the engine, when the state is loaded. */
   load(pairs: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[]): void {
     for (const { key, value } of pairs) this.#hold(key, value);
   }
@@ -91,7 +91,7 @@ export class LockTable {
     this.#held.clear();
   }
 
-  /** The range ends with this token now: locks behind it belong to another partition. */
+  /** Drops the locks beyond the range's new last token, which belong to another partition. */
   keepThrough(lastToken: string): void {
     for (const [name, { key }] of this.#held) if (readToken(key, tablePrefixBytes) > lastToken) this.#held.delete(name);
   }
@@ -107,19 +107,19 @@ export class LockTable {
   }
 }
 
-/** Throws the conflict when a transaction holds the item; `itemKey` is whole. */
+/** Throws a conflict if a transaction holds the item. `itemKey` is a full engine key. */
 export function refuseLocked(look: Look, itemKey: Uint8Array): void {
   if (look(lockKey(itemKey)) === undefined) return;
   throw new DynamoDbException(conflictRefusal.type, conflictRefusal.message);
 }
 
-/** What a decision does to the item of this key, as a lock keeps it. */
+/** Returns a decision's effects on an item, in the form that a lock keeps. */
 export function lockedEffects(key: Uint8Array, after: Decision["after"]): readonly LockedEffect[] {
   if (after === undefined) return [];
   return [after === null ? { kind: "delete", key } : { kind: "put", key, value: after }];
 }
 
-/** The item that a commit leaves, as in a decision: null: none; undefined: it stays as it is. */
+/** Returns the item after a commit, as in a decision: null if it is deleted, undefined if it is unchanged. */
 export function committedItem({ effects }: Lock): Decision["after"] {
   assert(effects.length <= 1, "a part changes at most its own item");
   const [effect] = effects;

@@ -1,7 +1,6 @@
-// Carries out one TransactGetItems, on the process that got the request. It reads every item, then verifies that none
-// has changed since it was read (transaction-reads.ts). So the values held together at the moment between the two
-// steps. Items that a transaction holds are a conflict; items that only changed meanwhile are looked at again, a few
-// times.
+// Executes one TransactGetItems, on the process that got the request. It reads every item, then verifies that none has
+// changed since it was read (transaction-reads.ts). So all values were current at one point in time between the two
+// steps. Items that a transaction holds are a conflict; items that only changed meanwhile are read again, a few times.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -46,7 +45,7 @@ export async function readTransaction(
   return { kind: "cancelled", refusals: changed.map((each) => (each ? conflictRefusal : undefined)) };
 }
 
-/** Reads change nothing, whatever became of them. */
+/** Reads change nothing, so an unknown outcome is reported as unavailable. */
 function failed(failure: DeliveryFailure): TransactionReadResult {
   return failure.kind === "gone" ? failure : { kind: "unavailable", reason: failure.reason };
 }

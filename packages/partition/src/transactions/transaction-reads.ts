@@ -3,10 +3,10 @@
 // A strong read of an item that a transaction holds asks the ledger for its outcome. Once a transaction is committed,
 // no strong read may return the value before it, even if the commit has not reached this partition yet.
 //
-// A transactional read (TransactGetItems) looks at each item, then, when it has seen them all, verifies that none has
-// changed since: what was seen was then true of all of them at the moment between the two. For that the leader
-// watches the item from before it reads it: any entry that touches item or lock spoils the watch, and so does a
-// change of leader. Each of the two steps is confirmed by ReadIndex like every strong read.
+// A transactional read (TransactGetItems) reads every item (step "look"), then verifies that none has changed since, so
+// all values were current at one point in time between the two steps. For that the leader watches the item from before
+// it reads it: any entry that touches item or lock invalidates the watch, and so does a change of leader. Each of the
+// two steps is confirmed by ReadIndex like every strong read.
 import type { Outcome, PointReadCommand } from "@azimuth/operations/operation.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
@@ -18,9 +18,9 @@ import { committedItem, decodeLock, type Lock } from "./transaction-locks.ts";
 export interface TransactionReadCommand extends PointReadCommand {
   readonly operation: "TransactionRead";
   readonly step: "look" | "verify";
-  /** Names this read of this item; never used again. */
+  /** A unique name for this read of this item. */
   readonly watch: string;
-  /** What to read. */
+  /** The read to execute. */
   readonly part: PointReadCommand;
 }
 
@@ -36,21 +36,21 @@ export interface VerifiedOutcome extends Outcome {
 type Found = (stored: Uint8Array | undefined) => void;
 
 export interface LockedReads {
-  /** Reads an item once leadership is confirmed; `undecided` when a transaction's fate cannot be learnt. */
+  /** Reads an item once leadership is confirmed; calls `undecided` if a transaction's outcome cannot be learned. */
   read(command: PointReadCommand, found: Found, again: () => void, undecided: () => void): void;
-  /** The same for a transaction's look at it; `locked` when another transaction holds it. */
+  /** Reads an item for a transactional read; calls `locked` if another transaction holds it. */
   look(command: TransactionReadCommand, found: Found, locked: () => void): void;
 }
 
 export function createLockedReads(deps: PartitionDeps, state: ReplicaState): LockedReads {
-  /** Runs that the ledger no longer knows but whose locks are still here, as of the last time that was found. */
+  /** Runs that the ledger no longer knows but whose locks were still here when last checked. */
   const ended = new Set<string>();
 
   function itemKeyOf({ tableId, position }: PointReadCommand): Uint8Array {
     return wholeKey(tableId, position.key);
   }
 
-  /** The lock is read before the item: where it is gone, what the commit wrote is there. */
+  /** Reads the lock before the item: if the lock is gone, the item shows what the commit wrote. */
   function withLock(itemKey: Uint8Array, done: (lock: Lock | undefined) => void): void {
     if (!state.locks.inUse) return done(undefined);
     deps.engine.get([lockKey(itemKey)], ([stored]) => done(stored && decodeLock(stored)));
@@ -69,7 +69,7 @@ export function createLockedReads(deps: PartitionDeps, state: ReplicaState): Loc
           if (fate === "unknown") return undecided();
           if (fate === "pending") return fetch(itemKey, found);
           if (fate === "committed") return afterCommit(lock, itemKey, found);
-          // Aborted, or committed and applied here by now: the next look tells. A lock that is still there then
+          // The run was aborted, or committed and applied here by now, so read again. A lock that is still there then
           // belongs to a run that ended without it.
           if (ended.size >= watchesMax) ended.clear();
           ended.add(lock.run);

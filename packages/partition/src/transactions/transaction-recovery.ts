@@ -4,7 +4,7 @@
 // - for a lock that is older than any transaction should take, it asks the ledger for the outcome of the run, and
 //   commits or releases the item. A run that is still pending after some more time is first aborted in the ledger,
 //   after which no coordinator can commit it.
-// - now and then it goes over the ledger's records: it commits the items of transactions that are committed but not
+// - periodically it scans the ledger's records: it commits the items of transactions that are committed but not
 //   finished, aborts those that were abandoned, and deletes records ten minutes after their transaction is over.
 //
 // Strong reads that find a lock ask the ledger through it as well.
@@ -33,13 +33,13 @@ export interface RecoveryDeps extends CoordinatorDeps {
 /** Age of a lock at which the leader asks the ledger about its transaction. */
 const askAfterMs = 2000;
 const askWithinMs = 3000;
-/** Ledger records in no final state for this long are settled. */
+/** Ledger records that are in no final state for this long are resolved. */
 const settleAfterMs = 30_000;
 const recordSweepMs = 20_000;
 const asksMax = 100;
 
 export interface TransactionRecovery extends TransactionDeps {
-  /** To be called about once a second. */
+  /** Runs one round of recovery. Call it about once a second. */
   look(): void;
 }
 
@@ -63,7 +63,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     }
   }
 
-  /** Those first that were asked about longest ago: a part of the ledger that is away must not keep others waiting. */
+  /** Resolves the least recently queried locks first, so that an unreachable ledger partition cannot starve others. */
   function endLocks(): void {
     const due: { readonly partition: Partition; readonly held: HeldLock; readonly isEarly: boolean }[] = [];
     for (const partition of deps.partitions()) {
@@ -81,7 +81,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     for (const { partition, held, isEarly } of due.slice(0, room)) void endLock(partition, held, isEarly);
   }
 
-  /** A pending run is waited for as long as its coordinator has time, but not when `isEarly`. */
+  /** Resolves one lock. A pending run is aborted only after its coordinator's timeout, unless `isEarly`. */
   async function endLock(partition: Partition, held: HeldLock, isEarly: boolean): Promise<void> {
     asked.add(held);
     askedAt.set(held, clock.now());
@@ -103,7 +103,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     asked.delete(held);
   }
 
-  /** Undefined when the ledger does not answer, or this node's map does not know it yet. */
+  /** Returns undefined if the ledger does not respond, or this node's map does not have it yet. */
   async function ask(
     { id, ledger }: Pick<Lock, "id" | "ledger">,
     event: LedgerEvent,

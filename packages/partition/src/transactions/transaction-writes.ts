@@ -5,11 +5,11 @@
 //   commit    applies the lock's effects and removes the lock
 //   abort     removes the lock
 //
-// An item that is locked takes no other write, so what prepare decided still holds when commit comes. All three may
-// come again and in any order: what ends a lock leaves a record by which a prepare that arrives late is turned away.
-// An abort does so also where it finds no lock, as it may have overtaken its prepare; a commit never does, as it
-// follows the prepares' answers. Should a prepare slip through after the record's time, its lock is found to belong
-// to a run that is over (transaction-recovery.ts).
+// A locked item accepts no other write, so what prepare decided still holds when commit comes. All three may be
+// duplicated and reordered: releasing a lock leaves a record that rejects a late prepare. An abort leaves one even if
+// it finds no lock, as it may have overtaken its prepare; a commit without a lock does not, as it follows the prepares'
+// responses. If a prepare arrives after the record has expired, its lock is found to belong to a run that is over
+// (transaction-recovery.ts).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -36,7 +36,7 @@ export interface TransactionCommand extends WriteCommand {
   readonly ledger: number;
   /** For a prepare: Lock.age. */
   readonly age?: string;
-  /** For a prepare: Lock.patienceMs. */
+  /** For a prepare: the coordinator's timeout, as in Lock. The name is part of the wire format. */
   readonly patienceMs?: number | undefined;
   /** Idempotency token of this run on this item, 16 bytes. */
   readonly marker: Uint8Array;
@@ -46,16 +46,16 @@ export interface TransactionCommand extends WriteCommand {
   readonly committedAt?: number;
 }
 
-/** Of a prepare that met another transaction's lock. */
+/** The outcome of a prepare that found another transaction's lock. */
 export interface ConflictOutcome extends Outcome {
   readonly refused: typeof conflictRefusal;
   /** Age of the transaction that holds the item. */
   readonly holder: string;
-  /** When an earlier run of this very transaction holds it: that run. */
+  /** The earlier run of this same transaction that holds the item, if any. */
   readonly ownRun?: string;
 }
 
-/** Outcomes: of a prepare "prepared" (with the part's answer), "over" or refused; of the others "ended". */
+/** A prepare's outcome is "prepared" (with the part's result), "over" or an error. Commit and abort give "ended". */
 export interface PreparedOutcome extends Outcome {
   readonly state: "prepared";
   readonly answer: PartAnswer;
@@ -83,7 +83,7 @@ export function transactionWrite(
   { command, epoch }: WriteRequest<TransactionCommand>,
   table: TableDefinition,
   generations: Iterable<number>,
-  /** The time for a change that the table's archive is to have; undefined: it has none. */
+  /** Returns the archive timestamp for a change; undefined if the table is not archived. */
   timeNow: () => number | undefined,
 ): WriteTask {
   const item = wholeKey(command.tableId, command.position.key);
@@ -112,7 +112,7 @@ export function transactionWrite(
   }
 }
 
-/** Where the record of this run's end may be: of any generation that is kept, or just begins. */
+/** Returns the keys that may hold the record of this run's end, in every generation that is kept or about to start. */
 function recordKeys(
   { tableId, position, marker }: TransactionCommand,
   generations: Iterable<number>,
@@ -167,7 +167,7 @@ function dated(since: number | undefined): Pick<Lock, "since"> {
   return since === undefined ? {} : { since };
 }
 
-/** Of the item that the part found or of the one it leaves, whichever is larger. */
+/** Returns the size of the item before or after the part, whichever is larger. */
 function largerImage({ after }: Decision, before: Uint8Array | undefined): number {
   return Math.max(before === undefined ? 0 : encodedItemSize(before), after ? encodedItemSize(after) : 0);
 }
@@ -176,7 +176,7 @@ function commit(command: TransactionCommand, table: TableDefinition, keys: Keys,
   const held = look(keys.lock);
   const lock = held && decodeLock(held);
   if (lock === undefined || !isOf(lock, command)) return nothingToDo({ state: "ended" });
-  // What the commit does was weighed by the prepare: limits do not stop it any more.
+  // The prepare already checked the size limits, so they cannot stop the commit.
   const found = { key: keys.item, collection: keys.collection, before: look(keys.item) };
   const done = followDecision(table, found, { after: committedItem(lock), outcome: {} }, look, "weighed");
   return end({ ...done, outcome: { state: "ended" } }, command, keys, look);
@@ -187,7 +187,7 @@ function abort(command: TransactionCommand, keys: Keys, records: readonly Uint8A
   return { ...decision, isRecorded: !records.some((record) => look(record) !== undefined) };
 }
 
-/** `decision`, and the end of the lock; nothing at all when the item is not locked by this run. */
+/** Adds the release of the lock to `decision`. Does nothing at all if this run does not hold the lock. */
 function end(decision: TaskDecision, command: TransactionCommand, keys: Keys, look: Look): TaskDecision {
   const held = look(keys.lock);
   if (held === undefined || !isOf(decodeLock(held), command)) return nothingToDo({ state: "ended" });

@@ -1,12 +1,12 @@
 // A best-first walk over one layer of the vector graph. It always follows the links of the nearest row that it has not
-// left yet, and ends when that row is farther than all of the `width` nearest so far. It goes step by step, so that its
-// caller can pause it or give it up.
+// expanded yet, and ends when that row is farther than all of the `width` nearest so far. It goes step by step, so that
+// its caller can pause it or abandon it.
 import { RowHeap } from "./row-heap.ts";
 
-/** By row: the rows that it links to. */
+/** For each row, the rows that it links to. */
 export type Layer = (number[] | undefined)[];
 
-/** How far a row is from the vector that is looked for; the nearest has the lowest rank. */
+/** Returns a row's distance from the query vector; the nearest row has the lowest rank. */
 export type RowRanker = (row: number) => number;
 
 export interface RankedRow {
@@ -27,7 +27,7 @@ export class GraphWalk {
   readonly #goal: Goal;
   readonly #seen = new Set<number>();
   readonly #open = new RowHeap();
-  /** With negated ranks: the farthest is on top. */
+  /** The best rows so far, with negated ranks so that the farthest is on top. */
   readonly #kept = new RowHeap();
 
   constructor(layer: Layer, start: number, goal: Goal) {
@@ -50,7 +50,7 @@ export class GraphWalk {
     return true;
   }
 
-  /** Walks to the end, and hands out the rows that were kept, the nearest first. */
+  /** Walks to the end, and returns the rows that were kept, nearest first. */
   finish(): readonly RankedRow[] {
     while (this.step());
     const found: RankedRow[] = [];

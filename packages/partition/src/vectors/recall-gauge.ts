@@ -1,13 +1,13 @@
-// Measures how much the walks of a vector graph miss, and sets their width by that. No one width is right: embeddings
-// of texts need a narrow walk, and among vectors drawn by chance even a wide one misses much. So some searches are made
-// both ways, by a walk and by comparing all. Until a round of them has reached the wanted recall, every search is.
+// Measures the recall of walks over a vector graph, and tunes their width. No single width is right: text embeddings
+// need a narrow walk, while among random vectors even a wide one misses much. So some searches run both ways, by a walk
+// and by exact comparison. Every search does until a round of checks has reached the target recall.
 import type { Ranked } from "@azimuth/operations/vectors/nearest.ts";
 
-/** The share of the truly nearest that walks must find. */
+/** The share of the true nearest neighbours that walks must find. */
 const recallMin = 0.98;
 const widthMin = 128;
 const checksPerRound = 20;
-/** While the last round was good. */
+/** Searches per check while the last round reached the target recall. */
 const searchesPerCheck = 50;
 
 export class RecallGauge {
@@ -20,12 +20,12 @@ export class RecallGauge {
     return this.#width;
   }
 
-  /** Counts a search, and says whether it is to be made both ways. */
+  /** Counts a search, and returns whether it should run both ways. */
   wantsCheck(): boolean {
     return !this.#isTrusted || ++this.#searches % searchesPerCheck === 0;
   }
 
-  /** Both results of a search, the nearest first. Of rows that are equally far, any is as good as another. */
+  /** Records both results of a search, nearest first. Rows at equal distance are interchangeable. */
   record(width: number, walked: readonly Ranked[], exact: readonly Ranked[]): void {
     const farthest = exact.at(-1);
     if (width !== this.#width || farthest === undefined) return;
@@ -35,7 +35,7 @@ export class RecallGauge {
     this.#recalls = [];
     this.#isTrusted = recall >= recallMin;
     if (!this.#isTrusted) this.#width *= 2;
-    // Otherwise each unlucky round would make all later searches dearer.
+    // Otherwise each unlucky round would make all later searches more expensive.
     else if (recall === 1) this.#width = Math.max(widthMin, Math.floor(0.9 * this.#width));
   }
 }

@@ -1,5 +1,5 @@
 // A binary heap of row numbers with the lowest rank on top. A walk of the vector graph pushes thousands of rows, so
-// ranks and rows lie in two arrays and no object is made for an entry.
+// ranks and rows are stored in two arrays and no object is allocated for an entry.
 
 export class RowHeap {
   readonly #ranks: number[] = [];
@@ -25,7 +25,7 @@ export class RowHeap {
     this.#set(place, row, rank);
   }
 
-  /** Takes the row of the lowest rank. The heap must not be empty. */
+  /** Removes and returns the row with the lowest rank. The heap must not be empty. */
   pop(): number {
     const ranks = this.#ranks;
     const top = this.#rows[0]!;

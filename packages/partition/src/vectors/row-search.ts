@@ -1,6 +1,6 @@
 // Finds the nearest among the vectors that a partition has in memory, in the cheaper of two ways: it compares all, or
 // it walks their graph. A walk is only taken where it promises to compare a small share of the rows, so a filter that
-// few rows pass, or vectors for which the gauge asks too wide a walk, are answered exactly.
+// few rows pass, or vectors for which the gauge asks too wide a walk, get an exact search.
 //
 // A search is a generator that yields after every few milliseconds of computing. Rows may change while it pauses.
 import { Nearest, type Ranked } from "@azimuth/operations/vectors/nearest.ts";
@@ -21,10 +21,10 @@ interface Wanted extends Goal {
 
 /** Rows that a walk compares for each that it keeps, roughly. */
 const comparedPerKept = 8;
-/** Rows by which the share that passes a filter is estimated. */
+/** Rows sampled to estimate the share that passes a filter. */
 const sampledRows = 100;
 
-/** `range` undefined: whatever their keys are. */
+/** Searches the rows whose keys are in `range`, or all rows if it is undefined. */
 export function* searchRows(
   rows: VectorRows, search: VectorSearch, range: RowRange | undefined,
 ): Generator<void, RowsFound> {
@@ -55,11 +55,11 @@ function isWorthWalking(rows: VectorRows, graph: VectorGraph, { accepts, width }
   return width * comparedPerKept <= walkedShareMax * rows.length * (passing / sampledRows);
 }
 
-/** Undefined: the walk became too long, as when no row near the query passes the filter. */
+/** Returns undefined if the walk became too long, as when no row near the query passes the filter. */
 function* walkGraph(
   rows: VectorRows, graph: VectorGraph, wanted: Wanted,
 ): Generator<void, readonly Ranked[] | undefined> {
-  // Taken first: a row that is linked while the walk pauses may be linked behind it.
+  // Copied first: a row that is linked while the walk pauses may be linked where the walk has already been.
   const candidates = new Set(graph.unlinked);
   const walk = graph.walk(wanted);
   for (let pauseAt = rows.atOnce; walk.step();) {

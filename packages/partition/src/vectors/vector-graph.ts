@@ -1,10 +1,10 @@
 // A graph in which each vector links to some that are near it, so that a search walks to the nearest and need not
-// compare all: a hierarchical navigable small world (HNSW; Malkov and Yashunin, 2016). Every row is in the lowest
-// layer and one in 16 of each layer in the next; a search descends from the top, so its first steps are long.
+// compare all: a hierarchical navigable small world (HNSW; Malkov and Yashunin, 2016). Every row is in the lowest layer
+// and one in 16 of each layer in the next; a search descends from the top, so its first steps are long.
 //
-// The graph knows row numbers only. Linking a row is dear, so a row that is new or has changed waits in `unlinked`,
-// where searches find it, until the owner has time for `linkNext`. A deleted row stays as a waypoint until its number
-// is used again. Invariant: a link in a layer leads to a row that has a list of links in that layer.
+// The graph knows row numbers only. Linking a row is expensive, so a row that is new or has changed waits in
+// `unlinked`, where searches find it, until the owner has time for `linkNext`. A deleted row stays as a waypoint until
+// its number is used again. Invariant: a link in a layer leads to a row that has a list of links in that layer.
 import { GraphWalk, type Goal, type Layer, type RankedRow, type RowRanker } from "./graph-walk.ts";
 
 /** Links that a row gets in each of its layers when it is linked, at most; later rows may add as many again. */
@@ -28,12 +28,12 @@ export class VectorGraph {
     return this.#unlinked;
   }
 
-  /** The row is new, or has another vector. */
+  /** Marks a row as new or as having another vector. */
   changed(row: number): void {
     this.#unlinked.add(row);
   }
 
-  /** Links the rows that have waited longest, until their walks have compared so many rows. */
+  /** Links the rows that have waited longest, until their walks have compared `comparedMax` rows. */
   linkNext(comparedMax: number): void {
     let compared = 0;
     for (const row of this.#unlinked) {
@@ -43,12 +43,12 @@ export class VectorGraph {
     }
   }
 
-  /** A walk of the lowest layer that begins near its goal. A row must have been linked. */
+  /** Starts a walk of the lowest layer near its goal. At least one row must be linked. */
   walk(goal: Goal): GraphWalk {
     return new GraphWalk(this.#layers[0]!, this.#descend({ ...goal, accepts: () => true }, 0), goal);
   }
 
-  /** Where a walk of a level begins: at the nearest row that the layers above it lead to. */
+  /** Returns the row at which a walk of a level starts: the nearest that the layers above lead to. */
   #descend({ rank, width, accepts }: Goal, level: number): number {
     // A purely greedy descent, as in the paper, too often ends in a wrong cluster.
     const goal = { rank, width: Math.ceil(width / 4), accepts };
@@ -82,7 +82,9 @@ export class VectorGraph {
     return compared;
   }
 
-  /** A list that overflows is cut by a quarter at least, so that the next links fit without another choice. */
+  /**
+   * Adds a reverse link. A list that overflows is cut by at least a quarter, so that pruning is not needed each time.
+   */
   #linkBack(layer: Layer, from: number, to: number): void {
     const links = layer[from]!;
     if (links.includes(to) || links.push(to) <= 2 * linksPerRow) return;
@@ -107,7 +109,7 @@ export class VectorGraph {
   }
 }
 
-/** A row leaves its place: its neighbours link to each other instead, so that ways which led through it stay open. */
+/** Unlinks a row and links its neighbours to each other, so that paths through it stay connected. */
 function bypass(layer: Layer, row: number): void {
   const neighbours = layer[row] ?? [];
   neighbours.forEach((neighbour, place) => {
@@ -118,7 +120,7 @@ function bypass(layer: Layer, row: number): void {
   });
 }
 
-/** The highest layer of a row. A hash takes the place of chance, so that the same writes make the same graph. */
+/** Returns the highest layer of a row. A hash replaces randomness, so that the same writes build the same graph. */
 function levelOf(row: number): number {
   return Math.clz32(Math.imul(row + 1, 0x9e3779b1)) >> 2;
 }

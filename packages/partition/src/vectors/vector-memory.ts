@@ -1,6 +1,6 @@
-// The memory of a node for the vectors of its partitions, in bytes. A partition that needs room gets that of others
-// only if they have not been searched for a while. A search goes to all partitions of an index, so in an index that is
-// too large each would otherwise drive out the next, and none would ever be searched in memory.
+// A node's memory budget for the vectors of its partitions, in bytes. A partition evicts others only if they have not
+// been searched for a while. A search goes to all partitions of an index, so in an index that is too large each would
+// otherwise evict the next, and none would ever be searched in memory.
 import { vectorsIdleMs } from "../limits.ts";
 
 /** A replica. It may drop its vectors by itself. */
@@ -10,14 +10,14 @@ export interface VectorOwner {
 
 export class VectorMemory {
   readonly #bytesMax: number;
-  /** Those that were searched last come last. */
+  /** The time of each owner's last search, least recent first. */
   readonly #searchedAtByOwner = new Map<VectorOwner, number>();
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
-  /** Whether a replica that is searched `now` may have so many bytes. If not, it loses those that it has. */
+  /** Returns whether a replica that is searched `now` may hold `bytes`. If not, its vectors are evicted. */
   grant(owner: VectorOwner, bytes: number, now: number): boolean {
     const owners = this.#searchedAtByOwner;
     owners.delete(owner);

@@ -1,7 +1,7 @@
 // Searches the partition of a vector index. Its vectors are kept in memory (vector-rows.ts) from the first search on,
-// if the node has room for them; otherwise each search reads them from the engine. Searches of a large partition also
-// have its graph built and kept up, in the background. All of this pauses after every few milliseconds of computing,
-// because consensus and other requests go on in the same thread.
+// if the node has memory for them; otherwise each search reads them from the engine. Searches of a large partition also
+// have its graph built and maintained, in the background. All of this pauses after every few milliseconds of computing,
+// because consensus and other requests run in the same thread.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -25,7 +25,7 @@ import { searchRows } from "./row-search.ts";
 import { bytesOfRows, VectorRows, type RowRange } from "./vector-rows.ts";
 
 export interface VectorReads {
-  /** `range`: whole keys within this partition. */
+  /** Searches `range`, which has full engine keys within this partition. */
   search(
     command: SearchCommand, table: TableDefinition, engine: EngineReader, range: RowRange,
     done: (outcome: SearchOutcome) => void,
@@ -34,9 +34,9 @@ export interface VectorReads {
 
 type Found = (nearest: readonly Ranked[]) => void;
 
-/** An entry that is deleted while it is searched for leaves its place to another. */
+/** Attempts per search. A search is repeated when one of its hits was deleted meanwhile. */
 const searchesMax = 3;
-/** Room for entries that are written after the first search. */
+/** Spare rows for entries that are written after the first search. */
 const spareRows = 16;
 
 export function createVectorReads(deps: PartitionDeps, state: ReplicaState): VectorReads {
@@ -74,7 +74,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     });
   }
 
-  /** Has the vectors in memory, if they are to stay there. */
+  /** Loads the vectors into memory, if they fit. */
   function keep({ definition }: VectorSearch, done: () => void): void {
     if (state.vectors !== undefined && whenFilled.length === 0) return done();
     whenFilled.push(done);
@@ -119,7 +119,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     });
   }
 
-  /** A partition estimates the size of its index from its own share of the tokens. */
+  /** Estimates the size of the whole index from this partition's share of the tokens. */
   function needsGraph({ length, insistsOnGraph }: VectorRows): boolean {
     if (insistsOnGraph) return true;
     if (vectors === undefined || length < graphRowsMin) return false;

@@ -1,9 +1,8 @@
-// The vectors of one partition of a vector index, in memory: one row for each entry, and all vectors one behind the
-// other in one array, because going through that is what a search does. What else an entry has is read from the engine
-// when it is among the nearest.
+// The vectors of one partition of a vector index, in memory: one row for each entry, with all vectors contiguous in one
+// array, because a search scans them. The rest of an entry is read from the engine when it is among the nearest.
 //
-// Rows follow the log: `note` hears of the effects of an entry when it is applied, and they count once the entry is
-// visible in the engine (`show`), so that a search finds in the engine what it found here. A row that became free is
+// Rows follow the log: `note` receives the effects of an entry when it is applied, and they take effect once the entry
+// is visible in the engine (`show`), so that a search finds in the engine what it found here. A row that became free is
 // used again, and no other row moves: a search that pauses misses none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { bytesName, compareBytes, equalBytes } from "@azimuth/foundation/bytes.ts";
@@ -19,15 +18,15 @@ import type { RowRanker } from "./graph-walk.ts";
 import { RecallGauge } from "./recall-gauge.ts";
 import { VectorGraph } from "./vector-graph.ts";
 
-/** Of keys, [start, end). */
+/** A key range [start, end). */
 export interface RowRange {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
 }
 
-/** What a row takes beside its vector: its key, twice, the attributes to filter by, and its links. */
+/** The bytes of a row besides its vector: its key, twice, the attributes to filter by, and its links. */
 const bytesPerRow = 600;
-/** What visiting a row costs beside comparing its vector, counted in dimensions. */
+/** The cost of visiting a row besides comparing its vector, counted in dimensions. */
 const dimensionsPerVisit = 64;
 
 export function bytesOfRows({ dimensions }: VectorDefinition, count: number): number {
@@ -36,19 +35,19 @@ export function bytesOfRows({ dimensions }: VectorDefinition, count: number): nu
 
 export class VectorRows {
   readonly gauge = new RecallGauge();
-  /** Has a graph and walks it, however few rows it has. */
+  /** Forces a graph search, however few rows there are. */
   readonly insistsOnGraph = buggify("a small vector index has a graph");
   /** Rows that are compared between two pauses. */
   readonly atOnce: number;
   #graph: VectorGraph | undefined;
   readonly #definition: VectorDefinition;
-  /** With which the keys of entries begin; the log has others, too. */
+  /** The key prefix of the index's entries; the log has other keys, too. */
   readonly #prefix: Uint8Array;
   #vectors: Float32Array;
   readonly #norms: number[] = [];
-  /** Undefined: the row is free. */
+  /** The key of each row; undefined if the row is free. */
   readonly #keys: (Uint8Array | undefined)[] = [];
-  /** By row: those of the SearchSchema. */
+  /** The SearchSchema attributes of each row. */
   readonly #attributes: Item[] = [];
   readonly #rowByKey = new Map<string, number>();
   readonly #free: number[] = [];
@@ -62,7 +61,7 @@ export class VectorRows {
     this.#vectors = new Float32Array(expected * definition.dimensions);
   }
 
-  /** Rows in use and free ones. */
+  /** The number of rows, including free ones. */
   get length(): number {
     return this.#keys.length;
   }
@@ -87,7 +86,7 @@ export class VectorRows {
     return this.#graph;
   }
 
-  /** Effects of the entry of this index of the log. */
+  /** Buffers the effects of the log entry at `index`. */
   note(index: number, effects: readonly EntryEffect[]): void {
     for (const effect of effects) {
       const isOfIndex = compareBytes(effect.key.subarray(0, this.#prefix.length), this.#prefix) === 0;
@@ -95,7 +94,7 @@ export class VectorRows {
     }
   }
 
-  /** Entries up to this one are visible. While the rows are being filled, what changes has to wait. */
+  /** Applies the buffered effects up to `visibleIndex`. They stay buffered during the initial load. */
   show(visibleIndex: number): void {
     if (!this.#isFilled || this.#waiting.length === 0) return;
     const count = this.#waiting.findIndex(({ index }) => index > visibleIndex);
@@ -107,7 +106,7 @@ export class VectorRows {
     }
   }
 
-  /** Everything that was there at first has been put. */
+  /** Marks the initial load as complete. */
   filled(visibleIndex: number): void {
     this.#isFilled = true;
     this.show(visibleIndex);
@@ -155,7 +154,7 @@ export class VectorRows {
     return (row) => rank(this.#vectors, row * dimensions, this.#norms[row]!);
   }
 
-  /** Tells whether a row is in use, lies in the range and passes a search's condition. */
+  /** Returns a predicate: whether a row is in use, is in the range and passes a search's condition. */
   filter(accepts: VectorSearch["accepts"], range: RowRange | undefined): (row: number) => boolean {
     return (row) => {
       const key = this.#keys[row];
@@ -164,7 +163,7 @@ export class VectorRows {
     };
   }
 
-  /** Of a row in use. */
+  /** Returns the key of a row that is in use. */
   keyOf(row: number): Uint8Array {
     return this.#keys[row]!;
   }

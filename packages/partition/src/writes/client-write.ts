@@ -1,6 +1,6 @@
 // Turns a client's write into a task of the write path. The operation decides on the new item, and everything else in
 // the log entry follows from the item before and after (item-changes.ts). A write that makes data grow is marked, so
-// that it is refused while the disks are nearly full.
+// that it is rejected while the disks are nearly full.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { WriteCommand, WriteOperation } from "@azimuth/operations/operation.ts";
@@ -47,8 +47,8 @@ export function writeOperationOf(command: WriteCommand): WriteOperation {
 }
 
 /**
- * Of the ledger's events only the first: what has begun must be ended. Nor do deletions grow, though they leave some
- * bytes in the log.
+ * Of the ledger's events only "begin" counts as growth, because a started transaction must be able to end. Deletions do
+ * not count either, though they add some bytes to the log.
  */
 export function growthOf(command: WriteCommand): Growth | undefined {
   const { operation } = command;

@@ -1,8 +1,8 @@
 // Computes everything that follows from the change of an item, by a client's write, a transaction or its expiry. One
 // log entry has all of it:
 //
-// - the item itself, and the figures of the partition;
-// - entries of local indexes, which lie in this partition;
+// - the item itself, and the statistics of the partition;
+// - entries of local indexes, which are stored in this partition;
 // - changes for global indexes, which go into the queue of this partition (index-queue.ts);
 // - in tables with local indexes, the bytes of the item's collection, which may not grow beyond 10 GB.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
@@ -20,18 +20,15 @@ import { collectionBytesMax } from "../limits.ts";
 import { nothingToDo, type Look, type TaskDecision } from "./write-task.ts";
 import { tokenBytes } from "@azimuth/storage/keys/token-bytes.ts";
 
-/** An item as a decision found it. Keys are whole. */
+/** An item as a decision found it. Keys are full engine keys. */
 export interface FoundItem {
   readonly key: Uint8Array;
-  /** Of its collection's size; undefined in a table whose collections are not counted. */
+  /** The key of its item collection's size; undefined in a table whose collections are not counted. */
   readonly collection: Uint8Array | undefined;
   readonly before: Uint8Array | undefined;
 }
 
-/**
- * A decision on an item with everything that follows from it. Limits on size are checked unless they were `weighed`
- * before.
- */
+/** Returns a decision on an item with all that follows from it. Checks size limits unless they are "prechecked". */
 export function followDecision(
   table: TableDefinition,
   { key, collection, before }: FoundItem,
@@ -94,7 +91,7 @@ function withUnits(
   return { ...counted, units: vectors.itemUnits, indexUnits: { local, global, vector: vectors.bytes } };
 }
 
-/** Undefined for a table whose collections are not counted. */
+/** Returns the key of an item collection's size; undefined for a table whose collections are not counted. */
 export function collectionKeyOf(table: TableDefinition, itemKey: Uint8Array): Uint8Array | undefined {
   if (localIndexesOf(table).length === 0) return undefined;
   const { end } = decodeKeyAttribute(table.key.partition.type, itemKey, tokenBytes, "delimited");

@@ -1,14 +1,14 @@
-// The leader's view of decided but not yet applied writes, on top of the engine, so that writes pipeline without
-// locks and each decision sees the one before. Keyed by whole engine keys.
+// The leader's view of decided but not yet applied writes, on top of the engine, so that writes pipeline without locks
+// and each decision sees the one before. Keyed by whole engine keys.
 //
 // A decision reads the engine first (asynchronously) and decides later; an entry applied in between would be seen in
-// neither place if it left the overlay at once. So entries applied while a read is under way stay until that read
+// neither place if it left the overlay immediately. So entries applied while a read is in flight stay until that read
 // has been used: `pin` before reading, `unpin` after deciding.
 import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 
 interface OverlayValue {
-  /** Undefined: deleted. */
+  /** The value; undefined if it is deleted. */
   readonly value: Uint8Array | undefined;
   /** Log index of the proposal that decided it. */
   readonly index: number;
@@ -16,7 +16,7 @@ interface OverlayValue {
 
 export class Overlay {
   readonly #values = new BusyMap<string, OverlayValue>();
-  /** What each proposal put, in log order, to drop it when applied. */
+  /** The keys that each proposal wrote, in log order, so that they can be dropped once it is applied. */
   #proposals: { index: number; keys: string[] }[] = [];
   #applied = 0;
   #pinned = false;
@@ -25,7 +25,7 @@ export class Overlay {
     return this.#values.size;
   }
 
-  /** By the key's `bytesName`. Undefined: the overlay does not know the key, look in the engine. */
+  /** Looks up a key by its `bytesName`. Returns undefined if the engine must be read instead. */
   get(name: string): OverlayValue | undefined {
     return this.#values.get(name);
   }
@@ -49,7 +49,7 @@ export class Overlay {
     this.#drop();
   }
 
-  /** Everything up to `index` is visible in the engine. */
+  /** Drops the values up to `index`, which are now visible in the engine, unless the overlay is pinned. */
   appliedThrough(index: number): void {
     this.#applied = Math.max(this.#applied, index);
     if (!this.#pinned) this.#drop();

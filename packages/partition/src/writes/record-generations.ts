@@ -1,19 +1,18 @@
-// Decides to which generation the record of an answered write belongs, and when a generation is so old that no retry
-// needs its records any more. Generations are numbers that grow along the log for as long as any is kept; a new one
-// begins when the newest has lasted long enough, and one is dropped when its last record is old enough. The child of
-// a split begins with those of its parent; from then on each has its own, since no token is in both.
+// Decides to which generation an idempotency record belongs, and when a generation is so old that no retry needs its
+// records any more. Generations are numbers that grow along the log for as long as any is kept; a new one begins when
+// the newest has lasted long enough, and one is dropped when its last record is old enough. The child of a split begins
+// with those of its parent; from then on each has its own, since no token is in both.
 //
-// Each replica measures the age of a generation by its own monotonic clock, from the moment when it proposed or
-// applied the record or loaded the state that holds it. That is never before the record was made. So no record is
-// deleted too early, whatever wall clocks do and whichever replica leads; after a restart or a change of leader some
-// stay a little longer.
+// Each replica measures the age of a generation by its own monotonic clock, from when it proposed or applied the record
+// or loaded the state that holds it. That is never before the record was made. So no record is deleted too early,
+// whatever wall clocks do and whichever replica leads; after a restart or a change of leader some stay a little longer.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { generationLastsMs, recordsKeptMs } from "../limits.ts";
 
 interface Times {
-  /** When it was first heard of. */
+  /** When this replica first saw the generation. */
   readonly began: number;
-  /** When a record of it was last heard of. */
+  /** When this replica last saw a record of the generation. */
   last: number;
 }
 
@@ -25,18 +24,18 @@ export class RecordGenerations {
     this.#clock = clock;
   }
 
-  /** All that may hold records that retries ask for, those that are only proposed included. */
+  /** All generations that may hold records for retries, including those that are only proposed. */
   get known(): Iterable<number> {
     return this.#times.keys();
   }
 
-  /** The state was replaced by one whose records are of these generations. */
+  /** Starts over with the generations of a newly loaded state. */
   reset(generations: readonly number[]): void {
     this.#times.clear();
     for (const generation of generations) this.note(generation);
   }
 
-  /** A record of this generation was proposed or applied. */
+  /** Notes that a record of this generation was proposed or applied. */
   note(generation: number): void {
     const now = this.#clock.now();
     const times = this.#times.get(generation);
@@ -44,7 +43,7 @@ export class RecordGenerations {
     else times.last = now;
   }
 
-  /** The generation of a record that is made now. */
+  /** Returns the generation for a new record. */
   current(): number {
     let newest = 0;
     for (const generation of this.#times.keys()) newest = Math.max(newest, generation);
@@ -52,7 +51,7 @@ export class RecordGenerations {
     return began !== undefined && this.#clock.now() - began < generationLastsMs ? newest : newest + 1;
   }
 
-  /** The last of these, in ascending order, that may be dropped together with all before it; undefined: none. */
+  /** Returns the last of the ascending `generations` that may be dropped with all before it, or undefined. */
   expired(generations: readonly number[]): number | undefined {
     const latest = this.#clock.now() - recordsKeptMs;
     let through: number | undefined;

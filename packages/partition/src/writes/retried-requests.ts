@@ -1,5 +1,5 @@
-// What one replica knows of the retries that its partition has decided. A first attempt can be a duplicate only when a
-// retry overtook it, so all other first attempts are spared the look for a record (write-path.ts).
+// Tracks, on one replica, the retries that its partition has decided. A first attempt can be a duplicate only when a
+// retry overtook it, so all other first attempts skip the lookup of an idempotency record (write-path.ts).
 //
 // Invariant: each record of a retry in the replica's state has its token here, or is of a generation up to
 // `#unknownThrough`.
@@ -10,7 +10,7 @@ export class RetriedRequests {
   /** The last generation of records that came with a loaded state; 0 when those have expired. */
   #unknownThrough = 0;
 
-  /** A retry was proposed or applied. */
+  /** Notes that a retry was proposed or applied. */
   note(requestToken: Uint8Array, generation: number): void {
     this.#generationByToken.set(toHex(requestToken), generation);
   }
@@ -19,12 +19,12 @@ export class RetriedRequests {
     return this.#generationByToken.size > 0 && this.#generationByToken.has(toHex(requestToken));
   }
 
-  /** `generations`: those that have records, ascending. */
+  /** Returns whether a retry may have left a record. `generations` are those that have records, ascending. */
   mayHave(requestToken: Uint8Array, generations: readonly number[]): boolean {
     return (generations[0] ?? Infinity) <= this.#unknownThrough || this.has(requestToken);
   }
 
-  /** The state came from the disk or a snapshot, with records of these generations. */
+  /** Notes that the state was loaded from disk or a snapshot, with records of these generations. */
   loaded(generations: readonly number[]): void {
     this.#unknownThrough = generations.at(-1) ?? 0;
   }
@@ -34,7 +34,7 @@ export class RetriedRequests {
     if (generation >= this.#unknownThrough) this.#unknownThrough = 0;
   }
 
-  /** For the child of a split, whose records are some of the parent's. */
+  /** Returns a copy for the child of a split, whose records are a subset of the parent's. */
   copy(): RetriedRequests {
     const copy = new RetriedRequests();
     copy.#generationByToken = new Map(this.#generationByToken);

@@ -1,15 +1,15 @@
-// Carries out writes at the leader of a partition. Requests gather while the keys of the previous batch are read;
-// then each is decided in order against overlay and engine, and proposed at once, so that writes to one item
-// pipeline without a lock.
+// Executes writes at the leader of a partition. Requests queue up while the keys of the previous batch are read; then
+// each is decided in order against overlay and engine, and proposed immediately, so that writes to one item pipeline
+// without a lock.
 //
 // The rules (docs/internals/decisions/0008-the-log-carries-effects.md):
 // - decide only as a ready leader, in the term in which the keys were read;
-// - a success is answered after its entry is applied;
-// - a refusal is answered only when what it saw is applied and leadership at the time of the decision is confirmed
-//   by ReadIndex;
-// - a retry (attempt > 0) looks for the record of an earlier attempt, and its refusal is recorded too, so that an
-//   earlier attempt still on its way cannot be applied behind the answer. A first attempt needs no look-up unless
-//   a retry of it was seen before it.
+// - a success is returned after its entry is applied;
+// - a rejection is returned only when the state it saw is applied and leadership at the time of the decision is
+//   confirmed by ReadIndex;
+// - a retry (attempt > 0) looks for the record of an earlier attempt, and its rejection is recorded too, so that an
+//   earlier attempt still in flight cannot be applied after the response. A first attempt needs no lookup unless a
+//   retry of it was seen before it.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -36,19 +36,19 @@ import { isNothing, type Look, type TaskDecision, type WriteTask } from "./write
 
 export interface WritePath {
   submit(request: WriteRequest<WriteCommand>, done: (reply: PartitionReply) => void): void;
-  /** The same for what is no client's write. */
+  /** Submits an internal task rather than a client's write. */
   submitTask(task: WriteTask, done: (reply: PartitionReply) => void): void;
   appliedThrough(index: number): void;
   /**
-   * Holds back writes that have not been decided. `quiet` runs each time when nothing of those before is under way any
-   * more, perhaps several times: what passes the seal goes on.
+   * Holds back undecided writes. `quiet` runs whenever no earlier write is in flight, which may be several times,
+   * because tasks with `passesSeal` still run.
    */
   seal(quiet: () => void): void;
   unseal(): void;
   readonly isSealed: boolean;
   leadershipLost(): void;
   leaderReady(): void;
-  /** The state came from the disk or a snapshot. */
+  /** Notes that the state was loaded from disk or a snapshot. */
   stateReplaced(): void;
 }
 
@@ -59,7 +59,7 @@ interface Pending {
   readonly done: (reply: PartitionReply) => void;
 }
 
-/** A table whose indexes fall behind takes no more writes than they do. */
+/** The backpressure error for a table whose indexes have fallen behind. */
 const throttled: Outcome = {
   refused: {
     type: "ThrottlingException",
@@ -76,17 +76,17 @@ class LeaderWritePath implements WritePath {
   readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #overlay = new Overlay();
-  /** Outcomes of records in the overlay that await their entry: a retry answers when that entry is applied. */
+  /** Waiters for entries in the overlay, by log index: a retry responds when its earlier attempt is applied. */
   readonly #waitingByIndex = new Map<number, ((result: ProposalResult) => void)[]>();
   #queue: Pending[] = [];
   #reading = false;
   #scheduled = false;
   #inFlight = 0;
-  /** Entries proposed whose fate is not known. */
+  /** The number of proposed entries whose outcome is not known yet. */
   #undecided = 0;
-  /** The stream that an entry under way opens: changes that follow it in the log belong to that stream. */
+  /** The stream that an in-flight entry opens: changes that follow it in the log belong to that stream. */
   #opening: Extract<StreamWork, { readonly kind: "open" }> | undefined;
-  /** While sealed. */
+  /** The callback of `seal`, while sealed. */
   #quiet: (() => void) | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState) {
@@ -103,12 +103,12 @@ class LeaderWritePath implements WritePath {
     const isHere = isServing && token >= firstToken && token <= lastToken;
     const table = this.#deps.findTable(command.tableId);
     if (!isHere || table === undefined) return done({ status: "wrong-epoch" });
-    // What a transaction has prepared must be ended.
+    // Transaction steps are exempt, because a prepared transaction must be able to end.
     const mayWait = this.#state.readyTerm !== 0 && !isTransactionCommand(command);
     if (mayWait && request.attempt === 0 && statistics.queued >= queuedChangesMax) {
       return done({ status: "ok", outcome: throttled });
     }
-    // A retry may have been carried out before: only a look for its record tells, and that can wait.
+    // A retry may already have been executed. Only its idempotency record can show that, so it is deferred.
     if (mayWait && statistics.queued >= queuedChangesOfRetriesMax) {
       return done({ status: "unavailable", reason: "too many changes wait for the table's indexes" });
     }
@@ -121,7 +121,7 @@ class LeaderWritePath implements WritePath {
     const { command } = request;
     if (!isTransactionCommand(command)) return clientWrite(this.#deps, request, table, locks);
     locks.noteUse();
-    // Until it is decided the next one may begin.
+    // The next generation may start before this command is decided.
     const current = recordGenerations.current();
     const generations = new Set([...recordGenerations.known, current, current + 1]);
     const state = this.#state;
@@ -134,7 +134,7 @@ class LeaderWritePath implements WritePath {
     const { descriptor, readyTerm } = this.#state;
     if (task.epoch !== descriptor.epoch) return done({ status: "wrong-epoch" });
     if (readyTerm === 0) return done(this.#notLeader());
-    // What ends the wait of all that is held back must not be kept out by it.
+    // A task that ends the seal must not be rejected because of the writes that the seal holds back.
     if (this.#inFlight >= writesInFlightMax && task.passesSeal !== true) {
       return done({ status: "unavailable", reason: "too many writes are waiting" });
     }
@@ -165,7 +165,7 @@ class LeaderWritePath implements WritePath {
     return this.isSealed ? this.#queue.some(({ task }) => task.passesSeal) : this.#queue.length > 0;
   }
 
-  /** The next tasks to decide, in order. */
+  /** Removes and returns the next tasks to decide, in order. */
   #takeBatch(): readonly Pending[] {
     if (!this.isSealed) return this.#queue.splice(0, decideBatchMax);
     const passing = this.#queue.filter(({ task }) => task.passesSeal);
@@ -191,7 +191,7 @@ class LeaderWritePath implements WritePath {
     if (this.#undecided === 0 && !this.#reading && !this.#scheduled) this.#quiet?.();
   }
 
-  /** Reads what the next batch looks at and the overlay does not know, then decides the batch. */
+  /** Reads the keys that the next batch needs and the overlay lacks, then decides the batch. */
   #readBatch(): void {
     if (this.#reading) return;
     if (!this.#hasWork()) return this.#checkQuiet();
@@ -238,7 +238,7 @@ class LeaderWritePath implements WritePath {
     return [...live].map((each) => idempotencyKey(descriptor.tableId, each, token, requestToken));
   }
 
-  /** A retry of this first attempt was decided after its keys were read: its record must be looked for. */
+  /** Returns true if a retry of this first attempt was decided after its keys were read, so its record must be read. */
   #mustLookAfterAll({ task, recordKeys }: Pending): boolean {
     return recordKeys.length === 0 && task.requestToken.length > 0 && this.#state.retried.has(task.requestToken);
   }
@@ -300,7 +300,7 @@ class LeaderWritePath implements WritePath {
     this.#propose(pending, decision, generation, { streamWork, archiveWork });
   }
 
-  /** Of a change that the table's archive is to have. */
+  /** Returns the archive work for an item change, if the table is archived. */
   #recordedChange({ committedAt }: WriteTask, { effects }: TaskDecision): ArchiveWork | undefined {
     const { archive, changeClock, descriptor: { tableId } } = this.#state;
     if (!archive.isOpen || changedItem(effects, tableId) === undefined) return undefined;
@@ -348,7 +348,7 @@ class LeaderWritePath implements WritePath {
     this.#overlay.put(index, writes);
   }
 
-  /** Answers a retry with the outcome of its earlier attempt, once that is applied. */
+  /** Responds to a retry with the outcome of its earlier attempt, once that is applied. */
   #answerFromRecord(seenIndex: number, outcome: Outcome, pending: Pending): void {
     if (seenIndex <= this.#applied()) return pending.done({ status: "ok", outcome });
     probe("a retry met an earlier attempt that is not applied yet");
@@ -356,9 +356,9 @@ class LeaderWritePath implements WritePath {
   }
 
   /**
-   * Answers without proposing, once the newest entry that the decision saw is applied and leadership is confirmed.
-   * Both are needed: a replica that has lost its leadership also learns that the entry was committed, perhaps after
-   * its successor has changed the item again.
+   * Responds without proposing, once the newest entry that the decision saw is applied and leadership is confirmed.
+   * Both are needed: a replica that has lost its leadership also learns that the entry was committed, perhaps after its
+   * successor has changed the item again.
    */
   #answerWithoutEntry(seenIndex: number, outcome: Outcome, pending: Pending): void {
     const { partition } = this.#state.descriptor;
@@ -366,7 +366,7 @@ class LeaderWritePath implements WritePath {
     const met = (): void => {
       if (--conditions === 0) pending.done({ status: "ok", outcome });
     };
-    // Nothing of the write itself was done, so it may be tried again.
+    // The write itself changed nothing, so it may be retried.
     const failed = (leader: number): void => {
       if (conditions > 0) pending.done({ status: "not-leader", leader });
       conditions = 0;

@@ -1,6 +1,6 @@
 // A task of the write path (write-path.ts): a client's write to an item, a batch of changes for an index, or
-// housekeeping of the leader. A task names the keys it looks at; once they have been read it decides,
-// synchronously, what its log entry does.
+// housekeeping of the leader. A task names the keys it reads; once they have been read it decides, synchronously, what
+// its log entry does.
 import type { IndexSizeDelta } from "@azimuth/operations/index-entries.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -8,55 +8,55 @@ import type { ArchiveWork } from "../archiving/archive-work.ts";
 import type { EntryEffect, IndexWork } from "../entry-codec.ts";
 import type { StreamWork } from "../streams/stream-work.ts";
 
-/** The latest decided value of one of the task's keys (whole engine keys). */
+/** Returns the latest decided value of one of the task's keys (full engine keys). */
 export type Look = (key: Uint8Array) => Uint8Array | undefined;
 
 /**
- * What makes a partition larger: data that is new, or what follows from data that has been acknowledged. When disks get
- * full the one is refused before the other has to wait.
+ * How a write makes a partition larger: with new data, or with data derived from acknowledged writes. As disks fill up,
+ * the first kind is rejected before the second has to wait.
  */
 export type Growth = "new" | "acknowledged";
 
 export interface WriteTask {
-  /** Of the range, as the asker knows it. */
+  /** The range epoch that the sender knows. */
   readonly epoch: number;
   /** Identity over all attempts, 16 bytes; empty when it needs none. */
   readonly requestToken: Uint8Array;
   readonly attempt: number;
-  /** Where its idempotency record goes. */
+  /** The token under which its idempotency record is stored. */
   readonly token: string;
   readonly keys: readonly Uint8Array[];
-  /** It ends what a split waits for, so it goes on while other writes are held back. */
+  /** Whether the task runs while other writes are held back, because a split is waiting for it. */
   readonly passesSeal?: boolean;
-  /** Absent: it needs no room to speak of, or makes some, and goes on while a disk is nearly full. */
+  /** Absent if the task needs almost no space, or frees some; it then runs even when a disk is nearly full. */
   readonly grows?: Growth | undefined;
-  /** It deletes an item whose time is over, and the table's stream says so. */
+  /** Whether the task deletes an expired item, which the stream record shows. */
   readonly isExpiry?: boolean;
-  /** Of a transaction's part: when all of it was committed. Absent: its change has the time of its decision. */
+  /** For a part of a transaction, the commit time. If absent, the change has the time of its decision. */
   readonly committedAt?: number | undefined;
   decide(look: Look, table: TableDefinition): TaskDecision;
 }
 
 export interface TaskDecision {
-  /** Effects on the task's keys, which later tasks may look at before they are applied. */
+  /** Effects on the task's keys, which later tasks may read before they are applied. */
   readonly effects: readonly EntryEffect[];
-  /** Effects on keys that no task looks at. */
+  /** Effects on keys that no task reads. */
   readonly unseen: readonly EntryEffect[];
   readonly itemCountDelta: number;
   readonly itemBytesDelta: number;
   readonly indexWork: IndexWork | undefined;
-  /** Of the table's local indexes; absent: none changes. */
+  /** Size changes of the table's local indexes; absent if none changes. */
   readonly localDeltas?: readonly IndexSizeDelta[];
-  /** Of housekeeping; the record of a change is found by the write path. */
+  /** The stream work of a housekeeping task. For an item change, the write path computes it. */
   readonly streamWork?: StreamWork;
   /** The same for the table's archive. */
   readonly archiveWork?: ArchiveWork;
   readonly outcome: Outcome;
-  /** A record of the outcome is replicated even if there is nothing else to do. */
+  /** Whether an idempotency record is replicated even if there is nothing else to do. */
   readonly isRecorded?: boolean;
 }
 
-/** Nothing to replicate. */
+/** Returns a decision that replicates nothing. */
 export function nothingToDo(outcome: Outcome): TaskDecision {
   return { effects: [], unseen: [], itemCountDelta: 0, itemBytesDelta: 0, indexWork: undefined, outcome };
 }
@@ -69,7 +69,7 @@ export function isNothing(decision: TaskDecision): boolean {
 
 const noToken = new Uint8Array(0);
 
-/** A task of the leader's own: it may be decided again, so it needs no record. */
+/** Returns an internal task of the leader. It may safely be decided again, so it needs no idempotency record. */
 export function ownTask(
   { epoch, firstToken }: { readonly epoch: number; readonly firstToken: string },
   keys: readonly Uint8Array[],

@@ -1,15 +1,15 @@
 // The control plane on one node: a replica of group 0, from which other processes follow the cluster map. While it
 // leads, it also decides commands and runs the autoadmin.
 //
-//   handle → queue → decide the whole queue on the applied state → propose one entry → applied → answer all
+//   handle → queue → decide the whole queue on the applied state → propose one entry → applied → respond to all
 //
-// One entry is under way at a time; commands that come meanwhile wait and share the next one. So a decision always
-// sees everything before it, applied, and nothing that could still be lost: what a batch decides for its later
-// commands is kept in a copy of the state that is dropped with the batch. Control commands are rare; a pipeline would
-// buy nothing. One about a table that is about to be ready may wait for that (wait-queue.ts).
+// One entry is in flight at a time; commands that come meanwhile wait and share the next one. So a decision always sees
+// everything before it, applied, and nothing that could still be lost: what a batch decides for its later commands is
+// kept in a copy of the state that is dropped with the batch. Control commands are rare; a pipeline would buy nothing.
+// A command on a table that is about to be ready may wait for that (wait-queue.ts).
 //
-// A batch without effects (reads, refusals) is answered once ReadIndex has confirmed that this replica still leads; a
-// refusal in a batch with effects, once those have committed.
+// A batch without effects (reads, rejections) gets its responses once ReadIndex has confirmed that this replica still
+// leads; a rejection in a batch with effects, once those have committed.
 import type { Grants } from "@azimuth/capacity/draw.ts";
 import { tableLimit } from "@azimuth/capacity/table-limit.ts";
 import { TokenBuckets } from "@azimuth/capacity/token-buckets.ts";
@@ -55,31 +55,31 @@ export interface ControlPlaneDeps {
 
 export interface ControlPlaneConfig extends DecisionOptions {
   readonly autoadmin: AutoadminOptions;
-  /** Numbers of the nodes that found the cluster, reserved for them. */
+  /** The node numbers reserved for the cluster's founding nodes. */
   readonly foundingNodes?: readonly number[];
-  /** This node has a cluster key. */
+  /** Whether this node has a cluster key. */
   readonly isEncrypted?: boolean;
 }
 
 export interface ControlPlane extends StateMachine, MapSource {
-  /** `done` runs exactly once. With an identity, a command that comes again is carried out once. */
+  /** Handles a command; `done` runs exactly once. With an identity, a repeated command is executed only once. */
   handle(command: ControlRequest, done: (answer: ControlAnswer) => void, identity?: CommandIdentity): void;
-  /** Takes a node's report; only the leader listens. */
+  /** Records a node's report; only the leader uses it. */
   report(report: NodeReport): void;
   map(): ClusterMap;
-  /** What archives of tables are kept for, as of now; `done` never runs on a replica that does not lead. */
+  /** Lists the restore points that archives must keep now; `done` never runs on a replica that does not lead. */
   archives(done: (archives: readonly KeptArchive[]) => void): void;
   changesSince(revision: number): MapDelta | undefined;
-  /** `listener` runs after each change of the map; returns what ends the subscription. */
+  /** Calls `listener` after each change of the map; returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
   checkInvariants(): void;
-  /** Stops the timers; waiting commands are answered "unavailable". */
+  /** Stops the timers; waiting commands get "unavailable". */
   close(): void;
 }
 
-/** Commands that wait for their turn; more are answered "unavailable". */
+/** The limit on queued commands; further ones get "unavailable". */
 const queueMax = 1000;
-/** Auto scaling looks at the traffic so often. */
+/** How often auto scaling evaluates the traffic. */
 const scalePeriodMs = 10_000;
 /** Commands decided into one entry. */
 const batchMax = 64;
@@ -197,7 +197,7 @@ class GroupZero implements ControlPlane {
     this.#enqueue({ command, done, identity, waitUntil: this.#deps.clock.now() + waitTimeoutOf(command) });
   }
 
-  /** At once: what a deposed leader grants too much is half a second's part. */
+  /** Leases capacity without confirming leadership: a deposed leader grants at most half a second's worth too much. */
   #draw({ router, draws }: DrawCapacityCommand): Grants {
     const { state } = this.#machine;
     return this.#tokens.draw(router, draws, ({ tableId, owner, direction }) => {
@@ -256,7 +256,7 @@ class GroupZero implements ControlPlane {
     this.#schedulePump();
   }
 
-  /** Everything that has not been decided. */
+  /** Removes and returns all undecided commands. */
   #takeAll(): readonly Waiting[] {
     return [...this.#waitQueue.empty(), ...this.#queue.splice(0)];
   }
@@ -327,8 +327,8 @@ class GroupZero implements ControlPlane {
   }
 
   /**
-   * A decision changes nothing, so an unexpected exception in that of a client's command fails only the command. The
-   * cluster's own commands rest on invariants of the replicated state, and end the process.
+   * A decision changes nothing, so an unexpected exception while deciding a client's command fails only the command.
+   * The cluster's own commands rely on invariants of the replicated state, and end the process.
    */
   #decideFor({ command, identity }: Waiting, decision: () => ControlDecision): ControlDecision {
     try {
@@ -353,7 +353,7 @@ class GroupZero implements ControlPlane {
     return { ...outcome, sizes: this.#autoadmin.tableSizes(this.#machine.state, outcome.table) };
   }
 
-  /** Undefined when the effects are applied. */
+  /** Returns the failure response for a proposal; undefined if its effects are applied. */
   #failureOf(result: ProposalResult): ControlAnswer | undefined {
     switch (result.kind) {
       case "applied":

@@ -1,22 +1,20 @@
-// Lets commands wait for a table that is about to change its state. A new table is ready in a fifth of a second. But
-// the waiters of the AWS SDKs that look at once and find it CREATING look again only after twenty seconds. So a
-// command says how long it may wait, and is decided as soon as the table is ready, or when that time is over.
+// Lets commands wait for a table that is about to change its state. A new table is ready in a fifth of a second. But an
+// AWS SDK waiter that polls immediately and finds it CREATING polls again only after twenty seconds. So a command says
+// how long it may wait, and is decided as soon as the table is ready, or when that time is over.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import type { ControlState } from "./state/control-state.ts";
 
-/**
- * No command waits longer, whatever time it names, because its sender repeats it after some time without an answer.
- */
+/** The longest wait, whatever a command requests, because its sender retries after some time without a response. */
 export const waitTimeoutMsMax = 1000;
 
-/** A shorter rest of a wait may be lost in the clock's rounding, and would then begin again and again. */
+/** The shortest wait. A shorter remainder may be lost in the clock's rounding, and would then restart endlessly. */
 const worthWaitingMs = 1;
 
 export interface WaitingCommand {
   readonly command: ControlCommand;
-  /** By Clock.now. */
+  /** The deadline of the wait, in Clock.now time. */
   readonly waitUntil: number;
 }
 
@@ -25,7 +23,7 @@ export function waitTimeoutOf(command: ControlCommand): number {
   return Math.min(patienceMs, waitTimeoutMsMax);
 }
 
-/** Whether a little later the answer will likely be another one than `answerNow`. */
+/** Returns whether the outcome a little later will probably differ from `outcomeNow`. */
 function isUntimely(state: ControlState, command: ControlCommand, answerNow: () => ControlOutcome): boolean {
   switch (command.operation) {
     case "DescribeTable":
@@ -33,7 +31,7 @@ function isUntimely(state: ControlState, command: ControlCommand, answerNow: () 
     case "DescribeRecovery":
     case "ArchiveMoment":
     case "RestoreTable": {
-      // A table's first archive is made in a moment.
+      // A table's first archive is created quickly.
       const source = command.operation !== "RestoreTable" ? { table: command.name } : command.source;
       const { recovery } = ("table" in source ? state.tableByName(source.table) : undefined) ?? {};
       return recovery !== undefined && recovery.from === undefined;
@@ -46,7 +44,7 @@ function isUntimely(state: ControlState, command: ControlCommand, answerNow: () 
     case "UpdateTable":
     case "UpdateTimeToLive": {
       const table = state.tableByName(command.name);
-      // The service takes minutes to add an index, and clients must be ready for its refusals meanwhile.
+      // DynamoDB takes minutes to add an index, and clients must be ready for its errors meanwhile.
       const concernsIndexes = command.operation === "DeleteTable" || "indexUpdate" in command;
       if (concernsIndexes && addedIndex(table) !== undefined) return false;
       const mayChange = table?.status !== "DELETING" && isOnItsWay(table);
@@ -63,16 +61,16 @@ function isOnItsWay(table: TableDefinition | undefined): boolean {
   return status !== "ACTIVE" || indexes.some((index) => index.kind === "global" && index.status !== "ACTIVE");
 }
 
-/** The index that is being added to a live table. */
+/** Returns the index that is being added to a live table. */
 function addedIndex(table: TableDefinition | undefined): IndexDefinition | undefined {
   const isLive = table?.status === "ACTIVE" || table?.status === "UPDATING";
   return isLive ? table.indexes?.find(({ status }) => status === "CREATING") : undefined;
 }
 
-/** Those that wait. */
+/** The commands that are waiting for a table. */
 export class WaitQueue<Command extends WaitingCommand> {
   readonly #clock: Clock;
-  /** With the timer that ends the wait. */
+  /** Each waiting command, with the timer that ends its wait. */
   readonly #waiting = new Map<Command, Timer>();
   readonly #timedOut: (command: Command) => void;
 
@@ -96,7 +94,7 @@ export class WaitQueue<Command extends WaitingCommand> {
     return true;
   }
 
-  /** The state has changed, or there is no reason to wait any more: all of them, in the order they came. */
+  /** Removes and returns all commands in arrival order, when the state has changed or the wait is pointless. */
   empty(): readonly Command[] {
     const all = [...this.#waiting.keys()];
     for (const timer of this.#waiting.values()) timer.cancel();

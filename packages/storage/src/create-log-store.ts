@@ -1,13 +1,13 @@
-// Implements the node's log (contract: log-store.ts) over the files door. Each append is one synced write, however
-// many groups it holds.
+// Implements the node's log (contract: log-store.ts) on top of Files. Each append is one synced write, however many
+// groups it holds.
 //
-// An append becomes one frame (log-format.ts) at the end of the last segment; when it is durable, the groups in
-// memory take it over and the caller is told. A full segment is followed by a new one, whose header is written in the
-// same synced write as its first frame: there is no moment at which the log has a hole.
+// An append becomes one frame (log-format.ts) at the end of the last segment; when it is durable, the groups in memory
+// adopt it and the caller is notified. A full segment is followed by a new one, whose header is written in the same
+// synced write as its first frame: the log never has a hole.
 //
-// The oldest segment is deleted when nothing in it is live. If idle groups still need it while most of the log is
-// dead, their live entries are copied to the end of the log, a little with each append, so that the disk in use stays
-// within a few segments of twice what is live.
+// The oldest segment is deleted when nothing in it is live. If idle groups still need it while most of the log is dead,
+// their live entries are copied to the end of the log, a little with each append, so that the disk in use stays within
+// a few segments of twice what is live.
 //
 // Invariants: one append at a time; sequence numbers have no gap; segments are deleted oldest first.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -21,9 +21,9 @@ import { recoverLog, segmentName, writeCleanClose, type RecoveredLog } from "./l
 import type { GroupId, GroupLog, GroupWrite, LogStore } from "./log-store.ts";
 
 const defaultSegmentBytes = 16 * 1024 * 1024;
-/** Entries are needed until they are applied and sent. Kept longer, they outlive small collections of the heap. */
+/** Entries are needed until they are applied and sent. If kept longer, they survive minor garbage collections. */
 const defaultCacheBytes = 2 * 1024 * 1024;
-/** Memory that all appends use by turns; larger ones get their own. */
+/** The size of the buffer that appends reuse; larger appends allocate their own. */
 const scratchBytes = 2 * 1024 * 1024;
 /** Bytes of live entries that one append copies out of the oldest segment. */
 const rewriteBytesPerAppend = 256 * 1024;
@@ -35,7 +35,7 @@ export interface LogStoreOptions {
   readonly log: Logger;
   readonly onFatal: (error: Error) => void;
   readonly segmentBytes?: number;
-  /** Bound of the entry data kept in memory, over all groups. */
+  /** The limit on entry data kept in memory, over all groups. */
   readonly cacheBytes?: number;
 }
 
@@ -66,7 +66,7 @@ class Store implements LogStore {
     this.#log = recoverLog(options.files, this.#cache);
     this.#nextSequence = this.#log.nextSequence;
     this.#nextSegmentNumber = this.#log.nextSegmentNumber;
-    // After damage a new segment begins with the list of the groups concerned, before an older one may go.
+    // After damage, a new segment must list the damaged groups before an older segment may be deleted.
     const damaged = this.#log.corrupted.size > 0;
     this.#mustRoll = damaged || this.#log.lastIsClosed || this.#log.segments.length === 0;
     for (const [group, reason] of this.#log.corrupted) {
@@ -140,7 +140,10 @@ class Store implements LogStore {
     return encodeSegmentHeader({ number, firstSequence: this.#nextSequence, tombstones: this.#log.tombstones });
   }
 
-  /** Every segment begins by repeating which groups are damaged, since the damage itself goes with its segment. */
+  /**
+   * Returns the sections that list the damaged groups. Every segment repeats them, because the damaged bytes are
+   * deleted with their own segment.
+   */
   #damageNotes(): readonly PlannedSection[] {
     return [...this.#log.corrupted].map(([group, reason]) => {
       const known = this.#log.groups.get(group)?.section(reason);
@@ -186,7 +189,7 @@ class Store implements LogStore {
     if (this.#toRewrite.length === 0) this.#planRewrite();
   }
 
-  /** Finds what keeps the oldest segment alive, when too much of the log is dead. */
+  /** Plans the rewrite of the oldest segment's live entries, when too much of the log is dead. */
   #planRewrite(): void {
     const { segments, groups } = this.#log;
     if (segments.length <= segmentsKeptMin) return;
@@ -201,7 +204,7 @@ class Store implements LogStore {
       .filter(({ group, indexes }) => indexes.length > 0 || groups.get(group)?.sectionLiesIn(oldest));
   }
 
-  /** Sections that move live entries of the oldest segment to the end of the log. */
+  /** Returns sections that move live entries of the oldest segment to the end of the log. */
   #takeRewrites(): readonly PlannedSection[] {
     const taken: PlannedSection[] = [];
     const oldest = this.#log.segments[0];

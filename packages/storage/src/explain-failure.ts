@@ -1,6 +1,5 @@
-// Turns an error of the storage into one sentence for the operator of the machine, when a storage node ends because
-// of it. The file system and RocksDB name the same trouble differently, and RocksDB's words are hidden in the cause
-// of an error that says nothing.
+// Turns a storage error that stops a node into one sentence for the operator. The file system and RocksDB describe the
+// same failure differently, and RocksDB's message is hidden in the cause of a generic error.
 import { UnusableSystemError } from "./rocksdb-binding.ts";
 
 const troubles: readonly (readonly [RegExp, (directory: string) => string])[] = [
@@ -11,7 +10,7 @@ const troubles: readonly (readonly [RegExp, (directory: string) => string])[] = 
   [/\block\b/i, (directory) => `another process has ${directory} open`],
 ];
 
-/** Without a capital and a full stop, with the system's own words in brackets. */
+/** Returns the explanation without a capital or a full stop, with the system's own message in brackets. */
 export function explainFailure(error: Error, directory: string): string {
   if (error instanceof UnusableSystemError) return error.message;
   const reason = rootOf(error).message;

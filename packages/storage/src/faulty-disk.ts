@@ -1,6 +1,6 @@
-// Wraps the doors to a node's disk so that faults of this process strike them: a slow disk takes longer for each sync,
-// a full one says that it has no room left, and a failing one reports an error for the next append, after which the
-// node has to end. The wrapped doors remain in use meanwhile, so nothing that was acknowledged is in danger.
+// Injects this process's disk faults by wrapping Files and Disk: a slow disk takes longer for each sync, a full one
+// reports no free space, and a failing one returns an error for the next append, after which the node has to exit.
+// Calls still reach the wrapped implementations, so no acknowledged data is at risk.
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Disk } from "./disk.ts";

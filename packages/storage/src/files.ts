@@ -1,8 +1,8 @@
-// The interface (door) for the files that a storage node writes itself: its log, its identity, its copy of the map.
-// real-files.ts implements it. The simulator puts a disk under it that loses what was not synced, tears writes,
-// stalls, fills up and fails (simulated-files.ts). Names are plain names within one directory.
+// The interface for the files that a storage node writes itself: its log, its identity, its copy of the map.
+// real-files.ts implements it. The simulator puts a disk under it that loses what was not synced, tears writes, stalls,
+// fills up and fails (simulated-files.ts). Names are plain names within one directory.
 //
-// Every failure is fatal, and an fsync is never retried. A call that fails at once reports the error through
+// Every failure is fatal, and an fsync is never retried. A call that fails synchronously reports the error through
 // `onFatal` (given at creation) and throws it. An append that fails passes the error to its callback, and the caller
 // has to end the process.
 
@@ -10,37 +10,37 @@ export interface AppendFile {
   readonly name: string;
   /** Bytes appended so far, durable or not. */
   readonly size: number;
-  /** True: it takes no appends, as an encrypted file that is opened again. */
+  /** True if the file accepts no appends, as with a reopened encrypted file. */
   readonly isReadOnly?: boolean;
   /**
    * Appends; `done` runs without an error once these bytes and all before them are durable. After an error it is
    * unknown which bytes are on the disk, so nothing may be appended any more. One call at a time.
    */
   appendSynced(parts: readonly Uint8Array[], done: (error: Error | undefined) => void): void;
-  /** Durable bytes at [offset, offset + length), synchronously; fewer at the end of the file. */
+  /** Reads the durable bytes at [offset, offset + length) synchronously; fewer at the end of the file. */
   read(offset: number, length: number): Uint8Array;
-  /** Of an encrypted file: where the zeros at its end on the disk begin, which `read` does not show as zeros. */
+  /** For an encrypted file, returns where its trailing zeros on disk begin; `read` does not show them as zeros. */
   blankFrom?(): number;
   close(): void;
 }
 
 export interface Files {
-  /** Names of the files there are, sorted. */
+  /** Returns the file names, sorted. */
   list(): readonly string[];
   /** Creates a file and makes its name durable. It must not exist. `preallocateBytes` is a hint. */
   create(name: string, preallocateBytes: number): AppendFile;
   /** Opens an existing file; `size` is its length. Appends go to the end. */
   open(name: string): AppendFile;
-  /** Cuts a file that is not open and makes that durable. */
+  /** Truncates a file that is not open, durably. */
   truncate(name: string, size: number): void;
   /**
-   * Writes what a file that is not open holds from `offset` on once more, and makes that durable. After a failed sync
-   * a new process may be shown what never reached the disk, and another sync would have nothing to write.
+   * Rewrites the content of a closed file from `offset` on, durably. After a failed sync, a new process may read data
+   * from the page cache that never reached the disk, and another sync alone would write nothing.
    */
   rewrite(name: string, offset: number): void;
   remove(name: string): void;
   /** Replaces a small file atomically and durably. */
   writeAtomically(name: string, content: Uint8Array): void;
-  /** Content of a small file; undefined when it does not exist. */
+  /** Returns the content of a small file; undefined if it does not exist. */
   readWhole(name: string): Uint8Array | undefined;
 }

@@ -4,11 +4,11 @@
 //   header   magic:4 version:4 number:8 firstSequence:8 length:4  tombstones  crc:4
 //   frame    marker:4 count:4 sequence:8 (group:8 length:4 crc:4) × count  crc:4  section × count
 //
-// The frame's own checksum covers what stands before it, so that a damaged section is known to be its group's
-// alone and the next frame is still found. Every section states the whole small state of its group (replica, term,
-// vote, commit, start, snapshot), so the latest section and the live entries are all that a group
-// needs of the log, and older segments can go. Sequence numbers increase by one per frame, over all segments: a
-// frame proves that everything before it was synced, because only one append is under way at a time.
+// The frame's own checksum covers the bytes before it, so that a damaged section affects only its group and the next
+// frame is still found. Every section states the whole small state of its group (replica, term, vote, commit, start,
+// snapshot), so the latest section and the live entries are all that a group needs of the log, and older segments can
+// be deleted. Sequence numbers increase by one per frame, over all segments: a frame proves that everything before it
+// was synced, because only one append is in flight at a time.
 import { crc32 } from "node:zlib";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter, concatBytes } from "@azimuth/foundation/bytes.ts";
@@ -32,26 +32,26 @@ const flagSnapshot = 4;
 const flagCorrupted = 8;
 const entryKinds: readonly EntryKind[] = ["normal", "config"];
 
-/** What a frame says about one group. Entries above `keptLast` are dropped, then `entries` are put in their places. */
+/** A frame's data for one group. Entries above `keptLast` are dropped, then `entries` are written at their indexes. */
 export interface Section {
   readonly group: number;
   readonly replica: number;
   /** The replica begins here; nothing before belongs to it. */
   readonly created: boolean;
-  /** With `created`: the replicas of this group removed before, should the records of that be damaged. */
+  /** With `created`: this group's previously removed replicas, in case the records of their removal are damaged. */
   readonly tombstones: Tombstones | undefined;
-  /** The replica is gone for good; everything else in the section is meaningless. */
+  /** The replica is permanently removed; everything else in the section is meaningless. */
   readonly removed: boolean;
   /** Why this replica's records must not be trusted; kept until it is removed. */
   readonly corrupted: string | undefined;
   readonly hardState: HardState;
-  /** Entries up to here are dropped, after all else. */
+  /** Entries up to here are dropped, after the rest of the section is applied. */
   readonly start: { readonly index: number; readonly term: number };
   readonly snapshot: SnapshotMeta | undefined;
   readonly keptLast: number;
 }
 
-/** Where in a segment the data of an entry lies. */
+/** The location of an entry's data in a segment. */
 export interface PlacedEntry {
   readonly index: number;
   readonly term: number;
@@ -67,7 +67,7 @@ export interface EncodedFrame {
   readonly dataOffsets: readonly (readonly number[])[];
 }
 
-/** Uses `scratch` as long as the frame's parts are read, if it is large enough. */
+/** Encodes a frame. If `scratch` is large enough the parts use it, so it must not change while they are read. */
 export function encodeFrame(
   sequence: number,
   sections: readonly { readonly section: Section; readonly entries: readonly Entry[] }[],
@@ -134,7 +134,7 @@ function writeSection(writer: ByteWriter, section: Section): void {
   if (section.created) (section.tombstones ?? new Tombstones()).write(writer);
 }
 
-/** Reads one section whose checksum was right; `base` is the offset of `bytes` in the segment. */
+/** Reads one section whose checksum is valid; `base` is the offset of `bytes` in the segment. */
 function readSection(
   group: number,
   bytes: Uint8Array,
@@ -185,7 +185,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   return concatBytes(...withChecksum(writer.finish()));
 }
 
-/** Undefined when the bytes do not begin with a whole header. */
+/** Returns undefined if the bytes do not begin with a complete header. */
 export function decodeSegmentHeader(
   bytes: Uint8Array,
 ): { readonly header: SegmentHeader; readonly end: number } | undefined {
@@ -207,7 +207,7 @@ export function decodeSegmentHeader(
   return { header: { number, firstSequence, tombstones }, end: reader.offset };
 }
 
-/** One stretch of a segment: a frame whose header is right, or bytes in which no frame can be found. */
+/** One part of a segment: a frame with a valid header, or bytes in which no frame can be found. */
 export type Scanned =
   | {
       readonly kind: "frame";
@@ -215,7 +215,7 @@ export type Scanned =
       readonly end: number;
       readonly sequence: number;
       readonly sections: readonly ScannedSection[];
-      /** All sections are there and right. */
+      /** Whether all sections are present and valid. */
       readonly whole: boolean;
     }
   | { readonly kind: "damage"; readonly offset: number; readonly end: number };
@@ -226,7 +226,7 @@ export interface ScannedSection {
   readonly content: { readonly section: Section; readonly entries: readonly PlacedEntry[] } | undefined;
 }
 
-/** Finds the frames from `offset` on. Zeros at the end, or from `blankFrom` on, are room for appends, not damage. */
+/** Finds the frames from `offset` on. Zeros at the end, or from `blankFrom` on, are preallocated space, not damage. */
 export function scanFrames(
   bytes: Uint8Array, offset: number, blankFrom = bytes.length,
 ): { items: readonly Scanned[]; end: number } {
@@ -272,7 +272,7 @@ function readFrame(bytes: Uint8Array, offset: number): (Scanned & { kind: "frame
   return { kind: "frame", offset, end: Math.min(at, bytes.length), sequence, sections, whole };
 }
 
-/** Offset of the next frame whose header is right, or the end of the bytes. */
+/** Returns the offset of the next frame with a valid header, or the end of the bytes. */
 function findFrame(bytes: Uint8Array, from: number): number {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const marker = Buffer.alloc(4);

@@ -1,9 +1,9 @@
-// One group's part of the log in memory: its small state, and a slot for each live entry that says where in which
-// segment its data lies. Recently used data is kept in the slots up to a bound shared by all groups (EntryCache);
-// the rest is read from its file, and checked against the checksum taken when it left the cache.
+// One group's part of the log in memory: its small state, and a slot for each live entry that gives the segment and
+// offset of its data. Recently used data is kept in the slots up to a bound shared by all groups (EntryCache); the rest
+// is read from its file, and checked against the checksum taken when it left the cache.
 //
 // Invariants: slots are the entries start.index + 1 … lastIndex without a gap; every slot, and the group's latest
-// section, is counted in the `live` of the segment it lies in.
+// section, is counted in the `live` of the segment that holds it.
 import { crc32 } from "node:zlib";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry, EntryKind, HardState, SnapshotMeta } from "@azimuth/raft/types.ts";
@@ -17,7 +17,7 @@ export interface Segment {
   readonly file: AppendFile;
   /** Bytes in use, durable. */
   size: number;
-  /** Entries and latest sections of groups that lie here; without any, the segment can go. */
+  /** The number of live entries and latest group sections here; at zero, the segment can be deleted. */
   live: number;
 }
 
@@ -27,20 +27,20 @@ export interface Slot {
   readonly length: number;
   readonly segment: Segment;
   readonly offset: number;
-  /** Checksum of the data; undefined while it was never out of the cache. */
+  /** The checksum of the data; undefined until the data first leaves the cache. */
   checksum: number | undefined;
   data: Uint8Array | undefined;
 }
 
 /**
- * Data stays for up to twice as many appends, by which time it is nearly always sent and applied. Even a short entry
- * keeps alive the whole block in which it lies.
+ * Data stays cached for between this many appends and twice as many, by which time it is nearly always sent and
+ * applied. Even a short entry keeps its whole underlying buffer alive.
  */
 const appendsKeptMin = 32;
 
 /** Bounds the entry data held in memory over all groups: first in, first out. */
 export class EntryCache {
-  /** Told of data that does not match its checksum when it is read back. */
+  /** Called when data does not match its checksum on being read back. */
   readonly onDamage: (error: Error) => void;
   readonly #bytesMax: number;
   #queue: Slot[] = [];
@@ -98,7 +98,7 @@ export class StoredGroup implements GroupLog {
   readonly #cache: EntryCache;
   #start = { index: 0, term: 0 };
   #slots: Slot[] = [];
-  /** Where the latest section of this group lies. */
+  /** The segment that holds this group's latest section. */
   #section: Segment | undefined;
 
   constructor(group: number, replica: number, cache: EntryCache) {
@@ -140,7 +140,7 @@ export class StoredGroup implements GroupLog {
     const read = this.#readBack(absent);
     let next = 0;
     const found = slots.map(({ term, kind, data = read[next++]! }, at) => ({ index: low + at, term, kind, data }));
-    // Only now, because the cache may make room by giving up others of these entries.
+    // Cached last, because adding one may evict others of these entries.
     absent.forEach((slot, at) => {
       slot.data = read[at];
       this.#cache.add(slot);
@@ -160,7 +160,7 @@ export class StoredGroup implements GroupLog {
     return read;
   }
 
-  /** The section that states this group as it is, for a checkpoint. */
+  /** Returns a section with the group's current state, for a checkpoint. */
   section(corrupted: string | undefined): Section {
     return {
       group: this.group,
@@ -176,7 +176,7 @@ export class StoredGroup implements GroupLog {
     };
   }
 
-  /** Takes over what a section says once it is durable in `segment`; `slots` are its entries from `first` on. */
+  /** Applies a section once it is durable in `segment`; `slots` are its entries from `first` on. */
   apply(section: Section, segment: Segment, first: number, slots: readonly Slot[]): void {
     this.hardState = section.hardState;
     this.snapshot = section.snapshot;
@@ -190,7 +190,7 @@ export class StoredGroup implements GroupLog {
     this.#start = section.start;
   }
 
-  /** A snapshot lies between the entries there are and the next ones: those before it are void. */
+  /** Discards all entries, because a snapshot separates them from the next ones. */
   #beginAt(first: number): void {
     for (const slot of this.#slots.splice(0)) this.#drop(slot);
     this.#start = { index: first - 1, term: 0 };
@@ -219,13 +219,13 @@ export class StoredGroup implements GroupLog {
     segment.live++;
   }
 
-  /** Lets go of every segment: the group is removed. */
+  /** Releases every segment, when the group is removed. */
   release(): void {
     for (const slot of this.#slots.splice(0)) this.#drop(slot);
     if (this.#section !== undefined) this.#section.live--;
   }
 
-  /** Indexes of the entries whose data lies in `segment`, ascending. */
+  /** Returns the indexes of the entries whose data is in `segment`, ascending. */
   indexesIn(segment: Segment): number[] {
     const indexes: number[] = [];
     this.#slots.forEach((slot, at) => {

@@ -10,7 +10,7 @@ import type { Tombstones } from "./log-tombstones.ts";
 export interface PlannedSection {
   readonly section: Section;
   readonly entries: readonly Entry[];
-  /** The section only says again, in a newer segment, what is known; the group stays as it is. */
+  /** Whether the section only repeats known state in a newer segment, leaving the group unchanged. */
   readonly rewrite: boolean;
 }
 
@@ -21,7 +21,7 @@ interface Plan {
 
 export interface PlanContext {
   group(id: number): StoredGroup | undefined;
-  /** The group's removed replicas, as a list of its own. */
+  /** Returns a copy of the group's removed replicas. */
   tombstonesOf(group: number): Tombstones;
   isCorrupted(group: number): boolean;
 }
@@ -88,7 +88,7 @@ export const emptySection: Section = {
   keptLast: 0,
 };
 
-/** In the order that GroupWrite promises: reset, snapshot, entries, hardState, compact. */
+/** Applies a write in the order that GroupWrite specifies: reset, snapshot, entries, hardState, compact. */
 function change(plan: Plan, { reset, snapshot, entries, hardState, compact }: GroupWrite): void {
   if (reset) {
     const { term, vote } = plan.section.hardState;

@@ -1,10 +1,10 @@
-// Reads entries of the log back from their segments. Entries that lie close together take one read, because a read
+// Reads entries of the log back from their segments. Entries that are close together take one read, because a read
 // costs more than the bytes of an entry do: a system call, and in an encrypted log a new cipher.
 import type { AppendFile } from "./files.ts";
 
-/** Between two entries of one read. It is more than the headers of a frame take, and bounds what is read in vain. */
+/** The largest gap between two entries of one read. It exceeds a frame's headers, and limits wasted reading. */
 const gapBytesMax = 256;
-/** Of one read with several entries. Each of them keeps all of its memory alive. */
+/** The largest read of several entries. Each of them keeps the whole buffer alive. */
 const readBytesMax = 256 * 1024;
 
 export interface EntryPlace {
@@ -29,12 +29,12 @@ export function readEntries<Place extends EntryPlace>(
   }
 }
 
-/** The first of the places that the read of `first` does not cover. */
+/** Returns the index of the first place that the read starting at `first` does not cover. */
 function endOfRead(places: readonly EntryPlace[], first: number): number {
   const { segment, offset } = places[first]!;
   for (let next = first + 1; next < places.length; next++) {
     const [before, place] = [places[next - 1]!, places[next]!];
-    // An entry that was moved out of an old segment may lie behind those that follow it in the log.
+    // An entry that was moved out of an old segment may be stored after its successors in the log.
     const gap = place.offset - (before.offset + before.length);
     if (place.segment !== segment || gap < 0 || gap > gapBytesMax) return next;
     if (place.offset + place.length - offset > readBytesMax) return next;

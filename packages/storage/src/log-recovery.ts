@@ -1,10 +1,11 @@
-// Reads the log back after a restart, and tells a torn tail, which a crash may leave, from damage to synced data.
+// Reads the log back after a restart, and distinguishes a torn tail, which a crash may leave, from damage to synced
+// data.
 //
-// Only one append is ever under way, so a frame with sequence number n proves that all before n were synced, as does
-// a segment that begins at n, or the mark that a clean shutdown leaves. Unreadable bytes are a torn tail only if they
-// belong to the very last append in the last segment and nothing proves that it was synced. A torn tail is cut off.
-// Everything else is damage: of one group, when only that group's section is wrong, of all groups when a frame is
-// gone. The damaged groups are reported and kept apart until they are removed; nothing is guessed about them.
+// Only one append is ever in flight, so a frame with sequence number n proves that all before n were synced, as does a
+// segment that begins at n, or the marker that a clean shutdown leaves. Unreadable bytes are a torn tail only if they
+// belong to the very last append in the last segment and nothing proves that it was synced. A torn tail is truncated.
+// Everything else is damage: of one group, when only that group's section is wrong, of all groups when a frame is gone.
+// The damaged groups are reported and quarantined until they are removed; no repair is attempted.
 import { crc32 } from "node:zlib";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -27,11 +28,11 @@ export interface RecoveredLog {
   readonly tombstones: Tombstones;
   /** Groups whose synced records are damaged, with the reason. */
   readonly corrupted: Map<number, string>;
-  /** Why whole records are lost, and with them perhaps groups of which nothing is left. */
+  /** Why whole records are lost, if they are; entire groups may be lost with them. */
   readonly lostRecords: string | undefined;
   readonly nextSequence: number;
   readonly nextSegmentNumber: number;
-  /** The last segment ends in damage that must stay visible, or takes no appends: go on in a new one. */
+  /** Whether a new segment is needed, because the last one ends in damage that must stay visible or is read-only. */
   readonly lastIsClosed: boolean;
 }
 
@@ -40,7 +41,7 @@ interface ScannedSegment {
   readonly number: number;
   readonly header: format.SegmentHeader | undefined;
   readonly items: format.Scanned[];
-  /** Where the bytes that mean something end. */
+  /** The offset at which the meaningful bytes end. */
   end: number;
   readonly size: number;
 }
@@ -77,7 +78,7 @@ export function recoverLog(files: Files, cache: EntryCache): RecoveredLog {
   };
 }
 
-/** A clean shutdown vouches for every frame up to `sequence`. */
+/** Writes the clean-close marker, which proves that every frame up to `sequence` was synced. */
 export function writeCleanClose(files: Files, sequence: number): void {
   const body = new ByteWriter(8).uint64(sequence).finish();
   files.writeAtomically(cleanCloseName, new ByteWriter(12).raw(body).uint32(crc32(body)).finish());
@@ -107,17 +108,17 @@ function isWhole(item: format.Scanned): boolean {
   return item.kind === "frame" && item.whole;
 }
 
-/** Takes the torn tail, if there is one, off the last segment. */
+/** Removes the torn tail, if there is one, from the last segment. */
 function cutTornTail(scanned: readonly ScannedSegment[], syncedByClose: number): void {
   const last = scanned.at(-1);
   const tail = last?.items.at(-1);
   if (last === undefined || tail === undefined) return;
-  // A file's header is part of its first append: without it that append is torn, even if its frame came through.
+  // A file's header is part of its first append: without it that append is torn, even if its frame is intact.
   const isFirst = last.header === undefined && last.items.every((item) => item === tail || item.kind === "damage");
   if (isWhole(tail) && !isFirst) return;
   const seen = latestSequence(scanned, tail);
-  // Of a frame that can be read in part the number says whether it is newer than all that is known to be synced.
-  // What cannot be read at all came after the latest frame, unless the shutdown vouches for one that is not there.
+  // A partly readable frame is torn if its number is above all that are known to be synced. Unreadable bytes came after
+  // the latest frame, so they are torn unless the clean-close marker covers a frame that is missing.
   const torn = tail.kind === "frame" ? tail.sequence > Math.max(seen, syncedByClose) : syncedByClose <= seen;
   if (!torn) return;
   probe("a torn write was cut off the log");
@@ -126,9 +127,8 @@ function cutTornTail(scanned: readonly ScannedSegment[], syncedByClose: number):
 }
 
 /**
- * The last append may be here only because the system has it in memory: the process before this one ended when its sync
- * failed. From now on it counts, so it is made durable first. A file's header came with its first frame, and is perhaps
- * all that is left of it.
+ * Makes the last append durable before it is relied on. It may exist only in the page cache, if the previous process
+ * exited after a failed sync. A file's header was written with its first frame, and may be all that is left of it.
  */
 function rewriteLastAppend(files: Files, last: ScannedSegment | undefined): void {
   if (last === undefined) return;
@@ -136,7 +136,7 @@ function rewriteLastAppend(files: Files, last: ScannedSegment | undefined): void
   files.rewrite(name, items.length <= 1 ? 0 : (items.at(-1) as format.Scanned).offset);
 }
 
-/** The latest frame that something but `tail` tells of. */
+/** Returns the highest sequence number known from anything but `tail`. */
 function latestSequence(scanned: readonly ScannedSegment[], tail: format.Scanned): number {
   let sequence = 0;
   for (const { header, items } of scanned) {
@@ -156,7 +156,7 @@ interface ReplayedGroup {
   last: number;
 }
 
-/** Repeats the sections in order. Entries whose predecessors went with older segments are dead, or come again later. */
+/** Replays the sections in order. Entries whose predecessors were in deleted segments are dead, or reappear later. */
 class Replay {
   readonly segments: Segment[] = [];
   readonly tombstones = new Tombstones();
@@ -164,7 +164,7 @@ class Replay {
   nextSequence = 1;
   readonly #cache: EntryCache;
   readonly #groups = new Map<number, ReplayedGroup>();
-  /** The number of some frame or segment is known, so that the next one is. */
+  /** Whether a sequence number was seen yet, so that the next one can be checked. */
   #begun = false;
   /** Set once a whole frame is known to be lost: groups seen later without their beginning are damaged too. */
   lostRecords: string | undefined;
@@ -233,7 +233,7 @@ class Replay {
     state.segment = segment;
   }
 
-  /** The clean shutdown's mark vouches for frames that may not be there. */
+  /** Checks that no frame covered by the clean-close marker is missing. */
   finish(syncedByClose: number): void {
     if (syncedByClose >= this.nextSequence) {
       this.#damageAll(`records ${this.nextSequence}…${syncedByClose} are missing at the end of the log`);

@@ -1,11 +1,11 @@
-// The contract of the node's replicated log: one synced, checksummed, segmented file set shared by all groups of
-// a node. create-log-store.ts implements it over the files door.
+// The contract of the node's replicated log: one synced, checksummed, segmented file set shared by all groups of a
+// node. create-log-store.ts implements it on top of Files.
 //
-// - One `append` is one write and one sync, for however many groups. While a sync is under way the next
-//   batch gathers: the caller (packages/replication) calls `append` again only after the callback.
+// - One `append` is one write and one sync, for however many groups. While a sync is in flight the next batch
+//   accumulates: the caller (packages/replication) calls `append` again only after the callback.
 // - The in-memory view of a group (GroupLog) reflects an append when its callback runs, not before.
 // - Appending entries at index i removes everything at or above i.
-// - Recovery tells a torn tail (the last record of the last segment, never acknowledged: cut off) from
+// - Recovery distinguishes a torn tail (the last record of the last segment, never acknowledged: truncated) from
 //   corruption of synced data (fatal for the groups concerned: never silently dropped).
 import type { Entry, HardState, LogView, SnapshotMeta } from "@azimuth/raft/types.ts";
 
@@ -22,7 +22,7 @@ export interface GroupWrite {
   readonly hardState?: HardState;
   /** Entries up to and including `index` are no longer needed. */
   readonly compact?: { readonly index: number; readonly term: number };
-  /** The group is gone from this node for good; nothing of it remains but a tombstone for `replica`. */
+  /** Removes the group from this node permanently; only a tombstone for `replica` remains. */
   readonly remove?: { readonly replica: number };
   /** First write of a group: which replica of it this node holds. */
   readonly create?: { readonly replica: number };
@@ -44,11 +44,11 @@ export interface LogStore {
   group(id: GroupId): GroupLog | undefined;
   /** Replica ids of this group that were removed from this node and must never come back. */
   wasRemoved(group: GroupId, replica: number): boolean;
-  /** Replica ids and groups whose stored records failed their checksum: they must not vote, lead or answer. */
+  /** Groups whose stored records failed their checksum: they must not vote, lead or serve requests. */
   readonly corrupted: readonly { readonly group: GroupId; readonly reason: string }[];
   /**
-   * Why whole records are lost, if they are: beyond the groups in `corrupted`, all that are known, there may be
-   * some of which nothing is left. Undefined in health.
+   * Why whole records are lost; normally undefined. If set, all known groups are in `corrupted`, and other groups may
+   * have been lost without a trace.
    */
   readonly lostRecords?: string | undefined;
   append(writes: readonly GroupWrite[], done: () => void): void;

@@ -31,7 +31,7 @@ export class Tombstones {
     return removed !== undefined && (replica <= removed.through || removed.replicas.includes(replica));
   }
 
-  /** A list of this group's alone. */
+  /** Returns a copy with only this group's tombstones. */
   of(group: number): Tombstones {
     const own = new Tombstones();
     const removed = this.#removedByGroup.get(group);

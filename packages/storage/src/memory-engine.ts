@@ -1,10 +1,10 @@
 // The simulated storage engine: an ordered map in memory that keeps the engine's contract, crashes included.
 //
 // The state that survives a crash is kept apart from the handle: a MemoryEngineDisk holds the flushed image and the
-// ordered batches written since. `disk.crash(random)` keeps the image and often nothing else, sometimes a random
-// prefix of those batches, since RocksDB also flushes unasked. It also orphans the handle opened on the disk: none
-// of its callbacks runs again. Nothing completes within the call that asked for it: completions go through the
-// clock, each after its latency, writes in the order of the calls.
+// ordered batches written since. `disk.crash(random)` keeps the image and often nothing else, sometimes a random prefix
+// of those batches, since RocksDB also flushes on its own. It also orphans the handle opened on the disk: none of its
+// callbacks runs again. Nothing completes within the call that asked for it: completions go through the clock, each
+// after its latency, writes in the order of the calls.
 //
 // Invariant: the disk's image with all its unflushed batches applied equals the live map.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -26,7 +26,7 @@ export type MemoryEngineWork = "read" | "write" | "flush";
 
 export interface MemoryEngineOptions {
   readonly clock: Clock;
-  /** Milliseconds until a piece of work completes; without it, the end of the turn. */
+  /** Milliseconds until an operation completes; by default it completes at the end of the turn. */
   readonly latencyMs?: (work: MemoryEngineWork) => number;
   /** Receives the error of `disk.failNextWrite`. */
   readonly onFatal?: (error: Error) => void;
@@ -52,7 +52,7 @@ export function openMemoryEngine(disk: MemoryEngineDisk, options: MemoryEngineOp
   return createEngine(disk, options);
 }
 
-/** An engine on a disk of its own, for tests that do not crash. */
+/** Creates an engine with its own disk, for tests that do not crash. */
 export function createMemoryEngine(options: MemoryEngineOptions): Engine {
   return openMemoryEngine(createMemoryEngineDisk(), options);
 }
@@ -98,7 +98,7 @@ class Disk implements MemoryEngineDisk {
     return failure;
   }
 
-  /** The state a new handle sees: a clean shutdown loses nothing. */
+  /** Returns the state that a new handle sees: a clean shutdown loses nothing. */
   open(): SortedMap {
     assert(!this.isOpen, "a memory engine is already open on this disk");
     this.isOpen = true;

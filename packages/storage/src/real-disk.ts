@@ -1,10 +1,9 @@
-// Implements the disk door (disk.ts) on the real file system: asks it how much room is left under some directories.
-// Where Node (before 18.15) or the file system cannot tell, nothing is reported, and the storage node runs as if there
-// were room.
+// Implements Disk (disk.ts) by asking the file system how much space is free under some directories. Where Node (before
+// 18.15) or the file system cannot measure it, nothing is reported, and the storage node assumes that there is space.
 import fs from "node:fs";
 import type { Disk, DiskSpace } from "./disk.ts";
 
-/** A log and a database may lie on different disks. Tests bring a `statfs` of their own. */
+/** The log and the database may be on different disks. Tests pass their own `statfs`. */
 export function createRealDisk(directories: readonly string[], statfs: typeof fs.statfs | undefined = fs.statfs): Disk {
   return {
     measure(done) {

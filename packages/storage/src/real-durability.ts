@@ -1,15 +1,15 @@
 // Decides how files are opened and synced on each operating system, so that written bytes and new names are really on
 // the disk.
 //
-// Linux and the BSDs: a write through a descriptor opened with O_DSYNC returns when its bytes are there, and a name
-// is there once its directory has been synced. macOS: O_DSYNC leaves the bytes in the drive's own cache. Node's fsync
-// and fdatasync empty that too (F_FULLFSYNC). Windows: there is no O_DSYNC, and a directory cannot be synced. NTFS
-// writes changes of names to one log, in order, and syncing a file takes that log along, so a file is synced once it
-// has its name. The names removed last may come back after a power cut.
+// Linux and the BSDs: a write through a descriptor opened with O_DSYNC returns when its bytes are there, and a name is
+// there once its directory has been synced. macOS: O_DSYNC leaves the bytes in the drive's own cache. Node's fsync and
+// fdatasync flush that too (F_FULLFSYNC). Windows: there is no O_DSYNC, and a directory cannot be synced. NTFS writes
+// changes of names to one log, in order, and syncing a file also syncs that log, so a file is synced once it has its
+// name. The names removed last may come back after a power cut.
 import fs from "node:fs";
 import { dirname } from "node:path";
 
-/** Tests put another system in place of this one. */
+/** The operating system; tests substitute another one. */
 export interface DiskSystem {
   readonly platform: NodeJS.Platform;
   readonly fs: typeof fs;
@@ -18,11 +18,11 @@ export interface DiskSystem {
 export const thisSystem: DiskSystem = { platform: process.platform, fs };
 
 export interface Durability {
-  /** For opening a file that is appended to. */
+  /** The flags for opening a file that is appended to. */
   readonly appendFlags: number;
-  /** Undefined where a write through `appendFlags` is all it takes. */
+  /** Syncs after a write; undefined where `appendFlags` already make writes durable. */
   readonly syncWritten: ((descriptor: number, done: (error: Error | null) => void) => void) | undefined;
-  /** Returns when a file that was just created or renamed is to be found at `path` after a power cut. */
+  /** Returns once a file that was just created or renamed would be found at `path` after a power cut. */
   syncNewName(path: string): void;
   /** Returns when the names in a directory are on the disk, as far as the system can do that. */
   syncDirectory(directory: string): void;

@@ -1,10 +1,10 @@
-// Implements the files door on a real directory.
+// Implements Files on a real directory.
 //
-// An append is one writev through a descriptor opened with O_DSYNC: one trip through the thread pool in place of
-// two for a write and an fdatasync, and measured faster. Other systems than Linux need more than that, which
-// real-durability.ts knows. Files grow by steps of written zeros, so that most syncs need not update the file's
-// metadata; the zeros behind the last append are cut off when the file is closed, and after a crash a reader finds
-// them. Nothing is retried: after a failed sync the kernel may have dropped the very pages it failed to write.
+// An append is one writev through a descriptor opened with O_DSYNC: one trip through the thread pool in place of two
+// for a write and an fdatasync, and measured faster. Other systems than Linux need more (real-durability.ts). Files
+// grow by steps of written zeros, so that most syncs need not update the file's metadata; the zeros after the last
+// append are truncated when the file is closed, and after a crash a reader finds them. Nothing is retried: after a
+// failed sync the kernel may have dropped the very pages it failed to write.
 import { dirname, join } from "node:path";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
@@ -19,7 +19,7 @@ export interface RealFilesOptions {
   /** Created when it does not exist. */
   readonly directory: string;
   readonly onFatal: (error: Error) => void;
-  /** This one, if left out. */
+  /** Defaults to the running system. */
   readonly system?: DiskSystem;
 }
 
@@ -45,7 +45,7 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
     for (let path = directory; firstNew !== undefined && path.length >= firstNew.length; path = dirname(path)) {
       durability.syncDirectory(dirname(path));
     }
-    // What a crash left of an atomic write was never part of the content.
+    // A temporary file left by a crash during an atomic write was never part of the content.
     for (const name of fs.readdirSync(directory)) {
       if (name.endsWith(temporarySuffix)) fs.unlinkSync(join(directory, name));
     }
@@ -183,7 +183,7 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
   };
 }
 
-/** Writes everything, going on after a short write as the kernel may make near a limit. */
+/** Writes everything, continuing after a short write, which the kernel may make near a limit. */
 function writeAll(
   fs: DiskSystem["fs"],
   { descriptor, buffers, offset }: {

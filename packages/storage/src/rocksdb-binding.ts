@@ -4,12 +4,12 @@
 import { readFileSync } from "node:fs";
 import type * as Binding from "rocksdb-native";
 
-/** Its message is a whole sentence for the person who starts the process. */
+/** An error whose message is a full sentence for the person who starts the process. */
 export class UnusableSystemError extends Error {
   override readonly name = "UnusableSystemError";
 }
 
-/** What the binary needs of the libraries that Node has loaded already. */
+/** The versions that the binary needs of libraries that Node has already loaded. */
 export const leastVersions = { "libc.so": "GLIBC_2.34", "libstdc++.so": "GLIBCXX_3.4.30" } as const;
 
 const servedSystems = "Linux with glibc 2.34 and the libstdc++ of GCC 12 (Debian 12, Ubuntu 22.04 and newer), " +
@@ -23,7 +23,7 @@ export async function loadRocksDb(): Promise<typeof Binding> {
   }
 }
 
-/** `oldLibrary` is a version that the system's own libraries lack: then nothing that could be installed helps. */
+/** `oldLibrary` is a version that the system's own libraries lack, in which case no installation can help. */
 export function explainLoadFailure(error: Error, oldLibrary: string | undefined): string {
   const reason = (error.cause instanceof Error ? error.cause.message : error.message).split("\n")[0] as string;
   if (/Error (loading shared library|relocating)/.test(reason) || /-musl\b/.test(error.message)) {
@@ -50,7 +50,7 @@ export function explainLoadFailure(error: Error, oldLibrary: string | undefined)
   return `RocksDB cannot be loaded (${reason}): \`npm ci\` installs it anew.`;
 }
 
-/** A library names every version that it serves in its own file. Other systems than Linux have none of these. */
+/** Returns a required version that a library lacks. Each library file lists the versions it provides (Linux only). */
 function findOldLibrary(): string | undefined {
   const { sharedObjects } = process.report.getReport() as { readonly sharedObjects: readonly string[] };
   return Object.entries(leastVersions).find(([library, version]) => {

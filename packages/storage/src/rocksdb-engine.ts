@@ -1,15 +1,15 @@
 // The real storage engine: RocksDB through rocksdb-native (docs/internals/decisions/0001-storage-binding.md).
 //
-// A native call costs tens of microseconds whatever it carries, so calls are gathered: all `get`s of one turn
-// of the event loop become one native read batch, all `write`s that wait become one native write batch.
-// Native work runs on a pool of threads in any order; writes must not overtake each other, so one native
-// write is under way at a time and the next batch gathers behind it.
+// A native call costs tens of microseconds whatever it carries, so calls are batched: all `get`s of one turn of the
+// event loop become one native read batch, all `write`s that wait become one native write batch. Native work runs on a
+// pool of threads in any order; writes must not overtake each other, so one native write is in flight at a time and the
+// next batch accumulates behind it.
 //
-// Nothing is synced but by `flush`. Memtables become durable in their order, so what was flushed is a prefix of the
-// batches, and the replicated log repeats the rest. RocksDB's own log, which the binding cannot turn off, is no part
-// of that: it spans several files, none of them synced, and power loss may take the end of an older one and leave a
-// newer one whole. RocksDB would replay what is left, a state with a hole, so that log is removed before.
-// Any error goes to `onFatal`, once, and no callback runs after.
+// Only `flush` syncs. Memtables become durable in their order, so what was flushed is a prefix of the batches, and the
+// replicated log replays the rest. RocksDB's own log, which the binding cannot turn off, is not used for recovery: it
+// spans several files, none of them synced, and power loss may lose the end of an older one and leave a newer one
+// whole. RocksDB would replay what is left, a state with a hole, so that log is removed before opening. Any error goes
+// to `onFatal`, once, and no callback runs after.
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -21,7 +21,7 @@ import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
 import { loadRocksDb } from "./rocksdb-binding.ts";
 import { createRocksDbReader, type NativeCalls } from "./rocksdb-reader.ts";
 
-/** More than is written between two flushes that the log asks for, so that each makes one file. */
+/** Larger than the data written between two flushes that the log requests, so that each flush makes one file. */
 const writeBufferBytes = 32 * 1024 * 1024;
 const writeBuffersMax = 2;
 const tableBlockBytes = 8192;
@@ -55,7 +55,7 @@ async function openDatabase(path: string): Promise<RocksDB> {
     maxWriteBufferNumber: writeBuffersMax,
     maxBackgroundJobs: backgroundJobsMax,
     tableBlockSize: tableBlockBytes,
-    // In the cache of blocks they would stay when their file is gone, until it is full of them.
+    // In the block cache, index and filter blocks would outlive their file until they fill the cache.
     tableCacheIndexAndFilterBlocks: false,
     filterPolicy: new BloomFilterPolicy(bloomBitsPerKey),
   });
@@ -93,7 +93,7 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
     for (const waiter of waiters) waiter();
   };
   const closeNative = (): void => {
-    // With nothing left to repeat, the next start is quick.
+    // After a flush there is nothing to replay, so the next start is quick.
     const flushed = database.flush().then(() => database.close());
     flushed.then(finishClose, (error: unknown) => calls.fail(asError(error)));
   };
@@ -151,7 +151,7 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
   };
 }
 
-/** Counts the native calls under way and stops every callback after the first error. */
+/** Counts the native calls in flight and stops every callback after the first error. */
 function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
   let underWay = 0;
   let failed = false;
@@ -192,7 +192,7 @@ function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
   return calls;
 }
 
-/** What is written while a batch is under way forms the next one; the first starts at once. */
+/** Returns the write function. An idle writer starts immediately; writes made meanwhile form the next batch. */
 function createWriter(database: RocksDB, calls: NativeCalls): (write: QueuedWrite) => void {
   let queue: QueuedWrite[] = [];
   let underWay = false;

@@ -1,10 +1,10 @@
-// The files door over a simulated disk in memory, which can crash, tear writes, stall, fill up, fail and rot.
+// Implements Files on a simulated disk in memory, which can crash, tear writes, stall, fill up, fail and rot.
 //
-// A SimulatedDisk outlives the processes that use it: `disk.open(onFatal)` is what one process sees, `crash` ends
-// it. What was synced survives a crash whole. Of an append under way, each 512-byte sector is written, left as zeros
-// or filled with garbage, and the file may end anywhere within it, or go on with preallocated zeros. When only the
+// A SimulatedDisk outlives the processes that use it: `disk.open(onFatal)` is what one process sees, `crash` ends it.
+// What was synced survives a crash whole. Of an append in flight, each 512-byte sector is written, left as zeros or
+// filled with garbage, and the file may end anywhere within it, or continue with preallocated zeros. When only the
 // process ends, the next one finds the append whole, because the system's cache has it, and a later crash may still
-// tear it. Creating, truncating, removing and atomic writing are durable when they return, as the door promises.
+// tear it. Creating, truncating, removing and atomic writing are durable when they return, as Files guarantees.
 //
 // Every operation is one or two numbered steps (an append has two: submitted and completed); `killAfter` stops the
 // process at a given step, so that a test can crash at each of them in turn.
@@ -16,7 +16,7 @@ import type { AppendFile, Files } from "./files.ts";
 const sectorBytes = 512;
 const noSpace = "ENOSPC: no space left on the simulated disk";
 
-/** Thrown into the running process when its time has come; nothing may catch it but the test or simulator. */
+/** Thrown into the running process at the step where it is killed; only the test or simulator may catch it. */
 export class SimulatedKill extends Error {
   override readonly name = "SimulatedKill";
 }
@@ -28,9 +28,9 @@ export interface SimulatedDiskOptions {
 }
 
 export interface SimulatedDisk {
-  /** The door for one process. Opening again orphans the door before. */
+  /** Returns the Files of one process. Opening again orphans the previous one. */
   open(onFatal: (error: Error) => void): Files;
-  /** Ends the process; keeps what was synced and a random part of what was under way. */
+  /** Ends the process; keeps what was synced and a random part of what was in flight. */
   crash(random: Random): void;
   /** No append completes before this time of the clock. */
   stallUntil(timeMs: number): void;
@@ -39,7 +39,7 @@ export interface SimulatedDisk {
   failNextSync(reason: string): void;
   /** Flips bits of one stored byte, as rot does. */
   flipByte(name: string, offset: number, mask?: number): void;
-  /** The process dies once this many more steps were done; undefined takes it back. */
+  /** Kills the process after this many more steps; undefined cancels that. */
   killAfter(steps: number | undefined): void;
   readonly steps: number;
   /** Stored content by name, for tests. */
@@ -52,9 +52,9 @@ interface StoredFile {
   buffer: Uint8Array;
   size: number;
   underWay: Uint8Array | undefined;
-  /** The last append, if it failed: a process that ends leaves anything of it, one that goes on has lost it. */
+  /** The last append, if it failed: any part of it may survive the process, but it is lost if the process continues. */
   failed: Uint8Array | undefined;
-  /** Where the unfinished append of a dead process lies, until it has been written again. */
+  /** The location of a dead process's unfinished append, until it has been rewritten. */
   cached: { readonly from: number; readonly to: number } | undefined;
   readonly preallocated: boolean;
   /** How many times the running process has it open. */
@@ -273,7 +273,7 @@ function keepInCache(file: StoredFile): void {
   file.failed = undefined;
 }
 
-/** The bytes after it were synced separately and stay where they are. */
+/** Tears a cached append. The bytes after it were synced separately and stay where they are. */
 function tearCached(file: StoredFile, { from, to }: { from: number; to: number }, random: Random): void {
   const torn = tear(file.buffer.slice(from, to), random);
   file.buffer.fill(0, from, to);
@@ -281,7 +281,7 @@ function tearCached(file: StoredFile, { from, to }: { from: number; to: number }
   if (file.size === to) file.size = from + torn.length;
 }
 
-/** What a crash leaves of an append: all, nothing, or a mixture of sectors, cut anywhere. */
+/** Returns what a crash leaves of an append: all, nothing, or a mixture of sectors, cut anywhere. */
 function tear(underWay: Uint8Array, random: Random): Uint8Array {
   const fate = random.integer(4);
   if (fate === 0) return underWay;

@@ -1,12 +1,12 @@
 // An ordered map of byte strings in memory with snapshots that cost nothing: what the memory engine is built on.
 //
-// The pairs lie in chunks of sorted arrays, the chunks in one sorted array. A snapshot hands out the current
-// arrays and gives the map a new owner mark; a chunk whose mark is not the map's own is copied before it is
-// changed. So a snapshot is O(1), a write copies at most one chunk and the list of chunks after each snapshot,
-// and an image once handed out never changes.
+// The pairs are stored in chunks of sorted arrays, the chunks in one sorted array. A snapshot hands out the current
+// arrays and gives the map a new owner mark; a chunk whose mark is not the map's own is copied before it is changed. So
+// a snapshot is O(1), a write copies at most one chunk and the list of chunks after each snapshot, and an image once
+// handed out never changes.
 //
-// Invariants: no chunk is empty; keys ascend strictly within and across chunks; a chunk's `bytes` is the sum of
-// its keys' and values' lengths.
+// Invariants: no chunk is empty; keys ascend strictly within and across chunks; a chunk's `bytes` is the sum of its
+// keys' and values' lengths.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { KeyValue, WriteOperation } from "./engine.ts";
@@ -46,7 +46,7 @@ export class SortedMap {
     return { chunks: this.#chunks };
   }
 
-  /** The current state, valid until the next change: for a read that ends within this turn. */
+  /** Returns the current state, valid until the next change: for a read that ends within this turn. */
   peek(): SortedImage {
     return { chunks: this.#chunks };
   }

@@ -1,10 +1,10 @@
-// The autoadmin keeps the cluster in order without an operator. It runs on the leader of group 0 and collects the
-// nodes' reports. control-plane.ts calls `run` every half second and soon after a change: the autoadmin then makes a
-// plan (plan.ts) and carries it out, by commands through group 0's log and by instructions to nodes. It makes no new
-// plan while its commands are under way, because they change what the plan should see.
+// The autoadmin maintains the cluster without an operator. It runs on the leader of group 0 and collects the nodes'
+// reports. control-plane.ts calls `run` every half second and soon after a change: the autoadmin then makes a plan
+// (plan.ts) and executes it, by commands through group 0's log and by instructions to nodes. It makes no new plan while
+// its commands are in flight, because they change what the plan should see.
 //
-// The reports also give the sizes of tables that DescribeTable shows. Nothing here is replicated: a new leader
-// collects reports of its own.
+// The reports also give the sizes of tables that DescribeTable shows. Nothing here is replicated: a new leader collects
+// reports of its own.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -31,17 +31,17 @@ export interface AutoadminDeps {
 }
 
 export interface Autoadmin {
-  /** Leadership begins: nothing is known of the nodes yet. */
+  /** Called when leadership begins; nothing is known about the nodes yet. */
   start(): void;
   stop(): void;
-  /** Takes a report; true when it shows something that may call for a plan before the next period. */
+  /** Records a report; returns true if it shows a change that may need a plan before the next period. */
   report(report: NodeReport): boolean;
   run(state: ControlState): void;
-  /** Of one replica of each of the table's partitions, the leader's if there is one. */
+  /** Sums the sizes reported by one replica of each of the table's partitions, the leader if there is one. */
   tableSizes(state: ControlState, table: TableDefinition): NonNullable<ControlOutcome["sizes"]>;
-  /** The last moment that the table's archive can have now, in milliseconds since 1970: earlier while it fails. */
+  /** Returns the table's latest restorable time, in milliseconds since 1970: now, or earlier while archiving fails. */
   restorableTo(state: ControlState, table: TableDefinition): number;
-  /** The moment up to which its archive is complete: 0 when that is not known. */
+  /** Returns the time up to which the table's archive is complete; 0 if that is not known. */
   archivedThrough(state: ControlState, table: TableDefinition): number;
 }
 
@@ -138,7 +138,7 @@ function total(
 }
 
 function blank(now: number, { partitionUnits }: AutoadminOptions): Memory {
-  // Leaders are not evened out before the reports of a first period are in.
+  // Leaders are not balanced until a first period of reports has arrived.
   return {
     leadingSince: now,
     lastBalanceAt: now,
@@ -153,12 +153,12 @@ function blank(now: number, { partitionUnits }: AutoadminOptions): Memory {
 function hasOtherShape(before: readonly GroupReport[], after: readonly GroupReport[]): boolean {
   return before.length !== after.length || after.some((group, position) => {
     const known = before[position];
-    // The reports of an idle group are one object (cluster's report-changes.ts).
+    // The reports of an idle group are the same object (cluster's report-changes.ts).
     return known !== group && (known === undefined || shapeOf(known) !== shapeOf(group));
   });
 }
 
-/** What of a report matters to plans besides numbers that always grow. */
+/** Returns the fields of a report that matter to plans, without the counters that always grow. */
 function shapeOf(group: GroupReport): string {
   return [
     group.group, group.replica, group.role, group.initialised, group.joint, group.corrupted, group.lastSplit?.child,

@@ -1,17 +1,17 @@
 // Plans transfers of leadership for a busy cluster whose nodes share one machine: the leaders of all partitions in use
-// go to one zone. There a wave of requests takes one log write on each node and one message on each link, however many
+// go to one zone. Then a batch of requests takes one log write on each node and one message on each link, however many
 // partitions it touches. With leaders in three zones it takes three of each, and the same processors do the work.
 //
-// The zone is the one whose leaders serve most. Each transfer adds to that, so the end is stable.
+// The zone is the one whose leaders serve most. Each transfer adds to that, so the result is stable.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Action } from "./action.ts";
 import { groupsByLeader, transferCandidates, isAtRest, transfer } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 
-/** Loads, of which 1 is all that a partition may serve: of a busy cluster, and of a partition in use. */
+/** The minimum loads of a busy cluster and of a partition in use; 1 is a partition's full throughput. */
 const busyLoadMin = 0.5;
 const usedLoadMin = 0.001;
-/** From the last time that the cluster was busy, so that pauses of a load do not move leaders to and fro. */
+/** How long leaders stay co-located after the cluster was last busy, so that pauses in the load do not move them. */
 const colocatedForMs = 60_000;
 const transfersPerRoundMax = 32;
 
@@ -21,7 +21,7 @@ export function isBusy({ state, observations }: ClusterView): boolean {
   return load >= busyLoadMin;
 }
 
-/** While a node is drained, plan-leaders.ts moves its leaders. */
+/** Returns false while a node is draining, so that plan-leaders.ts moves its leaders. */
 export function colocatesLeaders({ options, observations, now, state }: ClusterView): boolean {
   return options.colocatesLeaders && now - observations.lastBusyAt < colocatedForMs
     && ![...state.nodes.values()].some((node) => node.state === "draining" && node.retired !== true);

@@ -1,5 +1,5 @@
-// Computes how busy each partition's leader has been, from the counts in the nodes' reports: 1 is all that a partition
-// may serve. Steps of ten seconds and a mean over the last ones keep a short burst from moving anything.
+// Computes how busy each partition's leader has been, from the counts in the nodes' reports: 1 is a partition's full
+// throughput. Steps of ten seconds and a moving average keep a short burst from moving anything.
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 
@@ -12,7 +12,7 @@ interface Measured {
 }
 
 const stepMs = 10_000;
-/** Of the newest step in the mean: after half a minute seven eighths are new. */
+/** The weight of the newest step in the average: the last half minute makes up seven eighths. */
 const newShare = 0.5;
 
 export class LeaderLoads {
@@ -29,7 +29,7 @@ export class LeaderLoads {
       const [readUnits, writeUnits] = served;
       const last = this.#byGroup.get(group);
       if (last?.replica !== replica || readUnits < last.readUnits || writeUnits < last.writeUnits) {
-        // Counts begin anew with each replica and each start; what another leader had to do is still the best guess.
+        // Counts restart with each replica and each process; the previous leader's load is still the best estimate.
         this.#byGroup.set(group, { replica, at: now, readUnits, writeUnits, load: last?.load ?? 0 });
         continue;
       }

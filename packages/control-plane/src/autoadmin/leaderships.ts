@@ -1,5 +1,5 @@
-// What the plans for leaders (plan-leaders.ts, colocate-leaders.ts) look at: which node leads which partitions, and
-// which of those can be handed over now, and to whom.
+// The input of leader planning (plan-leaders.ts, colocate-leaders.ts): which node leads which partitions, which of
+// those leaderships can be transferred now, and to which replicas.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
@@ -9,11 +9,11 @@ import { isControlGroup, type ClusterView } from "./observations.ts";
 export interface Led {
   readonly record: PartitionRecord;
   readonly leader: GroupReport;
-  /** 1 is all that a partition may serve. */
+  /** The load, where 1 is a partition's full throughput. */
   readonly load: number;
 }
 
-/** By node. The control plane's group is among them only when it has to leave its node. */
+/** Groups partitions by their leader's node. The control plane's group is included only if its node is draining. */
 export function groupsByLeader(view: ClusterView): Map<number, Led[]> {
   const ledByNode = new Map<number, Led[]>();
   for (const record of view.state.groups()) {
@@ -37,7 +37,7 @@ export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   return isCool && record.replacing === undefined && !leader.joint;
 }
 
-/** Voters on live nodes that could take over at once. */
+/** Returns the voters on live nodes that could take over immediately. */
 export function transferCandidates(view: ClusterView, { leader }: Led): readonly number[] {
   return leader.progress
     .filter(({ replica, match, active }) => active && leader.voters.includes(replica)

@@ -1,10 +1,10 @@
-// The picture of the cluster by which the autoadmin plans, and the autoadmin's options with their defaults. (The
+// The view of the cluster from which the autoadmin plans, and the autoadmin's options with their defaults. (The
 // autoadmin is the part of the control plane's leader that repairs, splits and balances partitions without being
 // asked.) From the latest report of each node, this file derives which nodes are live, silent or dead, and which
 // replica leads each partition.
 //
-// Reports may be out of date, so a decision made from them is checked again before it takes effect: against the
-// replicated state (decide/membership.ts), and by the partition's leader against the group's own membership
+// Reports may be stale, so a decision made from them is checked again before it takes effect: against the replicated
+// state (decide/membership.ts), and by the partition's leader against the group's own membership
 // (packages/cluster/src/control/instructions.ts).
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { controlGroup, type NodeRecord, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
@@ -15,30 +15,30 @@ import type { ControlState } from "../state/control-state.ts";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
 
 export interface AutoadminOptions {
-  /** Copies of each partition. */
+  /** The number of replicas of each partition. */
   readonly replicas: number;
   readonly planPeriodMs: number;
-  /** From a change to the next look at it. */
+  /** The delay from a change to the next plan. */
   readonly planDelayMs: number;
-  /** A node that was heard of within this time takes new replicas and leaderships. */
+  /** A node that reported within this time may receive new replicas and leaderships. */
   readonly nodeLiveWithinMs: number;
-  /** A node silent for this long has its replicas replaced; also a replica that its node does not have. */
+  /** A replica is replaced when its node has been silent, or has not reported it, for this long. */
   readonly nodeDeadAfterMs: number;
-  /** Changes of membership under way at once, in the whole cluster. */
+  /** The limit on concurrent membership changes in the whole cluster. */
   readonly replacementsMax: number;
-  /** Splits under way at once, in the whole cluster. */
+  /** The limit on concurrent splits in the whole cluster. */
   readonly splitsMax: number;
   /** Entries that a learner may lack when it is made a voter. */
   readonly caughtUpLagMax: number;
-  /** Leaderships are evened out this often, at most so many at a time, each group at most once in the cool-down. */
+  /** How often leaders are balanced, the limit on transfers per round, and the cooldown between a group's transfers. */
   readonly balancePeriodMs: number;
   readonly transfersPerRoundMax: number;
   readonly transferCooldownMs: number;
-  /** The nodes share one machine: the leaders of a busy cluster go to one zone (colocate-leaders.ts). */
+  /** Whether the leaders of a busy cluster go to one zone, for nodes that share one machine (colocate-leaders.ts). */
   readonly colocatesLeaders: boolean;
   /** Replicas move within a zone when one node has this many more than another; 0 turns it off. */
   readonly replicaImbalanceMin: number;
-  /** What a partition may serve, by which it is told how busy its leader is. */
+  /** A partition's full throughput, against which a leader's load is measured. */
   readonly partitionUnits: Throughput;
 }
 
@@ -66,7 +66,7 @@ export interface ReceivedReport {
 
 /** What the autoadmin remembers while it leads. */
 export interface Observations {
-  /** Silence is counted from here for nodes that have not been heard of since. */
+  /** When this leadership began. Nodes that have not reported since count as silent from then. */
   readonly leadingSince: number;
   readonly reports: ReadonlyMap<number, ReceivedReport>;
   /** Replicas that a live node should have and does not report, with the time this was first seen. */
@@ -86,7 +86,7 @@ export interface GroupView {
   readonly byReplica: Map<number, GroupReport>;
 }
 
-/** The state and the observations, ready to plan by. */
+/** The state and the observations, prepared for planning. */
 export interface ClusterView {
   readonly state: ControlState;
   readonly options: AutoadminOptions;
@@ -94,12 +94,12 @@ export interface ClusterView {
   /** Milliseconds since 1970. */
   readonly wallNow: number;
   readonly observations: Observations;
-  /** Heard of lately and known to be up. */
+  /** Nodes that reported recently and are recorded as up. */
   readonly liveNodes: readonly NodeRecord[];
   isLive(node: number): boolean;
-  /** Silent for longer than a report takes, counted from the beginning of this leadership. */
+  /** Whether a node's report is overdue, counted at most from the start of this leadership. */
   isSilent(node: number): boolean;
-  /** Silent for too long, retired or unknown: its replicas are lost. */
+  /** Whether a node is retired or has been silent for too long, so that its replicas count as lost. */
   isDead(node: number): boolean;
   group(id: number): GroupView;
 }
@@ -170,7 +170,7 @@ export function noteMissing(view: ClusterView): Map<number, Map<number, number>>
   return missing;
 }
 
-/** Its node is there but the replica is damaged, or has been missing for too long. */
+/** Returns true if the replica's node is live but the replica is damaged, or has been missing for too long. */
 export function isBroken(view: ClusterView, record: PartitionRecord, replica: number): boolean {
   if (view.group(record.partition).byReplica.get(replica)?.corrupted) return true;
   const since = view.observations.missingSince.get(record.partition)?.get(replica);

@@ -1,5 +1,5 @@
-// Plans what follows from the reports on archives: when point-in-time recovery can begin, when a backup is made, when a
-// restored table may load its items and when it has them. Backups whose time is over are deleted.
+// Plans the events that follow from reports on archives: point-in-time recovery can begin, a backup is complete, a
+// restored table may load its items, or has loaded them. Expired backups are deleted.
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ArchiveEventCommand } from "@azimuth/cluster/control/commands.ts";
@@ -25,7 +25,7 @@ export function planArchives(view: ClusterView): readonly Action[] {
     if (restored === undefined || restored.isDone || status !== "CREATING") continue;
     if (!restored.isReady) {
       const source = archivedTable(view.state, restored.source);
-      // Of a table that has gone since, all is archived that ever was.
+      // If the source table has been deleted since, its archive is as complete as it will ever be.
       const isReady = source === undefined || isArchivedThrough(view, source, restored.time);
       if (isReady) events.push({ event: "restore-ready", tableId });
     } else if (leadersOf(view, table)?.every(({ archived }) => archived?.isRestored === true) === true) {
@@ -52,7 +52,7 @@ function planBackup(
   return [{ event: "backup-made", backup: id, itemCount: sum("items"), bytes: sum("bytes") }];
 }
 
-/** The first moment that every partition's archive has since archiving began for the last time; undefined: none. */
+/** Returns the earliest time that all partitions can restore in the current archiving; undefined if there is none. */
 function basedSince(view: ClusterView, table: TableDefinition): number | undefined {
   const starts = leadersOf(view, table)?.map(({ archived }) =>
     (archived?.isOpen === true && archived.number === table.archiving?.number ? archived.from : undefined));
@@ -64,7 +64,7 @@ function isArchivedThrough(view: ClusterView, table: TableDefinition, time: numb
   return leadersOf(view, table)?.every(({ archived }) => (archived?.settled ?? 0) >= time) === true;
 }
 
-/** What the leaders of all partitions report; undefined when one is missing, or a split is not recorded yet. */
+/** Returns the reports of all partitions' leaders; undefined if one is missing, or a split is not recorded yet. */
 export function leadersOf(view: ClusterView, { tableId }: TableDefinition): readonly GroupReport[] | undefined {
   const leaders: GroupReport[] = [];
   for (const { partition, splitting } of view.state.partitionsOf(tableId)) {

@@ -1,7 +1,7 @@
-// Plans splits that give a table the partitions its capacity stands for. A local cluster begins its tables with one
+// Plans splits that give a table the partitions that its capacity needs. A local cluster begins its tables with one
 // partition, which serves a quarter of what a new on-demand table may have. That matters only where limits are
-// enforced, so a table that is tagged for it (packages/capacity/src/enforcement.ts) is divided until it has as many as
-// on a cluster that enforces them for all.
+// enforced, so a table that is tagged for it (packages/capacity/src/enforcement.ts) is split until it has as many as on
+// a cluster that enforces them for all.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
@@ -10,14 +10,14 @@ import { initialPartitionCount } from "../decide/partition-count.ts";
 import { command, type Action } from "./action.ts";
 import type { ClusterView } from "./observations.ts";
 
-/** One split for each table and index at a time: it is done in some milliseconds, and planned again. */
+/** Plans one split at a time for each table and index: it takes milliseconds, and then the next is planned. */
 export function planGrowth(view: ClusterView): readonly Action[] {
   return [...view.state.tables.values()]
     .filter(({ status, tags }) => status === "ACTIVE" && tags[enforcementTag] === "enforce")
     .flatMap((table) => throughputsOf(table).flatMap(([id, throughput]) => planPart(view, table, id, throughput)));
 }
 
-/** Of the table and its global indexes, by their ids. */
+/** Returns the throughput of the table and of each global index, with their ids. */
 function throughputsOf(
   { tableId, throughput, indexes = [] }: TableDefinition,
 ): readonly (readonly [number, Throughput])[] {

@@ -1,19 +1,19 @@
-// Plans transfers of leadership, so that all nodes have about as much to do, because the leader of a partition does
-// most of its work. A partition that nobody uses counts as one; a busy one counts for more, up to five when it serves
-// all that it may. Now and then the live node that has most hands some partitions to the nodes that have least.
+// Plans leadership transfers that balance the nodes' load, because a partition's leader does most of its work. An idle
+// partition has weight one; a busy one has more, up to five at full throughput. Periodically the live node with the
+// most weight hands some partitions to the nodes with the least.
 //
-// A transfer is asked for only if it makes both nodes more alike, so the end is stable; a group is left alone for a
-// while after a transfer, settled or not; and a node that is draining hands over everything it leads.
-// A busy cluster on one machine does the opposite (colocate-leaders.ts).
+// A transfer is requested only if it narrows the gap between the two nodes, so the result is stable; a group is left
+// alone for a while after a transfer, whether or not that succeeded; and a draining node hands over everything it
+// leads. A busy cluster on one machine does the opposite (colocate-leaders.ts).
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Action } from "./action.ts";
 import { colocatesLeaders, planColocation } from "./colocate-leaders.ts";
 import { groupsByLeader, transferCandidates, isAtRest, transfer, type Led } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 
-/** What a partition counts for beyond one when it serves all that it may. */
+/** The extra weight of a partition at full throughput. */
 const weightOfFullLoad = 4;
-/** More than any node has, for a node that is to lead nothing. */
+/** A weight above any node's, for a node that must lead nothing. */
 const drainingWeight = 1e9;
 
 export function planLeaders(view: ClusterView): readonly Action[] {
@@ -38,7 +38,7 @@ export function planLeaders(view: ClusterView): readonly Action[] {
   return actions;
 }
 
-/** The transfer that evens things out most: from the fullest node that has one to give. */
+/** Returns the transfer that improves the balance most, from the heaviest node that has one to offer. */
 function bestMove(
   view: ClusterView,
   ledByNode: ReadonlyMap<number, readonly Led[]>,
@@ -55,7 +55,8 @@ function bestMove(
       const weight = weightOfLed(led);
       for (const to of transferCandidates(view, led)) {
         const successor = weightByNode.get(nodeOfReplica(to)) as number;
-        // By how much the squares of what both have sink together (half of it). As it always sinks, there is an end.
+        // Half the decrease in the sum of both nodes' squared weights. That sum always decreases, so balancing
+        // terminates.
         const gain = weight * (weightOf(from) - successor - weight);
         if (gain > (best?.gain ?? 0)) best = { led, from, to, gain };
       }
@@ -65,7 +66,7 @@ function bestMove(
   return undefined;
 }
 
-/** A whole number, so that small changes of the load change nothing. */
+/** Returns a whole number, so that small load changes have no effect. */
 function weightOfLed({ load }: Led): number {
   return 1 + Math.round(weightOfFullLoad * Math.min(1, load));
 }

@@ -27,7 +27,7 @@ export function planRebalance(view: ClusterView, ring: Ring<NodeRecord>): readon
   return [];
 }
 
-/** Nothing moves while a node is away: its return would move it back. One that was drained counts for nothing. */
+/** Counts the nodes that must be live for a move, since a returning node would undo it. Drained nodes do not count. */
 function countNodes(view: ClusterView): number {
   return [...view.state.nodes.values()].filter((node) => !node.retired && node.state !== "draining").length;
 }

@@ -1,6 +1,6 @@
-// Plans the replacement of replicas: which ones must be replaced, and the next step of each replacement under way. A
-// replica is replaced when its node is lost or to be emptied, when its own data is damaged or missing, and when
-// another zone could hold it and its own has two.
+// Plans the replacement of replicas: which ones must be replaced, and the next step of each replacement in progress. A
+// replica is replaced when its node is lost or draining, when its own data is damaged or missing, and when another zone
+// could hold it and its own has two.
 //
 //   StartReplacement (record) → add-learner (group) → it catches up → add-voter + remove, jointly (group)
 //     → RecordMembership (record); the node of the removed replica sees the record and destroys it
@@ -10,7 +10,7 @@
 // the sequence survives the loss of either leader anywhere in between.
 //
 // One change per partition at a time, a bounded number in the cluster; nothing starts without a leader that could
-// carry it out, nor without a node to go to: a whole zone that is gone is waited for.
+// execute it, nor without a target node: during a zone outage the plan waits.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { createRing, type Ring } from "@azimuth/placement/ring.ts";
@@ -29,7 +29,7 @@ export function planReplicas(view: ClusterView): readonly Action[] {
   const actions: Action[] = [];
   const records = view.state.groups();
   const replaced = records.filter((record) => record.replacing !== undefined);
-  // A group that has lost its majority may never end its change: it must not keep the others from theirs.
+  // A group without a quorum may never finish its change, so it does not count against the limit.
   let underWay = replaced.filter((record) => view.group(record.partition).leader !== undefined).length;
   const ring = createRing(view.liveNodes);
   for (const record of records) {
@@ -48,7 +48,7 @@ function isStart(action: Action): boolean {
   return action.kind === "command" && action.command.operation === "StartReplacement";
 }
 
-/** For a partition that nothing is being done to. */
+/** Plans for a partition that has no replacement in progress. */
 function planSettled(
   view: ClusterView, record: PartitionRecord, ring: Ring<NodeRecord>, mayStart: boolean,
 ): Action | undefined {
@@ -73,7 +73,7 @@ function planRepair(
   const missing = record.voters.length < replicas
     ? replacementCandidates(view.state, ring, record, { remove: 0, replicas })[0]
     : undefined;
-  // Emptying a node can wait for copies that are missing: the node that would make one up must not replace another.
+  // Missing replicas come before draining: the node that could add one must not be used to replace another.
   const drained = missing !== undefined
     ? undefined
     : record.voters.find((voter) => view.state.nodes.get(nodeOfReplica(voter))?.state === "draining");
@@ -81,7 +81,7 @@ function planRepair(
   if (remove !== undefined) {
     const target = replacementCandidates(view.state, ring, record, { remove, replicas })[0];
     if (target !== undefined) return start(remove, target.number);
-    // Its own node is the only one left for the zone: take it out first, then its node gets a new replica.
+    // No other node can take it: remove the replica first, so that its own node can get a new one.
     if (remove === broken && record.voters.length > 1 && leader.replica !== remove) return start(remove, 0);
     return undefined;
   }
@@ -89,7 +89,7 @@ function planRepair(
   return missing === undefined ? undefined : start(0, missing.number);
 }
 
-/** Two replicas in one zone, placed when another zone was away, and now a zone that has none. */
+/** Moves one of two replicas that share a zone (placed during a zone outage) to a zone that has none. */
 function planSpread(
   view: ClusterView, record: PartitionRecord, ring: Ring<NodeRecord>, start: (remove: number, node: number) => Action,
 ): Action | undefined {
@@ -102,7 +102,7 @@ function planSpread(
   return target === undefined ? undefined : start(remove, target.number);
 }
 
-/** The next step of a change under way. */
+/** Plans the next step of a replacement in progress. */
 function planReplacement(
   view: ClusterView, record: PartitionRecord, replacing: { readonly remove: number; readonly add: number },
 ): Action | undefined {
@@ -112,7 +112,7 @@ function planReplacement(
   }
   if (leader === undefined || leader.joint) return undefined;
   const { remove, add } = replacing;
-  // It is done, and recorded when those behind the leader know it for good. One step more would undo it.
+  // The change is done, and is recorded once the followers have applied it. A further step would undo it.
   if (leader.voters.includes(add)) return undefined;
   if (leader.replica === remove && !buggify("a leader is removed before it has handed over")) {
     probe("a replica that is to be removed led its group");
@@ -148,7 +148,7 @@ function hasCaughtUp(view: ClusterView, leader: GroupReport, add: number): boole
   return isInitialised && progress.match + view.options.caughtUpLagMax >= leader.lastIndex;
 }
 
-/** A leader that is to be removed hands over first, to the one whose log is longest. */
+/** Transfers leadership away from a replica that is to be removed, to the voter with the longest log. */
 function moveLeadership(record: PartitionRecord, leader: GroupReport): Action | undefined {
   const transferCandidates = leader.progress.filter((other) => other.active && leader.voters.includes(other.replica));
   const successor = transferCandidates.toSorted((left, right) => right.match - left.match)[0];
@@ -158,8 +158,8 @@ function moveLeadership(record: PartitionRecord, leader: GroupReport): Action | 
 }
 
 /**
- * A removed replica is destroyed once this is recorded. So a majority of the members that stay has to know that it
- * left: with one of them lost, the others could not elect a leader by an older configuration that counts on its vote.
+ * Records a membership once a majority of the remaining members has applied it. A removed replica is then destroyed;
+ * any earlier, the loss of one member could leave the others with an older configuration that needs its vote.
  */
 function recordMembership(view: ClusterView, record: PartitionRecord, seen: GroupReport): Action | undefined {
   // A split that is done is recorded first: the replica removed may be one of the child's.
@@ -170,7 +170,7 @@ function recordMembership(view: ClusterView, record: PartitionRecord, seen: Grou
     return report !== undefined && report.initialised && !report.joint && sameMembers(report.voters, seen.voters);
   });
   if (knowing.length * 2 <= seen.voters.length) return undefined;
-  // An old report: the record has followed a newer one already.
+  // The report is stale: the record already reflects a newer one.
   if (seen.applied <= (record.configIndex ?? 0)) return undefined;
   return command({
     operation: "RecordMembership",

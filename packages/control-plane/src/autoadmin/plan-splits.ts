@@ -1,9 +1,9 @@
-// Plans splits of partitions. A partition that has outgrown its size or is too busy is split at the point that its
-// leader proposes; a table that needs more partitions for its limits has its widest one split (plan-growth.ts).
-// A split under way is requested again until the leader reports it done.
+// Plans splits of partitions. A partition that has outgrown its size or is too hot is split at the point that its
+// leader proposes; a table that needs more partitions for its limits has its widest one split (plan-growth.ts). A split
+// in progress is requested again until the leader reports it done.
 //
-// A split has to wait until the partition's indexes have caught up. So it is only begun when they have; otherwise
-// many splits would wait and then run at the same moment.
+// A split has to wait until the partition's indexes have caught up. So it is only begun when they have; otherwise many
+// splits would wait and then run at the same time.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ClusterView } from "./observations.ts";
@@ -13,7 +13,7 @@ import { planGrowth } from "./plan-growth.ts";
 export function planSplits(view: ClusterView): readonly Action[] {
   const records = [...view.state.partitions.values()];
   const underWay = records.filter((record) => record.splitting !== undefined);
-  // Those that wait, for an index, a replica or a leader, may wait for ever: they must not keep others from theirs.
+  // A split that waits for an index, a replica or a leader may wait forever, so it does not count against the limit.
   const active = underWay.filter((record) => isGoingOn(view, record));
   const starts = [...records.flatMap((record) => planStart(view, record)), ...planGrowth(view)]
     .slice(0, Math.max(0, view.options.splitsMax - active.length));
@@ -31,7 +31,7 @@ function planNext(view: ClusterView, { partition, splitting, replacing }: Partit
   if (leader === undefined || splitting === undefined) return [];
   const { lastSplit } = leader;
   if (lastSplit?.child === splitting.child) return [command({ operation: "RecordSplit", partition, ...lastSplit })];
-  // A learner is a change of membership under way, in which nothing is split.
+  // A learner means that a membership change is in progress, during which nothing is split.
   if (replacing !== undefined) return [];
   const instruction = { kind: "split" as const, group: partition, ...splitting };
   return [{ kind: "instruct", node: nodeOfReplica(leader.replica), instruction }];

@@ -1,7 +1,7 @@
-// Plans the changes in the life of tables and global indexes that depend on reports. A table becomes ACTIVE when its
-// partitions have leaders; an index that is added to it, when every partition of the table has filled it; a stream
-// is enabled or disabled when every partition follows. A restored table waits for its items. What was deleted
-// disappears when no node holds a replica of it any more.
+// Plans the life-cycle changes of tables and global indexes that depend on reports. A table becomes ACTIVE when its
+// partitions have leaders; an index that is added to it, when every partition of the table has backfilled it; a stream
+// is enabled or disabled when every partition has opened or closed it. A restored table waits for its items. A deleted
+// table or index disappears when no node holds a replica of it any more.
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { isStreamKept } from "@azimuth/streams/limits.ts";
@@ -9,7 +9,7 @@ import { changingStream } from "@azimuth/streams/table-streams.ts";
 import type { ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
 
-/** Each of the two phases of an added vector index lasts about this long at least, so that clients meet them. */
+/** The minimum duration of each of the two phases of an added vector index, so that clients can observe them. */
 const vectorPhaseMs = 3000;
 
 export function planTables(view: ClusterView): readonly Action[] {
@@ -18,11 +18,11 @@ export function planTables(view: ClusterView): readonly Action[] {
     const { tableId, status, indexes = [] } = table;
     const changing = status === "CREATING" ? [] : indexes.filter((index) => index.status !== "ACTIVE");
     for (const index of changing) actions.push(...planIndex(view, table, index));
-    // While an index is being filled the table is in use, and may have been updated in other ways.
+    // During a backfill the table is in use, and may have been updated in other ways.
     const isSettled = (status === "CREATING" && table.filling === undefined)
       || (status === "UPDATING" && changing.every((index) => index.status === "CREATING" && index.backfilling));
     const ids = [tableId, ...indexes.map((index) => index.indexId)];
-    // A change of capacity moves nothing: it need not wait for partitions, of which one may be lost for good.
+    // A capacity change moves no data, so it does not wait for partitions, one of which may be permanently lost.
     const isReady = isSettled && (status === "UPDATING" || ids.every((id) => hasLeaders(view, id)));
     if (isReady && isStreamSettled(view, table) && table.restored?.isDone !== false) {
       const stream = (changingStream(table) ?? table.streams?.at(-1))?.number;
@@ -45,7 +45,7 @@ function planIndex(view: ClusterView, { tableId, status }: TableDefinition, inde
   const tell = (event: "allocated" | "built" | "gone"): readonly Action[] =>
     [command({ operation: "IndexEvent", tableId, indexId, event })];
   if (index.status === "DELETING") return isGone(view, indexId) ? tell("gone") : [];
-  // A clock that was set back must not hold the index for that long.
+  // A clock that was set back must not delay the index by that much.
   const ageMs = index.addedAt === undefined ? Number.POSITIVE_INFINITY : Math.abs(view.wallNow - index.addedAt);
   if (ageMs < (index.backfilling ? 2 : 1) * vectorPhaseMs) return [];
   if (!index.backfilling) return hasLeaders(view, indexId) ? tell("allocated") : [];
@@ -57,7 +57,7 @@ function planIndex(view: ClusterView, { tableId, status }: TableDefinition, inde
   return isBuilt ? tell("built") : [];
 }
 
-/** Every partition writes to the stream that is to be enabled, or no longer to the one that is to be disabled. */
+/** Returns whether every partition has opened the stream being enabled, or closed the one being disabled. */
 function isStreamSettled(view: ClusterView, table: TableDefinition): boolean {
   const changing = changingStream(table);
   if (changing === undefined) return true;
@@ -69,7 +69,7 @@ function isStreamSettled(view: ClusterView, table: TableDefinition): boolean {
   });
 }
 
-/** Of a deleted table whose partitions are kept for its streams: none of them has items any more. */
+/** For a deleted table whose partitions are kept for its streams, returns whether all have dropped their items. */
 function hasLetGo(view: ClusterView, { tableId, uuid }: TableDefinition): boolean {
   const kept = [...view.state.tables.values()].find((table) => table.uuid === uuid && table.tableId !== tableId);
   if (kept?.formerName === undefined) return true;
@@ -79,15 +79,15 @@ function hasLetGo(view: ClusterView, { tableId, uuid }: TableDefinition): boolea
   });
 }
 
-/** Of a table, or of an index by its own id; a local index has no partitions. */
+/** Takes the id of a table or an index; a local index has no partitions. */
 function hasLeaders(view: ClusterView, tableId: number): boolean {
   return view.state.partitionsOf(tableId).every((partition) => view.group(partition.partition).leader !== undefined);
 }
 
 /**
- * No node has a replica. A node that is silent destroys its replicas when it returns; but silent nodes that are the
- * majority of a partition may go on serving it, for a router that is cut off with them: they are waited for until they
- * count as lost.
+ * Returns whether no node has a replica. A silent node destroys its replicas when it returns. But silent nodes that
+ * form a partition's majority may still serve a router on their side of a network partition, so they are waited for
+ * until they count as dead.
  */
 function isGone(view: ClusterView, tableId: number): boolean {
   const { partitions: ids = [], voters: memberships = [] } = view.state.dropping.get(tableId) ?? {};

@@ -1,7 +1,7 @@
-// Refuses changes by UpdateTable that must wait for another change under way. Units and billing mode change one after
-// the other; the indexes of a table, not while its units change, and its units not while an index is made or deleted.
+// Rejects UpdateTable changes that must wait for another change in progress. Units and billing mode change one at a
+// time. Indexes cannot change while the units do, nor the units while an index is being created or deleted.
 //
-// Everything else can be changed meanwhile: a table that is UPDATING refuses single settings, not every request
+// Everything else can be changed meanwhile: a table that is UPDATING rejects individual settings, not every request
 // (measured: packages/operations/docs/messages.md, Q).
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { UpdateTableCommand } from "@azimuth/model/table-commands.ts";
@@ -10,7 +10,7 @@ export const stillInUse = "Attempt to change a resource which is still in use: "
 
 type Change = Pick<UpdateTableCommand, "change" | "indexUpdate">;
 
-/** What the table is busy with, as DynamoDB says it; undefined when the change can begin. */
+/** Returns DynamoDB's message for what the table is busy with; undefined if the change can begin. */
 export function busyProblem(table: TableDefinition, { change, indexUpdate }: Change): string | undefined {
   if (table.status !== "UPDATING") return undefined;
   if (change.stream !== undefined) return `Table: ${table.name} is in the process of being updated.`;
@@ -35,7 +35,7 @@ export function busyProblem(table: TableDefinition, { change, indexUpdate }: Cha
   return `Can't create or delete indexes while table IOPS are being updated. Table: ${table.name}`;
 }
 
-/** What an index that is not settled refuses to have changed; undefined for one that is, or is being filled. */
+/** Returns why an index cannot be changed yet; undefined if it is active or backfilling. */
 export function problemOfIndex(table: TableDefinition, index: IndexDefinition | undefined): string | undefined {
   if (index === undefined || index.kind === "local") return undefined;
   const subject = `Table: ${table.name} Index: ${index.name}`;
@@ -49,7 +49,7 @@ interface IndexesUnderWay {
   readonly names: string;
 }
 
-/** The indexes that keep the table UPDATING; undefined when it is its units. */
+/** Returns the indexes that keep the table UPDATING; undefined if a change of units does. */
 function indexesUnderWay({ indexes = [] }: TableDefinition): IndexesUnderWay | undefined {
   const waited = indexes.filter(({ kind, status, backfilling }) =>
     kind === "global" && (status === "DELETING" || (status === "CREATING" && !backfilling)));

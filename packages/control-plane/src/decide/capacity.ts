@@ -1,12 +1,12 @@
 // Decides how UpdateTable changes the capacity settings of a table and its global indexes: billing mode, provisioned
-// units, on-demand maxima and warm throughput. The control plane checks here the rules that depend on the present
+// units, on-demand maxima and warm throughput. The control plane checks here the rules that depend on the current
 // settings; the router has checked the others (operations/src/tables/capacity-settings.ts). A request is accepted or
-// refused as a whole. This file also prepares the settings for answers that describe the table.
+// rejected as a whole. This file also prepares the settings for responses that describe the table.
 //
 // - A new billing mode removes the old on-demand maxima, of indexes too.
 // - A change to PROVISIONED must give units for every global index.
-// - Provisioned units that equal the present ones are refused; other settings may be repeated.
-// - Units may be lowered only so often (unit-changes.ts), warm throughput never.
+// - Provisioned units that equal the current ones are rejected; other settings may be repeated.
+// - Units may be lowered only a limited number of times (unit-changes.ts), warm throughput never.
 //
 // The rules and their messages were measured: packages/operations/docs/messages.md, source Q.
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
@@ -21,14 +21,14 @@ type TableChange = UpdateTableCommand["change"];
 type BillingMode = TableDefinition["billingMode"];
 
 interface Whose {
-  /** Undefined: the table. */
+  /** The index's name; undefined for the table. */
   readonly index?: string;
   readonly now: number;
 }
 
 const noUnits: Throughput = { readUnits: 0, writeUnits: 0 };
 
-/** Why the table cannot be changed so; undefined when it can. */
+/** Returns why the change is not allowed; undefined if it is. */
 export function capacityProblem(
   table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[], now: number,
 ): Refusal | undefined {
@@ -61,7 +61,7 @@ export function capacityProblem(
   return undefined;
 }
 
-/** The table with the change and those of its indexes, which have no problem. */
+/** Returns the table with the changes applied to it and its indexes. They must have passed `capacityProblem`. */
 export function withCapacity(
   table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[], now: number,
 ): TableDefinition {
@@ -81,7 +81,7 @@ export function withCapacity(
   };
 }
 
-/** The table as it is described at `now`. Records of earlier versions may have a maximum that was taken away, as -1. */
+/** Returns the table as it is described at `now`. Records of earlier versions may store a removed maximum as -1. */
 export function describedAt(table: TableDefinition, now: number): TableDefinition {
   const { throughputBefore, ...rest } = table;
   const shown = table.status === "UPDATING" && throughputBefore ? { ...rest, throughput: throughputBefore } : rest;
@@ -89,8 +89,8 @@ export function describedAt(table: TableDefinition, now: number): TableDefinitio
 }
 
 /**
- * The table as UpdateTable returns it. A maximum that was removed is shown as the -1 of the request. An index that gets
- * other units is UPDATING and has its old ones, and so does a warm throughput that is raised.
+ * Returns the table for UpdateTable's response. A maximum that was removed is shown as the -1 of the request. An index
+ * that gets new units is UPDATING and shows its old ones, and so does a warm throughput that is raised.
  */
 export function answeredCapacity(
   before: TableDefinition, table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[],
@@ -113,7 +113,7 @@ export function answeredCapacity(
   });
 }
 
-/** The table with what `change` makes of it and of its indexes. */
+/** Applies `change` to the table and to each of its indexes. */
 function mapOwners(
   table: TableDefinition, change: <Owner extends Capacity>(owner: Owner, index?: string) => Owner,
 ): TableDefinition {
@@ -121,7 +121,7 @@ function mapOwners(
   return { ...change(table), ...(indexes === undefined ? {} : { indexes }) };
 }
 
-/** After the mode has changed: a table that is PROVISIONED now still tells when it was last made PAY_PER_REQUEST. */
+/** Returns the time of the last switch to PAY_PER_REQUEST after a mode change. A PROVISIONED table still shows it. */
 function payPerRequestAtAfter({ billingMode, payPerRequestAt, createdAt }: TableDefinition, now: number): number {
   return billingMode === "PROVISIONED" ? now : payPerRequestAt ?? createdAt;
 }
@@ -150,14 +150,14 @@ function withCapacityOf<Owner extends Capacity>(
   };
 }
 
-/** -1 is no maximum, and a setting without any is none. */
+/** Sets the on-demand maximum. -1 removes a limit, and a setting without limits is dropped. */
 function withMaximum<Owner extends Capacity>(owner: Owner, maximum: OnDemandMaximum): Owner {
   const { onDemandMaximum: _before, ...rest } = owner;
   const left = Object.entries(maximum).filter(([, units]) => units !== -1);
   return { ...rest, ...(left.length === 0 ? {} : { onDemandMaximum: Object.fromEntries(left) }) } as Owner;
 }
 
-/** What an index may be given in each mode. */
+/** Checks which settings an index accepts in each billing mode. */
 function problemOfIndexMode(
   mode: BillingMode, { name, throughput, onDemandMaximum, warmThroughput }: IndexCapacityChange,
 ): Refusal | undefined {

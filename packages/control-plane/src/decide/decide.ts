@@ -1,5 +1,5 @@
-// Decides any command of the control plane, by the name of its operation. It is pure: the same state, command
-// and random draws give the same effects.
+// Decides any command of the control plane, by the name of its operation. It is pure: the same state, command and
+// random numbers give the same effects.
 import { assert, unreachable } from "@azimuth/foundation/assert.ts";
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { ControlState } from "../state/control-state.ts";

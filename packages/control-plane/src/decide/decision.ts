@@ -15,23 +15,23 @@ export interface DecisionContext {
   readonly options: DecisionOptions;
   /** The region of the router that sent the command, for messages. */
   readonly region?: string | undefined;
-  /** As last reported. Absent: nothing is known. */
+  /** Returns a table's sizes as last reported. Absent if nothing is known. */
   sizesOf?(table: TableDefinition): TableSizes;
-  /** The last moment that its archive can have now; milliseconds since 1970. */
+  /** Returns a table's latest restorable time, in milliseconds since 1970. */
   restorableTo?(table: TableDefinition): number;
-  /** The moment up to which its archive is complete; milliseconds since 1970. */
+  /** Returns the time up to which a table's archive is complete, in milliseconds since 1970. */
   archivedThrough?(table: TableDefinition): number;
 }
 
 export interface DecisionOptions {
-  /** Copies of each partition, as far as there are nodes for them. */
+  /** The number of replicas of each partition, if there are enough nodes. */
   readonly replicas: number;
-  /** Partitions of a new table instead of what DynamoDB would start with; undefined: as DynamoDB. */
+  /** The number of partitions of a new table; undefined uses DynamoDB's rule. */
   readonly partitionsPerTable: number | undefined;
   readonly accountId: string;
-  /** Nodes have a place for archives of tables. */
+  /** Whether the nodes have an object store for archives. */
   readonly hasArchive?: boolean | undefined;
-  /** Between two changes of a table's time to live; absent: none (DynamoDB waits about half an hour). */
+  /** The minimum time between two changes of a table's TTL; none if absent (DynamoDB waits about half an hour). */
   readonly timeToLiveIntervalMs?: number | undefined;
 }
 

@@ -1,11 +1,10 @@
-// Creates and deletes global secondary indexes of a live table, and makes the first partitions of tables and
-// indexes.
+// Creates and deletes global secondary indexes of a live table, and makes the first partitions of tables and indexes.
 //
 //   create → CREATING (partitions placed; the table UPDATING)
 //          --allocated--> CREATING, backfilling (the table ACTIVE) --built--> ACTIVE
 //   delete → DELETING (partitions out of the map; the table UPDATING) --gone--> nothing
 //
-// Base partitions maintain an index from when they know of it, and fill it once it is backfilling. One index of a
+// Base partitions maintain an index from when they know of it, and backfill it once it is in that state. One index of a
 // table is made or deleted at a time. Each such change raises the table's `indexVersion` (model/table.ts).
 import { assert } from "@azimuth/foundation/assert.ts";
 import type {
@@ -33,22 +32,22 @@ const initialConfigEpoch = 0;
 const onlineIndexLimit =
   "Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table";
 
-/** `indexes` with ids from `firstId` on, not ready yet. */
+/** Returns `indexes` in state CREATING, with ids from `firstId` on. */
 export function withIds(indexes: readonly NewIndex[], firstId: number): readonly IndexDefinition[] {
   return indexes.map((index, position) =>
     ({ ...index, indexId: firstId + position, status: "CREATING", backfilling: false }));
 }
 
 export interface PartitionHints {
-  /** Of a table or a global index. */
+  /** The id of a table or a global index. */
   readonly id: number;
   readonly billingMode: TableDefinition["billingMode"];
   readonly throughput: TableDefinition["throughput"];
-  /** Instead of the rule in partition-count.ts. */
+  /** Overrides the rule in partition-count.ts. */
   readonly count?: number | undefined;
 }
 
-/** The first partitions of a table or an index, numbered from `firstPartition` on. */
+/** Creates the first partitions of a table or an index, numbered from `firstPartition` on. */
 export function newPartitions(
   placer: Placer, wishes: PartitionHints, firstPartition: number,
 ): readonly ControlEffect[] {
@@ -75,7 +74,7 @@ export function dropPartitions(
 ): readonly ControlEffect[] {
   const records = [id, ...alsoOf].flatMap((each) => state.partitionsOf(each));
   const partitions = records.map(({ partition }) => partition);
-  // A split under way may have made replicas of a partition that has no record yet.
+  // A split in progress may have created replicas of a partition that has no record yet.
   const unborn = records.flatMap(({ splitting }) => (splitting === undefined ? [] : [splitting.child]));
   const value = { tableId: id, partitions: [...partitions, ...unborn], voters: records.flatMap(memberships) };
   return [
@@ -85,7 +84,7 @@ export function dropPartitions(
   ];
 }
 
-/** Of a partition, or of what a split has made of it: the recorded one, and what a change may have made of that. */
+/** Returns the voters that a partition or its split child may have: as recorded, and after the pending replacement. */
 function memberships({ voters, replacing }: PartitionRecord): readonly (readonly number[])[] {
   if (replacing === undefined) return [voters];
   const { remove, add } = replacing;
@@ -161,7 +160,7 @@ function createIndex(
   return { effects: [putMeta(counters), putTable(next), ...partitions], outcome: { table: next } };
 }
 
-/** A key attribute that the table's key or another index has with another type. */
+/** Returns an error if a key attribute has another type in the table's key or in another index. */
 function redefinitionOf(table: TableDefinition, { key }: NewIndex): string | undefined {
   const { partition, sort } = table.key;
   const existing = [
@@ -220,7 +219,7 @@ function deleteIndex(
   if (index.kind === "local") {
     return refused("ValidationException", `Cannot delete an index that is not a GlobalSecondaryIndex: ${name}`);
   }
-  // One that is being filled may be given up; while its partitions are made it may not.
+  // An index may be deleted during its backfill, but not while its partitions are being created.
   const isFilling = index.status === "CREATING" && index.backfilling;
   if (index.status === "CREATING" && !isFilling) {
     return refused("ResourceInUseException", stillInUse +
@@ -270,7 +269,7 @@ function withIndex(table: TableDefinition, index: IndexDefinition): TableDefinit
   return { ...table, indexes };
 }
 
-/** Definitions that only a deleted index needed go with it. */
+/** Drops the attribute definitions that only a deleted index needed. */
 function attributesInUse(table: TableDefinition, indexes: readonly IndexDefinition[]): TableDefinition["attributes"] {
   const { partition, sort } = table.key;
   const used = new Set([partition.name, sort?.name,

@@ -1,5 +1,5 @@
-// Decides which tables and indexes have contributor insights. Nothing has to be begun or ended for them: the routers
-// remember the keys of requests anyway.
+// Decides which tables and indexes have contributor insights. Nothing has to be started or stopped for them: the
+// routers record the keys of requests anyway.
 import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
 import type { SetInsightsCommand } from "@azimuth/model/table-commands.ts";
 import { putTable } from "../state/control-records.ts";

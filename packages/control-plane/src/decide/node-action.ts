@@ -1,6 +1,6 @@
-// Decides what an operator wishes for a node: that it is drained, used again, or removed for good. The wish is refused
-// with a sentence when it cannot work. That is decided here, on the newest state, and not where the wish was made:
-// two drains at the same time must not empty both nodes of a zone.
+// Decides an operator's action on a node: drain it, use it again, or remove it permanently. An action that cannot work
+// is rejected with a message. This is decided here, on the newest state, and not by the caller: two concurrent drains
+// must not empty both nodes of a zone.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
@@ -29,14 +29,14 @@ function unchanged(node: NodeRecord): ControlDecision {
   return { effects: [], outcome: { node, ignored: true } };
 }
 
-/** Why the copies on the node could go nowhere; undefined when they can. */
+/** Returns why the node's replicas have nowhere to move; undefined if they can move. */
 function findBlocker(state: ControlState, node: NodeRecord, replicas: number): string | undefined {
   if (copiesOn(state, node.number) === 0) return undefined;
   const members = [...state.nodes.values()].filter(({ retired }) => retired !== true);
   const others = members.filter((other) => other.number !== node.number && other.state === "up");
   if (others.some(({ zone }) => zone === node.zone)) return undefined;
   const zonesOf = (nodes: readonly NodeRecord[]): number => new Set(nodes.map(({ zone }) => zone)).size;
-  // Two copies may share a zone only where there are fewer zones than copies (placer.ts).
+  // Two replicas may share a zone only where there are fewer zones than replicas (placer.ts).
   if (zonesOf(members) >= replicas) {
     if (zonesOf(others) >= replicas) return undefined;
     return `${node.name} is the only node of zone ${node.zone} that can hold copies: the zone needs 2 such nodes `
@@ -47,19 +47,19 @@ function findBlocker(state: ControlState, node: NodeRecord, replicas: number): s
     + `${others.length} that can take some.`;
 }
 
-/** The record goes at once: a node that is only marked would be taken back when its process starts again. */
+/** Deletes the node's record immediately: a node that was only marked would rejoin when its process restarts. */
 function remove(state: ControlState, node: NodeRecord): ControlDecision {
   const copies = copiesOn(state, node.number);
   if (copies > 0) {
     const what = copies === 1 ? "a copy of one partition" : `copies of ${copies} partitions`;
     return refused("NodeNeeded", `${node.name} still holds ${what}: drain it first.`);
   }
-  // It could get copies at any moment.
+  // A node that is up could be given replicas at any time.
   if (node.state === "up") return refused("NodeNeeded", `${node.name} is in use: drain it first.`);
   return { effects: [{ kind: "delete", record: "node", id: String(node.number) }], outcome: { node } };
 }
 
-/** Those that it holds or is to hold, of the control plane, too. */
+/** Counts the replicas that a node holds or is assigned, including the control plane's. */
 function copiesOn(state: ControlState, node: number): number {
   return state.groups().filter(({ voters, learners }) =>
     [...voters, ...learners].some((replica) => nodeOfReplica(replica) === node)).length;

@@ -54,7 +54,7 @@ export function decideRegisterNode(state: ControlState, command: RegisterNodeCom
   const known = [...state.nodes.values()].find(
     (node) => node.name === command.name && node.incarnation === command.incarnation);
   const holder = state.nodeByName(command.name);
-  // A disk that was thought lost came back: its replicas have their state, so its number is good again.
+  // The node has the same disk, even if that was thought lost: its replicas have their state, so its number is valid.
   if (known !== undefined) return decideReturn(known, holder, command);
   return decideNewNode(state, holder, command);
 }
@@ -113,7 +113,7 @@ export function decideSetNodeState(state: ControlState, command: SetNodeStateCom
   return { effects: [putNode(changed)], outcome: { node: changed } };
 }
 
-/** A retired node is forgotten once no membership mentions it. */
+/** Records that the archive is encrypted. */
 export function decideArchiveEncrypted({ meta }: ControlState): ControlDecision {
   if (meta === undefined || meta.isArchiveEncrypted === true) return ignored;
   return { effects: [putMeta({ ...meta, isArchiveEncrypted: true })], outcome: {} };

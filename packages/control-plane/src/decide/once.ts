@@ -1,11 +1,10 @@
-// Makes repeated table commands take effect only once. A router that got no answer (the leader died, the machine was
-// too busy) sends the command again with the same token, like the retry of a write (docs/internals/decisions/0009). The
-// entry that carries a command's effects carries its answer as well, and a retry gets that instead of "Table already
-// exists".
+// Makes table commands idempotent. A router that got no response (the leader died, or the machine was overloaded) sends
+// the command again with the same token, like the retry of a write (docs/internals/decisions/0009). The entry that
+// carries a command's effects also records its response, and a retry gets that instead of "Table already exists".
 //
-// A refusal changes nothing and leaves no answer, but that of a retry does: its first attempt may still be on its
-// way, and must not be carried out after the client was told otherwise. So a first attempt looks only for answers
-// left by a retry, and a client that sends one invocation id with every request does not get old answers.
+// A rejection changes nothing and is not recorded, unless it rejects a retry: the first attempt may still be in flight,
+// and must not be executed after the client got an error. So a first attempt uses only responses recorded by a retry,
+// and a client that sends one invocation id with every request does not get old responses.
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import type { AnswerRecord, ControlEffect } from "../state/control-records.ts";
@@ -14,15 +13,15 @@ import { decide } from "./decide.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
 
 export interface CommandIdentity {
-  /** The same over all attempts, in hex. */
+  /** The token, in hex; the same for all attempts. */
   readonly token: string;
   /** 0 the first time. */
   readonly attempt: number;
 }
 
 /**
- * Answers that are kept, whatever their age: clocks may be wrong. Clients try again within seconds, in which fewer
- * tables are made and changed.
+ * The number of responses kept, regardless of age, because clocks may be wrong. Clients retry within seconds, and fewer
+ * table commands than this run in that time.
  */
 export const answersKept = 500;
 

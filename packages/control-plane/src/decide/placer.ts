@@ -8,9 +8,9 @@ import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-m
 import type { ControlState } from "../state/control-state.ts";
 
 export interface Placer {
-  /** Those that are up. */
+  /** The number of nodes that are up. */
   readonly nodeCount: number;
-  /** Nodes for a new partition; counts them as loaded. */
+  /** Chooses the nodes for a new partition, and adds it to their loads. */
   place(tableId: number, firstToken: string): readonly NodeRecord[];
 }
 
@@ -38,7 +38,7 @@ export function createPlacer(state: ControlState, replicas: number): Placer {
   };
 }
 
-/** Replicas per node number, over all partitions of tables. */
+/** Counts the replicas on each node, over all partitions of tables. */
 export function replicaCounts(state: ControlState): Map<number, number> {
   const counts = new Map<number, number>();
   for (const partition of state.partitions.values()) {
@@ -51,9 +51,9 @@ export function replicaCounts(state: ControlState): Map<number, number> {
 }
 
 /**
- * Nodes that may take a new replica of `partition` in place of `remove` (0: in place of none), best first:
- * the zone of the one removed, then ring order. A zone that a remaining replica uses is ruled out, unless the
- * cluster has fewer zones than replicas.
+ * Returns the nodes that may take a new replica of `partition` in place of `remove` (0: in place of none), best first:
+ * the zone of the one removed, then ring order. A zone that a remaining replica uses is ruled out, unless the cluster
+ * has fewer zones than replicas.
  */
 export function replacementCandidates(
   state: ControlState,

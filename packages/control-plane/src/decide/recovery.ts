@@ -1,8 +1,8 @@
 // Decides on point-in-time recovery and backups. Both read a table's archive, which its partitions keep while the
-// definition says so (TableDefinition.archiving): a backup is a moment of it that is kept.
+// definition says so (TableDefinition.archiving): a backup is a retained point in time of that archive.
 //
 //   enable recovery or create a backup → the table is archived → "based": every partition has all its items archived
-//   backup → "backup-dated": its moment is known → "backup-made": the archive is complete up to there
+//   backup → "backup-dated": its time is known → "backup-made": the archive is complete up to there
 //   nothing needs later changes any more → "unneeded": the table is not archived from now on
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -24,7 +24,7 @@ const timeDigits = 14;
 export const noArchive = refused("ContinuousBackupsUnavailableException",
   "Backups are not available: this cluster's nodes were started without a place for archives (--archive)");
 
-/** Of a table that can be archived; else what is to be said. */
+/** Returns the table if it can be archived, or else the error. */
 function savedTable(state: ControlState, name: string): TableDefinition | ControlDecision {
   const table = state.tableByName(name);
   const isThere = table?.status === "ACTIVE" || table?.status === "UPDATING";
@@ -42,7 +42,7 @@ export function decideSetRecovery(
   }
   if (!options.hasArchive) return noArchive;
   const { recovery = { days: recoveryDaysMax, enabledAt: now } } = table;
-  // A longer period does not bring back what the shorter one has let go.
+  // A longer period does not bring back what the shorter one has expired.
   const from = earliestOf(recovery, now);
   const updated = withArchiving({
     ...table, recovery: { ...recovery, days: days ?? recovery.days, ...(from === undefined ? {} : { from }) },
@@ -55,7 +55,7 @@ export function decideDescribeRecovery(state: ControlState, { name }: DescribeRe
   return "effects" in table ? table : { effects: [], outcome: { table } };
 }
 
-/** Refusals are those of an export. */
+/** Decides the point in time of an export, with the errors that an export returns. */
 export function decideArchiveMoment(
   state: ControlState, { name, time }: ArchiveMomentCommand, context: DecisionContext,
 ): ControlDecision {
@@ -103,7 +103,7 @@ export function newBackup(
   };
 }
 
-/** Later ids are greater, so that lists are in the order of time. */
+/** Returns an id above all earlier ones, so that lists are in time order. */
 function newId({ backups }: ControlState, now: number, random: Random): string {
   const latest = Math.max(now, ...Array.from(backups.keys(), (id) => Number(id.slice(0, timeDigits)) + 1));
   return `${String(latest).padStart(timeDigits, "0")}-${toHex(random.bytes(4))}`;
@@ -119,7 +119,7 @@ export function findBackup(state: ControlState, { id, of }: Pick<OneBackupComman
   return of === undefined || backup?.table.name === of ? backup : undefined;
 }
 
-/** The router says which. */
+/** The router adds the backup's identity to the message. */
 export const backupNotFound = refused("BackupNotFoundException", "Backup not found");
 
 export function decideDeleteBackup(
@@ -158,25 +158,25 @@ export function withArchiving(table: TableDefinition): TableDefinition {
   return { ...table, archiving: { number: (archiving?.number ?? 0) + 1, isOn: true } };
 }
 
-/** The archive is to be complete up to this moment. */
+/** Requests that the archive be complete up to `time`. */
 export function withArchivedThrough(table: TableDefinition, time: number): TableDefinition {
   const { archiving } = table;
   if (archiving === undefined || (archiving.through ?? 0) >= time) return table;
   return { ...table, archiving: { ...archiving, through: time } };
 }
 
-/** A backup of it is being made. */
+/** Returns whether a backup of the table is being created. */
 export function isBackedUp({ backups }: ControlState, { uuid }: TableDefinition): boolean {
   return [...backups.values()].some(({ status, table }) => status === "CREATING" && table.uuid === uuid);
 }
 
-/** Point-in-time recovery, a backup that is being made or a restore that waits needs what changes from now on. */
+/** Returns whether point-in-time recovery, a backup in progress or a waiting restore needs future changes. */
 export function isArchiveNeeded(state: ControlState, table: TableDefinition): boolean {
   return table.recovery !== undefined || isBackedUp(state, table)
     || [...state.tables.values()].some(({ restored }) => restored?.source === table.uuid && !restored.isReady);
 }
 
-/** The record with a table's partitions; after its deletion that is not the one with its name. */
+/** Returns the record that owns a table's partitions; after DeleteTable, that is not the record with its name. */
 export function archivedTable(state: ControlState, uuid: string): TableDefinition | undefined {
   return [...state.tables.values()].find((table) => table.uuid === uuid && table.status !== "DELETING");
 }

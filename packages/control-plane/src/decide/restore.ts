@@ -1,7 +1,7 @@
 // Decides on a restore: makes a new table like the source, which then loads its items from the source's archive
-// (packages/partition, archiving/restorer.ts). A restore to a point in time takes the table's present settings, one
-// from a backup those of then. As on the service, the new table has no tags, stream, time to live, auto scaling,
-// table class, deletion protection or point-in-time recovery of its own.
+// (packages/partition, archiving/restorer.ts). A restore to a point in time takes the table's current settings; a
+// restore from a backup takes those of that time. As on DynamoDB, the new table has no tags, stream, time to live, auto
+// scaling, table class, deletion protection or point-in-time recovery of its own.
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
 import { earliestOf, indexShape, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { onDemandOnly, type NewTable } from "@azimuth/model/table-commands.ts";
@@ -17,7 +17,7 @@ import { decideCreateTable } from "./table.ts";
 
 /** Where the items come from. */
 interface Source {
-  /** Its definition, as the new table takes it. */
+  /** The source's definition, which the new table copies. */
   readonly table: TableDefinition;
   readonly partitions: number;
   readonly restored: TableRestore;
@@ -94,7 +94,7 @@ function momentSource(
   return { table, partitions: state.partitionsOf(table.tableId).length, restored };
 }
 
-/** A text says what cannot be. */
+/** Returns the new table's definition, or an error message. */
 function definitionOf({ table, restored }: Source, name: string, overrides: RestoreOverrides): NewTable | string {
   const { billingMode = table.billingMode, encryption } = overrides;
   const indexes = indexesOf(table, overrides);

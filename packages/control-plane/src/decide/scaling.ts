@@ -1,5 +1,5 @@
-// Decides on auto scaling: what a table's capacity should follow (SetScaling), and each change that it makes (Scale). A
-// decrease counts among those that are limited by the day, as if somebody had asked for it.
+// Decides the auto scaling commands: the targets that a table's capacity should track (SetScaling), and each resulting
+// change (Scale). A decrease counts towards the daily limit, like one that a client requests.
 import { isSameTarget, versionOfTarget, type ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import type { SetScalingCommand } from "@azimuth/model/table-commands.ts";

@@ -1,12 +1,12 @@
 // Decides on the settings of UpdateTable besides capacity and indexes: deletion protection, the table class and the
-// encryption key. They take effect at once. Routers check the key, which is only stored here.
+// encryption key. They take effect immediately. Routers check the key, which is only stored here.
 import { dayMs } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { EncryptionChange, UpdateTableCommand } from "@azimuth/model/table-commands.ts";
 
 type TableChange = UpdateTableCommand["change"];
 
-/** Why the table cannot be encrypted otherwise; undefined when it can. An alias of the key it has may be repeated. */
+/** Returns why the encryption change is not allowed, or undefined. An alias of the current key may be repeated. */
 export function encryptionProblem(
   table: TableDefinition, encryption: EncryptionChange | undefined,
 ): string | undefined {
@@ -18,7 +18,7 @@ export function encryptionProblem(
     "Use KMSMasterKeyId parameter if you want to change Master Key";
 }
 
-/** Once the limit is reached, even the present class is rejected. */
+/** Checks the limit on table class changes. Once it is reached, even the current class is rejected. */
 export function tableClassProblem(
   table: TableDefinition, { tableClass }: TableChange, now: number,
 ): string | undefined {

@@ -4,12 +4,12 @@
 //     → RecordSplit (record: both halves)
 //
 // The partition's own log is authoritative, as with membership (membership.ts). The map names the split that should
-// happen and records it once it has happened. A split that is recorded as begun is never taken back, since its entry
-// may be on its way. It may wait long for an index, and a lost replica is replaced meanwhile. That is safe because
-// the split's entry does nothing during a change of membership, so the log has one of them wholly before the other.
-// But no split begins during a replacement, and of a split and a change that are both done, the split is recorded
-// first: the child may have the replica that the change removes. Between the split and its record, routers learn of
-// it from the replicas (MapFollower.learnSplit).
+// happen and records it once it has happened. A split that is recorded as begun is never cancelled, since its entry may
+// be in flight. It may wait long for an index, and a lost replica is replaced meanwhile. That is safe because the
+// split's entry does nothing during a change of membership, so the log has one of them wholly before the other. But no
+// split begins during a replacement, and of a split and a change that are both done, the split is recorded first: the
+// child may have the replica that the change removes. Between the split and its record, routers learn of it from the
+// replicas (MapFollower.learnSplit).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { isToken, nextToken, splitTokenRange } from "@azimuth/placement/token.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
@@ -45,7 +45,7 @@ export function decideRecordSplit(state: ControlState, command: RecordSplitComma
   return { effects: halvesOf(record, command).map(putPartition), outcome: { child } };
 }
 
-/** In words that a person can type after `--at`. */
+/** Returns an error message with the tokens that `--at` accepts. */
 function whereItSplits({ partition, firstToken, lastToken }: PartitionRecord, wished: string | undefined): string {
   const second = nextToken(firstToken);
   if (second === undefined || second > lastToken) {
@@ -54,7 +54,7 @@ function whereItSplits({ partition, firstToken, lastToken }: PartitionRecord, wi
   return `partition ${partition} cannot be split at ${wished}, only at a token from ${second} to ${lastToken}`;
 }
 
-/** Undefined for a range of one token. */
+/** Returns the middle token of a range; undefined for a range of one token. */
 function middleOf({ firstToken, lastToken }: PartitionRecord): string | undefined {
   return firstToken === lastToken ? undefined : splitTokenRange(firstToken, lastToken, 2)[1]?.first;
 }

@@ -1,15 +1,15 @@
-// The states of a table and their changes: what each event does in each state, written so that the compiler
-// checks that no case is missing.
+// The states of a table and their changes: what each event does in each state, written so that the compiler checks that
+// no case is missing.
 //
 //   CREATING --partitions-ready--> ACTIVE --delete--> DELETING --replicas-gone--> (gone)
 //                                  ACTIVE --update--> UPDATING --partitions-ready--> ACTIVE
 //
-// A table that is UPDATING can be updated further, in everything that the change under way does not concern
+// A table that is UPDATING can be updated further, in everything that the change in progress does not concern
 // (busy-table.ts).
 import type { TableStatus } from "@azimuth/model/table.ts";
 
 export type TableEvent =
-  /** Every partition has a leader; or nothing is to be waited for, as after a change of capacity. */
+  /** Every partition has a leader, or there is nothing to wait for, as after a capacity change. */
   | "partitions-ready"
   /** No node holds a replica of the table any more. */
   | "replicas-gone"
@@ -19,7 +19,7 @@ export type TableEvent =
 export type TableTransition =
   | { readonly kind: "become"; readonly status: TableStatus }
   | { readonly kind: "vanish" }
-  /** The table is busy; what DynamoDB says of the table of this name. */
+  /** The table is busy; `because` gives DynamoDB's message for a table name. */
   | { readonly kind: "refuse"; readonly because: (table: string) => string }
   /** An event that came late or twice. */
   | { readonly kind: "ignore" };

@@ -1,8 +1,8 @@
 // Decides the commands on a whole table: create, delete, describe, list, update and time to live. It also decides the
 // events by which the autoadmin takes a table to its next state.
 //
-// CreateTable gives ids, divides the circle of tokens into equal ranges and places each range's replicas by the ring.
-// DeleteTable takes the partitions out of the map at once, so that nodes destroy their replicas; the table itself
+// CreateTable assigns ids, divides the token ring into equal ranges and places each range's replicas by the ring.
+// DeleteTable takes the partitions out of the map immediately, so that nodes destroy their replicas; the table itself
 // stays in DELETING until they have (docs/internals/decisions/0011).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
@@ -94,7 +94,7 @@ export function decideDeleteTable(
   if (isServing && isIndexChanging(table)) {
     return inUse("Cannot delete table while indexes are being created, updated, or deleted.");
   }
-  // A restore that the archive fails must not keep the name for ever.
+  // A restore that is stuck on a failing archive must not hold the name forever.
   const isRestoring = table.status === "CREATING" && table.restored?.isDone === false;
   const transition = tableTransition(isGivenUp || isRestoring ? "ACTIVE" : table.status, "delete");
   if (transition.kind === "refuse") return inUse(transition.because(command.name));
@@ -121,7 +121,7 @@ function systemBackup(
   return { ...newBackup(state, table, { kind: "SYSTEM", name }, context), time: endOfTime };
 }
 
-/** The partitions go to the record that is kept; what is seen of the table has another id until it is gone. */
+/** Moves the partitions to the record that is kept; the visible table gets another id until it is gone. */
 function deleteButPartitions(
   state: ControlState, deleted: TableDefinition, kept: TableDefinition, indexIds: readonly number[], now: number,
 ): ControlDecision {
@@ -149,7 +149,7 @@ export function decideListTables(state: ControlState, command: ListTablesCommand
   assert(limit >= 1, "a page of tables has at least one name");
   const after = [...state.tables.values()]
     .map((table) => table.name)
-    // Tables of the system's own have names that no client's table can have.
+    // System tables have names that no client's table can have.
     .filter((name) => !name.startsWith("$"))
     .filter((name) => exclusiveStart === undefined || name > exclusiveStart)
     // Table names are ASCII, so code-unit order is byte order.
@@ -189,7 +189,7 @@ export function decideUpdateTable(
   if (indexUpdate !== undefined && indexUpdate.kind !== "change") {
     return decideIndexUpdate(state, changed, indexUpdate, context);
   }
-  // Only the table's own units, the billing mode and the stream take time to change; the other settings hold at once.
+  // Only the table's own units, the billing mode and the stream take time to change; the rest applies immediately.
   const takesTime = changed.billingMode !== table.billingMode || change.stream !== undefined
     || change.throughput !== undefined;
   const updated = { ...changed, status: takesTime ? transition.status : table.status };
@@ -199,7 +199,7 @@ export function decideUpdateTable(
   return { effects: [putTable(updated)], outcome: { table: { ...answered, status } } };
 }
 
-/** Notes the units that clients go on seeing until the table is ACTIVE again. */
+/** Records the units that clients keep seeing until the table is ACTIVE again. */
 function withShownUnits(table: TableDefinition, change: UpdateTableCommand["change"]): TableDefinition {
   if (table.status !== "ACTIVE") return table;
   const { throughputBefore: _earlier, ...rest } = table;
@@ -249,7 +249,7 @@ export function decideTableEvent(state: ControlState, command: TableEventCommand
   const transition = tableTransition(table.status, command.event);
   switch (transition.kind) {
     case "become": {
-      // Indexes made with the table are there with it; one made later has events of its own.
+      // Indexes created with the table become active with it; an index added later has its own events.
       const indexes = table.status === "CREATING"
         ? table.indexes?.map((index) => ({ ...index, status: "ACTIVE" as const }))
         : table.indexes;

@@ -1,5 +1,5 @@
-// Decides TagResource and UntagResource: a table's tags change as one record, so that concurrent requests merge
-// and the limit holds. The change is seen at once and needs no other state of the table than that it exists.
+// Decides TagResource and UntagResource: a table's tags change as one record, so that concurrent requests merge and the
+// limit holds. The change is visible immediately and only requires that the table exists.
 import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
 import type { TagResourceCommand, UntagResourceCommand } from "@azimuth/model/table-commands.ts";
 import { putTable } from "../state/control-records.ts";

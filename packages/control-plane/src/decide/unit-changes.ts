@@ -1,7 +1,7 @@
 // Records when the provisioned units of a table or a global index were raised and lowered, for DescribeTable and for
 // the limit on decreases.
 //
-// Units may be lowered four times in a UTC day at once, and after that once an hour. Raising is free. A change of
+// Units may be lowered four times at any point in a UTC day, and after that once an hour. Raising is free. A change of
 // both counts once, as lowered and as raised if it is both (measured: packages/operations/docs/messages.md, Q).
 import type { Throughput, UnitChanges } from "@azimuth/model/table.ts";
 
@@ -25,7 +25,7 @@ export function unitChangesAfter(before: Provisioned, after: Throughput, now: nu
   };
 }
 
-/** Why the units cannot be lowered to `after` yet; undefined when they can, or are not lowered at all. */
+/** Returns why the units cannot be lowered to `after` yet; undefined if they can, or are not lowered. */
 export function decreaseProblem(before: Provisioned, after: Throughput, now: number): string | undefined {
   const { throughput, unitChanges } = before;
   const times = timesLoweredToday(unitChanges, now);
@@ -39,7 +39,7 @@ export function decreaseProblem(before: Provisioned, after: Throughput, now: num
     `Last decrease at ${textOf(last)}. Next decrease can be made at ${textOf(next)}`;
 }
 
-/** Units as they are described at `now`: what was lowered on an earlier day does not count any more. */
+/** Returns the units as they are described at `now`: decreases on earlier days no longer count. */
 export function countedToday<Owner extends Provisioned>(owner: Owner, now: number): Owner {
   const { unitChanges } = owner;
   if (unitChanges?.timesLowered === undefined) return owner;
@@ -58,7 +58,7 @@ function dayOf(time: number): number {
   return Math.floor(time / dayMs);
 }
 
-/** The service separates the time from AM and PM by a plain space, where some versions of ICU have a narrow one. */
+/** DynamoDB separates the time from AM and PM by a plain space, where some versions of ICU have a narrow one. */
 function textOf(time: number): string {
   return new Date(time).toLocaleString("en-US", inWords).replaceAll("\u202f", " ");
 }

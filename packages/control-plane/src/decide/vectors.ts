@@ -1,10 +1,10 @@
-// What a live table refuses of a new vector index: tables with provisioned capacity have none, and its vectors cannot
-// be an attribute that a key or another index has in another form. Sources of the messages:
-// operations/docs/messages.md, vector indexes.
+// Validates a new vector index for a live table: tables with provisioned capacity cannot have one, and its attribute
+// cannot be one that a key or another index defines differently. Sources of the messages: operations/docs/messages.md,
+// vector indexes.
 import { onDemandOnly } from "@azimuth/model/table-commands.ts";
 import type { IndexKeySchema, TableDefinition, VectorDefinition } from "@azimuth/model/table.ts";
 
-/** Undefined for an index of keys, too. */
+/** Returns an error message; undefined if the index is valid or is not a vector index. */
 export function vectorProblem(table: TableDefinition, vector: VectorDefinition | undefined): string | undefined {
   if (vector === undefined) return undefined;
   if (table.billingMode !== "PAY_PER_REQUEST") return onDemandOnly;

@@ -1,6 +1,6 @@
-// Plans changes of provisioned capacity for the tables that auto scaling was told about (target-tracking.ts). The
-// traffic is known from what routers draw (packages/capacity/src/token-buckets.ts), so a new leader of the control
-// plane scales nothing until it has seen some minutes of it.
+// Plans changes of provisioned capacity for the tables that are registered for auto scaling (target-tracking.ts). The
+// traffic is known from the capacity that routers lease (packages/capacity/src/token-buckets.ts), so a new leader of
+// the control plane scales nothing until it has seen some minutes of it.
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import type { ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";

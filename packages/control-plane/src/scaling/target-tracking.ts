@@ -1,8 +1,7 @@
-// Computes the provisioned units that auto scaling gives a table, as the alarms do that the service sets up for a
-// policy of target tracking: more when the traffic was above the target in each of the last two minutes, less when it
-// was 20 points below it in each of the last fifteen. Minutes without any traffic have no data point, so a table that
-// nobody uses keeps its capacity, as on the service (developer guide, "Managing throughput capacity with auto
-// scaling").
+// Computes the provisioned units that auto scaling gives a table, like the alarms that AWS sets up for a target
+// tracking policy: more when the traffic was above the target in each of the last two minutes, less when it was 20
+// points below it in each of the last fifteen. Minutes without any traffic have no data point, so a table that nobody
+// uses keeps its capacity, as on DynamoDB (developer guide, "Managing throughput capacity with auto scaling").
 //
 // Cooldowns follow Application Auto Scaling's user guide. A scale-in waits for the cooldown of the previous one, unless
 // a scale-out has ended that cooldown. A scale-out cooldown never holds back a larger scale-out, and every scale-out
@@ -20,7 +19,7 @@ export function scaledUnits(
   const bounded = (units: number): number => Math.min(target.maxUnits, Math.max(target.minUnits, units));
   if (bounded(provisioned) !== provisioned) return bounded(provisioned);
   const wishes = target.policies.map((policy) => wishOf(policy, target, provisioned, perSecond, now));
-  // Of several policies the one that asks for most counts.
+  // With several policies, the one that asks for the most wins.
   const highest = Math.max(...wishes.filter((wish) => wish !== undefined), 0);
   if (highest > provisioned) return bounded(highest);
   const mayLower = wishes.filter((_wish, at) => !target.policies[at]!.isInDisabled);
@@ -28,7 +27,7 @@ export function scaledUnits(
   return allLower ? bounded(highest) : provisioned;
 }
 
-/** Undefined: as it is. */
+/** Returns the units that one policy asks for; undefined to keep the current ones. */
 function wishOf(
   policy: ScalingPolicy, target: ScalableTarget, provisioned: number, perSecond: readonly (number | undefined)[],
   now: number,
@@ -50,7 +49,7 @@ function wishOf(
   return isLow ? enough(inMinutes) : undefined;
 }
 
-/** A target of 20 percent or less leaves no room for the usual slack, and would never be lowered. */
+/** Returns the scale-in threshold. With the usual slack, a target of 20 percent or less would never scale in. */
 function lowPercent(percent: number): number {
   return percent > slackPercent ? percent - slackPercent : percent / 2;
 }

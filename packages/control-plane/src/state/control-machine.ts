@@ -1,8 +1,8 @@
-// The replicated state machine of group 0: applies log entries to the records in the engine and in memory, in the
-// same way on every replica. Decisions are made elsewhere (control-plane.ts); this part only follows the log.
+// The replicated state machine of group 0: applies log entries to the records in the engine and in memory, in the same
+// way on every replica. Decisions are made elsewhere (control-plane.ts); this part only follows the log.
 //
-// On disk every record is one key; beside them stands the revision, the index of the last entry that changed
-// anything, written in the same batch.
+// On disk every record is one key; another key holds the revision, the index of the last entry that changed anything,
+// written in the same batch.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { AppliedEntry } from "@azimuth/replication/state-machine.ts";
 import type { Engine, WriteOperation } from "@azimuth/storage/engine.ts";
@@ -25,9 +25,9 @@ export class ControlMachine {
     this.#engine = engine;
   }
 
-  /** The effects of a committed entry, as engine writes and in memory. */
+  /** Applies the effects of a committed entry, as engine writes and in memory. */
   apply(entry: AppliedEntry, batch: WriteOperation[]): void {
-    // What a new leader appends to begin its term.
+    // A new leader appends an empty entry to begin its term.
     if (entry.data.length === 0) return;
     assert(entry.index > this.history.revision, "entries are applied in the order of the log");
     const effects = decodeEffects(entry.data);
@@ -37,7 +37,7 @@ export class ControlMachine {
     this.history.add(entry.index, effects);
   }
 
-  /** The earlier state stays until all is read: to those who ask for the map, half a state would tell of deletions. */
+  /** Keeps the old state until everything is read: to readers of the map, a partial state would look like deletions. */
   load(done: () => void): void {
     const effects: ControlEffect[] = [];
     let revision = 0;

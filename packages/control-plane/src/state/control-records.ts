@@ -9,7 +9,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { AccountEntry, CredentialRecord, NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 
-/** Counters and identity of the cluster. Numbers are given once and never again. */
+/** The cluster's identity and counters. Numbers are never reused. */
 export interface ClusterMeta {
   readonly clusterId: string;
   readonly createdAt: number;
@@ -26,17 +26,17 @@ export interface ClusterMeta {
 export interface DroppingRecord {
   readonly tableId: number;
   readonly partitions: readonly number[];
-  /** The memberships they may have had, each of which could go on serving one. Absent in old records. */
+  /** The voter sets that the partitions may have had, each of which could keep serving one. Absent in old records. */
   readonly voters?: readonly (readonly number[])[];
 }
 
-/** What a table command was answered, for retries of it that come after. */
+/** The recorded response to a table command, for later retries. */
 export interface AnswerRecord {
   /** Identity of the command over all its attempts, in hex. */
   readonly token: string;
-  /** Answers are numbered in the order of the log; the oldest are forgotten. */
+  /** Records are numbered in log order; the oldest are deleted. */
   readonly number: number;
-  /** A retry left it, not the command's first attempt. */
+  /** Whether a retry left the record, rather than the command's first attempt. */
   readonly fromRetry: boolean;
   readonly outcome: ControlOutcome;
 }

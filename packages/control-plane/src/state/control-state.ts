@@ -1,11 +1,10 @@
-// The control plane's state in memory: the records by id. It changes only by effects, the same on every
-// replica, and knows nothing of time, chance or disks. `decide.ts` reads it, `control-plane.ts` keeps it in
-// step with the log, and `clone` gives a batch of commands a state of its own to decide against.
+// The control plane's state in memory: the records by id. It changes only by effects, the same on every replica, and
+// knows nothing of time, randomness or disks. `decide.ts` reads it, `control-plane.ts` keeps it in step with the log,
+// and `clone` gives a batch of commands a state of its own to decide against.
 //
-// Invariants (checkInvariants): the partitions of a table cover the circle of tokens without gap or overlap;
-// the replicas of a partition are on distinct nodes; ids are below their counters; a name is used by one
-// table and by one node that is not retired. (Distinct zones are the placer's business: zones may be fewer
-// than replicas today and more tomorrow.)
+// Invariants (checkInvariants): the partitions of a table cover the token ring without gap or overlap; the replicas of
+// a partition are on distinct nodes; ids are below their counters; a name is used by one table and by one node that is
+// not retired. (Distinct zones are left to the placer: zones may be fewer than replicas today and more tomorrow.)
 import { assert, unreachable } from "@azimuth/foundation/assert.ts";
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -24,12 +23,12 @@ export class ControlState {
   readonly nodes = new Map<number, NodeRecord>();
   readonly tables = new Map<number, TableDefinition>();
   readonly dropping = new Map<number, DroppingRecord>();
-  /** Of tables; the control plane's own record is `control`. */
+  /** The partitions of tables; the control plane's own record is `control`. */
   readonly partitions = new Map<number, PartitionRecord>();
   control: PartitionRecord | undefined = undefined;
   readonly credentials = new Map<string, CredentialRecord>();
   readonly account = new Map<string, AccountEntry>();
-  /** By the commands' tokens. */
+  /** Recorded responses, by command token. */
   readonly answers = new Map<string, AnswerRecord>();
   readonly backups = new Map<string, BackupRecord>();
   readonly #tableIdByName = new Map<string, number>();
@@ -73,7 +72,7 @@ export class ControlState {
     return id === undefined ? undefined : this.tables.get(id);
   }
 
-  /** The node that goes by this name now. */
+  /** Returns the node that currently has this name. */
   nodeByName(name: string): NodeRecord | undefined {
     for (const node of this.nodes.values()) if (node.name === name && !node.retired) return node;
     return undefined;

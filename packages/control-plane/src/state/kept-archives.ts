@@ -1,12 +1,12 @@
-// Tells what the archives of tables are kept for: point-in-time recovery, backups, and restores under way. Whatever
-// is in the archive for nothing of this can be deleted (packages/archive, unneeded.ts).
+// Lists the points in time that each table's archive must keep: for point-in-time recovery, backups, and restores in
+// progress. Objects that none of these needs can be deleted (packages/archive, unneeded.ts).
 import { dayMs } from "@azimuth/model/backup.ts";
 import type { ControlState } from "./control-state.ts";
 
 export interface KeptArchive {
   /** TableDefinition.uuid. */
   readonly table: string;
-  /** Every moment from then on, in milliseconds since 1970. Absent: only those below. */
+  /** Every point in time from this one on is kept (milliseconds since 1970). If absent, only those listed are. */
   readonly since?: number;
   readonly moments: readonly number[];
 }
@@ -23,7 +23,7 @@ export function keptArchives({ tables, backups }: ControlState, now: number): re
     if (restored?.isDone === false) keep(restored.source, restored.time);
     if (archiving?.isOn !== true) continue;
     keep(uuid);
-    // Without recovery it is archived for a backup: nothing can go until that is made.
+    // Without recovery, the table is archived for a backup: nothing can be deleted until that is complete.
     sinceByTable.set(uuid, recovery?.from === undefined ? 0 : Math.max(recovery.from, now - recovery.days * dayMs));
   }
   for (const { table, time, status } of backups.values()) {

@@ -9,7 +9,7 @@ import type { ControlEffect, RecordKind } from "./control-records.ts";
 import type { ControlState } from "./control-state.ts";
 import type { MapDelta } from "@azimuth/cluster/map/watch.ts";
 
-/** Changes remembered; half of them are forgotten when there are more. */
+/** The limit on remembered changes; above it, the older half is dropped. */
 const changesMax = 20_000;
 
 interface Change {
@@ -43,7 +43,7 @@ export class ChangeHistory {
     this.#floor = (forgotten.at(-1) as Change).revision;
   }
 
-  /** Undefined when `since` is too long ago. */
+  /** Returns the changes above a revision; undefined if `since` is too old. */
   since(since: number): readonly Change[] | undefined {
     if (since < this.#floor) return undefined;
     let first = this.#changes.length;
@@ -68,7 +68,7 @@ export function clusterMapOf(state: ControlState, revision: number): ClusterMap 
   };
 }
 
-/** What a follower at `since` lacks; undefined when it lacks nothing, or is ahead of this replica. */
+/** Returns the changes that a follower at `since` lacks; undefined if it lacks none, or is ahead of this replica. */
 export function deltaSince(state: ControlState, history: ChangeHistory, since: number): MapDelta | undefined {
   if (since >= history.revision || state.meta === undefined) return undefined;
   const changes = buggify("a watcher is sent the whole map") ? undefined : history.since(since);

@@ -1,13 +1,13 @@
-// AES-256 on many single blocks by one native call, for the ciphers of the engine. Making a cipher costs as much as
+// AES-256 on many single blocks by one native call, for the ciphers of the engine. Creating a cipher costs as much as
 // encrypting 10 KB, so one is kept, and the modes of operation are built on it.
 import { createCipheriv, createDecipheriv } from "node:crypto";
 
 export const blockBytes = 16;
 
-/** So much goes through a cipher at once: Node copies it twice, and that stays within the processor's cache. */
+/** The bytes passed to a cipher per call: Node copies them twice, and this size stays within the processor's cache. */
 export const pieceBytes = 64 << 10;
 
-/** Memory that all calls use by turns; larger ones get their own. */
+/** The size of the buffer that calls reuse; larger calls allocate their own. */
 const scratchBytes = 1 << 20;
 
 export class Blocks {
@@ -20,7 +20,7 @@ export class Blocks {
     this.#decipher = createDecipheriv("aes-256-ecb", key, null).setAutoPadding(false);
   }
 
-  /** For the caller to fill; it holds old content, and is valid until the next call. */
+  /** Returns a buffer for the caller to fill. It holds old content, and is valid until the next call. */
   room(bytes: number): DataView {
     return bytes <= scratchBytes ? this.#scratch : new DataView(new ArrayBuffer(bytes));
   }
@@ -35,11 +35,11 @@ export class Blocks {
 }
 
 /**
- * Frees what a cipher returned, and empties every view of it. A cipher makes a new buffer for each call. Left to the
- * garbage collector, those of a busy node would have its whole heap collected three times a second.
+ * Frees what a cipher returned, and empties every view of it. A cipher allocates a new buffer for each call. Left to
+ * the garbage collector, these buffers would cause a full collection on a busy node three times a second.
  */
 export function free({ buffer, byteLength }: ArrayBufferView): void {
-  // Memory that is shared with anything else must stay.
+  // A buffer that is shared with anything else must not be freed.
   if (byteLength === 0 || byteLength !== buffer.byteLength) return;
   // Node 18 and 20, on which the package runs too, lack the method.
   (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);

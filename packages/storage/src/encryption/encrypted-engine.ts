@@ -1,8 +1,8 @@
-// An engine that shows the engine behind it neither keys nor values. It stands directly in front of RocksDB, behind the
-// gathering and recalling engines, so writes arrive in large batches and items in memory cost nothing.
+// An engine that encrypts keys and values for the underlying engine. It sits directly above RocksDB, below the write
+// buffer and the read cache, so writes arrive in large batches and items in memory cost nothing.
 //
-// The engine behind has to keep and give out copies, as RocksDB does: the memory of written values is used again,
-// and values are decrypted in place.
+// The underlying engine must store and return copies, as RocksDB does: the memory of written values is reused, and
+// values are decrypted in place.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -88,11 +88,11 @@ export function encryptEngine(
 }
 
 interface JoinedGets extends Pick<EngineReader, "get"> {
-  /** Passes on at once the gets that wait. */
+  /** Submits the waiting gets immediately. */
   submit(): void;
 }
 
-/** Makes one get of all of a turn, because a call of a cipher costs more than the bytes of one item do. */
+/** Combines all gets of one turn, because a cipher call costs more than the bytes of one item do. */
 function joinGets(clock: Clock, get: EngineReader["get"]): JoinedGets {
   let keys: Uint8Array[] = [];
   let waiting: { readonly from: number; readonly to: number; readonly done: Parameters<typeof get>[1] }[] = [];

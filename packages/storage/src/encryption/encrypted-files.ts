@@ -1,9 +1,9 @@
-// The files door with encryption. A small file is an envelope (envelope.ts). A file that is appended to is one stream
-// of AES-256 in counter mode, so every byte stays in its place and recovery judges torn and damaged records as ever.
+// An encrypting wrapper of Files. A small file is an envelope (envelope.ts). A file that is appended to is one stream
+// of AES-256 in counter mode, so every byte stays in its place and recovery detects torn and damaged records as usual.
 //
 // A stream has a key of its own, from a random salt at the end of the file's name: inside the file, one damaged bit of
 // the salt would make a whole synced file look like a torn write. Only the process that created a file appends to it,
-// because an append behind a tail that was cut off would use a part of the stream twice.
+// because an append after a truncated tail would reuse part of the keystream.
 import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteWriter, toHex } from "@azimuth/foundation/bytes.ts";
@@ -20,16 +20,16 @@ export interface FileEncryption {
 }
 
 const saltBytes = 16;
-/** Memory in which the parts of all short appends are joined. */
+/** The buffer in which the parts of a short append are joined. */
 let scratch: Buffer | undefined;
 export const saltedName = /\.[0-9a-f]{32}$/;
 
-/** First encrypts the files that are not yet, each atomically. */
+/** Wraps `files`, after encrypting each unencrypted file atomically. */
 export function encryptFiles(files: Files, { dataKey, random, onFatal }: FileEncryption): Files {
   const plainName = (stored: string): string => stored.replace(saltedName, "");
   const storedName = (name: string): string => files.list().findLast((stored) => plainName(stored) === name) ?? name;
   const newName = (name: string): string => `${name}.${toHex(random.forSecrets().bytes(saltBytes))}`;
-  // Each read makes a cipher, which takes Node ten times as long from bytes as from a KeyObject.
+  // Each read creates a cipher, which takes Node ten times as long from bytes as from a KeyObject.
   const keyOf = (stored: string): KeyObject =>
     createSecretKey(subkey(dataKey, "log", Buffer.from(stored.slice(-2 * saltBytes), "hex")));
   const encrypted: Files = {
@@ -50,7 +50,7 @@ export function encryptFiles(files: Files, { dataKey, random, onFatal }: FileEnc
     readWhole(name) {
       const stored = files.readWhole(name);
       const content = stored && unseal(stored, { key: dataKey, label: name });
-      // Recovery does without a damaged mark.
+      // Recovery can proceed without the clean-close marker, so damage to it is not fatal.
       if (stored === undefined || content !== undefined || name === cleanCloseName) return content;
       const error = new Error(`the encrypted file ${name} is damaged`);
       onFatal(error);
@@ -95,7 +95,7 @@ function encryptFile(
   };
 }
 
-/** Joins the parts of a short append and cuts those of a long one. Valid until the next call. */
+/** Joins the parts of a short append and splits those of a long one. The result is valid until the next call. */
 function inPieces(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   if (parts.reduce((sum, { length }) => sum + length, 0) <= pieceBytes) {
     const writer = new ByteWriter(scratch ??= Buffer.allocUnsafeSlow(pieceBytes));

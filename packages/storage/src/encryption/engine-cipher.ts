@@ -1,6 +1,6 @@
-// Turns the engine's operations into what is stored, and that back into pairs. Keys go through key-cipher.ts. A value
-// goes through pair-cipher.ts, unless it is a record's short outcome (outcome-cipher.ts), which came with form 3. Those
-// are one block, and pairs are longer.
+// Encrypts the engine's write operations, and decrypts stored pairs. Keys go through key-cipher.ts. A value goes
+// through pair-cipher.ts, unless it is the short outcome of an idempotency record (outcome-cipher.ts, since format
+// version 3). An encrypted outcome is one block, and an encrypted pair is longer.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { KeyValue, WriteOperation } from "../engine.ts";
 import type { BufferedWrites } from "../write-buffer/buffered-writes.ts";
@@ -11,13 +11,13 @@ import { KeyList } from "./key-list.ts";
 import { mixOutcome, outcomeBytesMax, OutcomeCipher } from "./outcome-cipher.ts";
 import { PairCipher } from "./pair-cipher.ts";
 
-/** The memory for an encrypted batch, which the next one uses again. Larger batches get their own. */
+/** The size of the buffer that encrypted batches reuse. Larger batches allocate their own. */
 const keptBytes = 2 << 20;
 const noKey = new Uint8Array(0);
 
 export interface EncryptedWrites {
   readonly operations: readonly WriteOperation[];
-  /** To be called when they are stored. */
+  /** Frees the buffer for reuse. Call it once the operations are stored. */
   release(): void;
 }
 
@@ -37,7 +37,7 @@ export class EngineCipher {
     return this.#ofKeys.encryptEach(keys);
   }
 
-  /** The operations lie in one piece of memory: the pairs, then the keys, then the outcomes. */
+  /** Encrypts a batch into one buffer: the pairs, then the keys, then the outcomes. */
   encryptWrites(writes: BufferedWrites): EncryptedWrites {
     const { memory } = writes;
     const places = writes.condensedPlaces();
@@ -76,7 +76,7 @@ export class EngineCipher {
     return { operations, release };
   }
 
-  /** What a get found under these encrypted keys. */
+  /** Decrypts the values that a get found under these encrypted keys. */
   decryptValues(
     keys: readonly Uint8Array[], stored: readonly (Uint8Array | undefined)[],
   ): readonly (Uint8Array | undefined)[] {
@@ -91,7 +91,7 @@ export class EngineCipher {
     let next = 0;
     const pairs = stored.map((pair) =>
       (isPair(pair.value) ? decrypted[next++]! : { key: noKey, value: this.#ofOutcomes.decrypt(pair) }));
-    // A value that carries no key has a short one, unless its key is the empty one.
+    // A value without a copy of its key belongs to a short key (key-cipher.ts), unless the key is empty.
     const short = stored.filter(({ key }, place) => pairs[place]!.key.length === 0 && key.length > 0);
     if (short.length === 0) return pairs;
     const keys = this.#ofKeys.decrypt(short.map(({ key }) => key));
@@ -99,7 +99,7 @@ export class EngineCipher {
     return pairs.map((pair, place) => (stored[place] === short[next] ? { ...pair, key: keys[next++]! } : pair));
   }
 
-  /** The deletion of a range has two. */
+  /** Lists the keys of the operations. A range deletion has two. */
   #keysOf(writes: BufferedWrites, places: readonly number[]): KeyList {
     const { memory } = writes;
     const keys = new KeyList(memory, 2 * places.length);

@@ -26,7 +26,7 @@ export function seal(content: Uint8Array, { key, label }: Sealing, random: Rando
   return Buffer.concat([magic, salt, cipher.update(content), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Undefined when the key or the label is another one, or the envelope was changed. */
+/** Returns undefined if the key or label is wrong, or the envelope was modified. */
 export function unseal(envelope: Uint8Array, { key, label }: Sealing): Uint8Array | undefined {
   if (!isSealed(envelope) || envelope.length < headBytes + tagBytes) return undefined;
   const salt = envelope.subarray(magic.length, headBytes);
@@ -45,7 +45,7 @@ export function isSealed(bytes: Uint8Array): boolean {
   return magic.equals(bytes.subarray(0, magic.length));
 }
 
-/** HKDF with SHA-256. No key serves two purposes. */
+/** Derives a key by HKDF with SHA-256, so that no key serves two purposes. */
 export function subkey(
   key: Uint8Array,
   purpose: "envelope" | "log" | "outcomes" | "keys" | "request tokens" | "values",

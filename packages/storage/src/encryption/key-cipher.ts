@@ -1,10 +1,10 @@
-// Encrypts the keys of the engine, in the form of the node's directory. In form 1 every key goes through the ordered
-// cipher, and its value carries a copy for iterators.
+// Encrypts the keys of the engine, in the format version of the node's directory. In version 1 every key goes through
+// the ordered cipher, and its value carries a copy for iterators.
 //
-// Later forms make the records of answered requests (keys/idempotency-key.ts) short, because every write leaves one and
+// Later versions use short keys for idempotency records (keys/idempotency-key.ts), because every write leaves one and
 // every compaction copies it. A record's value need not carry its key: iterators, which seldom meet one, decrypt the
-// key itself. Its request token is one block of AES, which hides more than the ordered cipher in half the room. So
-// records that differ only in the request token lie in no particular order, and no range may begin or end among them.
+// key itself. Its request token is one block of AES, which hides more than the ordered cipher in half the space. So
+// records that differ only in the request token are in no particular order, and no range may begin or end among them.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { requestTokenAt, requestTokenBytes } from "../keys/idempotency-key.ts";
 import { idempotencySpace } from "../keys/spaces.ts";
@@ -26,7 +26,7 @@ export class KeyCipher {
     this.#ofTokens = new Blocks(subkey(dataKey, "request tokens"));
   }
 
-  /** The key is short if it gets a tail: `decrypt` gives it back, so its value needs no copy. */
+  /** Adds a key to the list. A key with a tail is short: `decrypt` can recover it, so its value needs no copy. */
   add(keys: KeyList, start: number, end: number): void {
     const isRecord = end - start === requestTokenAt + requestTokenBytes && keys.memory[start] === idempotencySpace;
     keys.add(start, end, isRecord && this.#form > 1 ? requestTokenBytes : 0);
@@ -57,7 +57,7 @@ export class KeyCipher {
     return plain.map((_, key) => codes.subarray(keys.codesAt(key), keys.codesAt(key + 1)));
   }
 
-  /** Only for keys that were short. */
+  /** Decrypts short keys; it does not work for others. */
   decrypt(encrypted: readonly Uint8Array[]): readonly Uint8Array[] {
     const tokens = this.#ofTokens.decrypt(Buffer.concat(encrypted.map((key) => key.subarray(2 * requestTokenAt))));
     return this.#ordered.decrypt(encrypted, requestTokenAt).map((ordered, place) =>
@@ -65,7 +65,7 @@ export class KeyCipher {
   }
 }
 
-/** A range that began or ended among the records of one token would hold a random part of them. */
+/** Rejects a range that begins or ends among the records of one token, as it would hold a random subset of them. */
 export function assertBounds(start: Uint8Array, end: Uint8Array): void {
   const isAmongRecords = (key: Uint8Array): boolean => key[0] === idempotencySpace && key.length > requestTokenAt;
   assert(!isAmongRecords(start) && !isAmongRecords(end), "a range of records begins or ends in a request token");

@@ -1,5 +1,5 @@
 // The flags by which a node or a router finds the cluster key. They name files and never hold the key, because command
-// lines are seen by every user of a machine.
+// lines are visible to every user of a machine.
 import type { FlagValues } from "@azimuth/foundation/flags.ts";
 
 export const keyFlags = {

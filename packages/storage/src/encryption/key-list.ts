@@ -1,4 +1,4 @@
-// Keys that lie in one piece of memory, and the places of their encrypted forms in another. The ciphers take keys so,
+// A list of keys in one buffer, with the offsets of their encrypted forms in another. The ciphers take keys this way
 // because an object for each key would cost as much as encrypting it.
 
 /** A key is three numbers: where it begins, how many of its bytes keep their order, and where its codes end. */
@@ -18,12 +18,12 @@ export class KeyList {
     return this.#count;
   }
 
-  /** Of all encrypted keys, which follow each other. */
+  /** The total size of the encrypted keys, which are contiguous. */
   get codesBytes(): number {
     return this.codesAt(this.#count);
   }
 
-  /** The last `tailBytes` keep no order, and take one byte each behind the two of every other. */
+  /** Adds a key. Its last `tailBytes` keep no order and take one byte each; every earlier byte takes two. */
   add(start: number, end: number, tailBytes: number): void {
     const at = stride * this.#count;
     this.#fields[at] = start;

@@ -5,18 +5,18 @@
 // leaks.
 //
 // The offset is the CBC-MAC of the bytes before, in blocks of up to 15 bytes and their count. Only a last block has
-// fewer than 15, so no message begins another, as CBC-MAC requires.
+// fewer than 15, so no message is a prefix of another, as CBC-MAC requires.
 import { blockBytes, Blocks, free, pieceBytes, viewOf } from "./blocks.ts";
 import type { KeyList } from "./key-list.ts";
 
 const stepBytes = blockBytes - 1;
-/** So many offsets leave room for every byte below 2¹⁶. */
+/** The number of possible offsets, chosen so that an offset plus a byte stays below 2¹⁶. */
 const offsets = 0x10000 - 0xff;
-/** The blocks of one step of so many keys fill a piece. */
+/** The number of keys whose blocks for one step fill a piece. */
 const keysAtOnce = pieceBytes / (stepBytes + 1) / blockBytes;
 const blockWords = blockBytes / 4;
 
-// What a step works on. V8 reaches arrays that never change faster than any view that it is given. Their words are
+// The working arrays of a step. V8 accesses constant arrays faster than any view passed as an argument. Their words are
 // little-endian, like all machines for which RocksDB's binding is built.
 /** The blocks of all prefixes, and then their MACs. */
 const blocks = new Int32Array(pieceBytes / 4);
@@ -27,13 +27,13 @@ const texts = new Int32Array(keysAtOnce * blockWords);
 const bytesOfTexts = new Uint8Array(texts.buffer);
 /** A block for each key: the state of its MAC after the steps before. */
 const states = new Int32Array(keysAtOnce * blockWords);
-/** For each key: so many of its bytes in this step get the codes of the key before it. */
+/** For each key, how many of its bytes in this step reuse the codes of the previous key. */
 const shared = new Int32Array(keysAtOnce);
-/** The block number n keeps the first n bytes of a text. */
+/** Masks, of which block number n keeps the first n bytes of a text. */
 const masks = new Int32Array(Uint8Array.from({ length: blockBytes * blockBytes }, (_, at) =>
   (at % blockBytes < Math.floor(at / blockBytes) ? 0xff : 0)).buffer);
 
-/** So many keys, from the `first`, advance together by 15 bytes, from the byte `from` of each. */
+/** A step advances `count` keys, starting with key `first`, by 15 bytes, starting at byte `from` of each. */
 interface Step {
   readonly keys: KeyList;
   readonly first: number;
@@ -48,7 +48,7 @@ export class OrderedCipher {
     this.#blocks = new Blocks(key);
   }
 
-  /** Fills the codes of all keys, but for their tails. */
+  /** Writes the codes of all keys, except their tails. */
   encrypt(keys: KeyList, codes: DataView): void {
     const plain = viewOf(keys.memory);
     for (let first = 0; first < keys.count; first += keysAtOnce) {
@@ -65,7 +65,7 @@ export class OrderedCipher {
     }
   }
 
-  /** The first `length` bytes of each key. An offset needs the byte before it, so each byte takes a native call. */
+  /** Decrypts the first `length` bytes of each key. An offset needs the previous byte, so each takes a native call. */
   decrypt(encrypted: readonly Uint8Array[], length: number): readonly Uint8Array[] {
     const keys = encrypted.map(() => Buffer.allocUnsafe(length));
     const prefixes = Buffer.alloc(encrypted.length * blockBytes);
@@ -110,7 +110,7 @@ function takeTexts({ keys, first, count, from }: Step, plain: DataView): number 
   return longest;
 }
 
-/** How many bytes a text begins with as the one before it does. */
+/** Returns the length of the prefix that a text shares with the previous one. */
 function bytesLikeBefore(text: number): number {
   for (let word = 0; word < blockWords; word++) {
     const difference = texts[text + word]! ^ texts[text + word - blockWords]!;
@@ -120,8 +120,8 @@ function bytesLikeBefore(text: number): number {
 }
 
 /**
- * Writes a block for each prefix of a key's step, from the shared bytes on. That of all 15 bytes is the next step's
- * state, and needed only if one follows. Returns the bytes of all blocks.
+ * Writes a block for each prefix of a key's step, from the shared bytes on. The block of all 15 bytes is the next
+ * step's state, and needed only if one follows. Returns the bytes of all blocks.
  */
 function writePrefixes({ keys, first, count, from }: Step): number {
   let at = 0;
@@ -160,7 +160,7 @@ function addOffsets({ keys, first, count, from }: Step, codes: DataView): void {
   }
 }
 
-/** From the first word of a MAC. */
+/** Returns the offset for the first word of a MAC. */
 function offsetOf(word: number): number {
   return (word >>> 2) % offsets;
 }

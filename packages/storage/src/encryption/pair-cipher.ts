@@ -3,8 +3,8 @@
 //   nonce:12 · number of the first block:4 · encrypted (key length:4 · key · value)
 //
 // A batch is one stream under a fresh random nonce, and each pair begins at a block of it. So a whole batch takes one
-// cipher, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates.
-// Form 2 left the key empty where it can be decrypted itself (key-cipher.ts).
+// cipher, and any pair can be read alone. RocksDB's checksums find damage; nothing here authenticates. Format version 2
+// left the key empty where it can be decrypted itself (key-cipher.ts).
 import { createCipheriv, createSecretKey, type KeyObject } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -16,7 +16,7 @@ const nonceBytes = 12;
 const lengthBytes = 4;
 const headBytes = blockBytes + lengthBytes;
 
-/** Gathers each pair as it is stored, so that the memory of a batch is encrypted as it is. */
+/** Lays out each buffered pair as it will be stored, so that a batch's memory can be encrypted without moving it. */
 export const pairSpacing: Spacing = (used) => inWholeBlocks(used) + headBytes;
 
 export class PairCipher {
@@ -31,8 +31,8 @@ export class PairCipher {
   }
 
   /**
-   * Encrypts the memory of writes with `pairSpacing` to the same places of `into`. Returns what finishes the value of
-   * one of the `places` there, and says where it begins.
+   * Encrypts the memory of writes laid out with `pairSpacing` to the same offsets of `into`. Returns a function that
+   * completes the value of one of the `places` there and returns its offset.
    */
   encrypt(writes: BufferedWrites, places: readonly number[], into: Uint8Array): (place: number) => number {
     const { memory } = writes;
@@ -81,7 +81,7 @@ function inWholeBlocks(bytes: number): number {
   return (bytes + blockBytes - 1) & -blockBytes;
 }
 
-/** Returns where they end. */
+/** Writes a value's counter blocks, and returns the offset of their end. */
 function writeCounters(stored: DataView, room: DataView, start: number): number {
   const [first, second, third] = [stored.getInt32(0, true), stored.getInt32(4, true), stored.getInt32(8, true)];
   const end = start + inWholeBlocks(stored.byteLength - blockBytes);
@@ -94,7 +94,7 @@ function writeCounters(stored: DataView, room: DataView, start: number): number 
   return end;
 }
 
-/** Returns where the stream of the next value begins. */
+/** XORs a value with the keystream, and returns the offset of the next value's keystream. */
 function applyStream(stored: DataView, stream: DataView, start: number): number {
   const { byteLength: end } = stored;
   const shift = start - blockBytes;

@@ -1,4 +1,4 @@
-// Reads and makes the file of the cluster key, under which the data keys of all nodes and the archive are encrypted.
+// Reads and creates the file of the cluster key, under which the data keys of all nodes and the archive are encrypted.
 import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -7,7 +7,7 @@ import { durabilityOf, thisSystem } from "../real-durability.ts";
 import { keyBytes } from "./envelope.ts";
 import type { KeySettings } from "./key-flags.ts";
 
-/** Its message is one sentence for the operator. */
+/** An error with a one-sentence message for the operator. */
 export class KeyProblem extends Error {
   override readonly name = "KeyProblem";
 }
@@ -17,7 +17,10 @@ export interface ClusterKey {
   readonly key: Uint8Array;
 }
 
-/** The result gives undefined while no key is named, throws a KeyProblem, and keeps the first key that it finds. */
+/**
+ * Returns a getter that caches the first key it finds. It gives undefined while no key is named, and may throw a
+ * KeyProblem.
+ */
 export function clusterKeyOf({ file, reference }: KeySettings): () => ClusterKey | undefined {
   let found: ClusterKey | undefined;
   return () => {
@@ -38,7 +41,7 @@ export function readClusterKey(file: string): ClusterKey {
   throw new KeyProblem(`${file} holds no key: that is 32 bytes in hex or base64, as \`openssl rand -hex 32\` prints.`);
 }
 
-/** Never replaces a file: data may depend on the key in it. */
+/** Creates a key file. It never replaces one, because data may depend on the key in it. */
 export function makeClusterKey(file: string): void {
   explained(`The key file ${file} cannot be made`, () => {
     makeFolders(dirname(file));
@@ -47,7 +50,7 @@ export function makeClusterKey(file: string): void {
   });
 }
 
-/** Atomic, durable, and readable by its owner only. */
+/** Replaces a file atomically and durably, with permissions for its owner only. */
 export function replaceFile(path: string, content: string | Uint8Array): void {
   writeSynced(`${path}.new`, content, "w");
   renameSync(`${path}.new`, path);

@@ -1,8 +1,8 @@
-// A node's data key: random, and kept in its directory in an envelope under the cluster key. The file's presence is
-// what makes a directory an encrypted one, and it says in which form the engine's pairs are (engine-cipher.ts):
+// A node's data key: random, and kept in its directory in an envelope under the cluster key. The file's presence marks
+// a directory as encrypted, and it gives the format version of the engine's pairs (engine-cipher.ts):
 //
-//   form 1       key:32, under the label "data-key"
-//   later forms  form:1 · key:32, under another label, so that versions which know only form 1 cannot open it
+//  version 1       key:32, under the label "data-key"
+//   later versions  version:1 · key:32, under another label, so that programs that know only version 1 cannot open it
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -24,7 +24,7 @@ export function hasDataKey(directory: string): boolean {
   return existsSync(join(directory, fileName));
 }
 
-/** Undefined when the directory is not encrypted. Throws a KeyProblem, and writes nothing. */
+/** Returns undefined if the directory is not encrypted. May throw a KeyProblem; writes nothing. */
 export function readDataKey(directory: string, clusterKey: ClusterKey | undefined): DataKey | undefined {
   if (!hasDataKey(directory)) {
     const log = join(directory, "log");
@@ -45,8 +45,8 @@ export function readDataKey(directory: string, clusterKey: ClusterKey | undefine
 }
 
 /**
- * The key to write with; a directory without one gets it. Form 3 reads all of form 2, so such a directory only gets the
- * new number, which keeps out the versions that could not read what is written next.
+ * Returns the key to write with, and creates it if the directory has none. Format version 3 can read version 2, so such
+ * a directory only gets the new number, which keeps out programs that could not read what is written next.
  */
 export function settleDataKey(directory: string, clusterKey: ClusterKey, random: Random): DataKey {
   const found = readDataKey(directory, clusterKey);

@@ -26,15 +26,15 @@ export interface NodeDataOptions extends Omit<RocksDbEngineOptions, "path"> {
 export interface NodeData {
   readonly database: EngineBehind;
   readonly databasePath: string;
-  /** The door through which the files of the log's folder are to be used. */
+  /** Wraps the Files of the log's folder with encryption, if there is a key. */
   protect(files: Files): Files;
 }
 
 const copyBytes = 512 * 1024;
-/** Every space of keys is a letter. */
+/** Every key begins with a letter (keys/spaces.ts). */
 const everything = { start: Uint8Array.of(0), end: Uint8Array.of(0xff) };
 
-/** Throws a KeyProblem before it has touched anything. */
+/** Opens the directory. A KeyProblem is thrown before anything is modified. */
 export function openNodeData(options: NodeDataOptions, done: (data: NodeData) => void): void {
   const { directory, clusterKey, onFatal } = options;
   readDataKey(directory, clusterKey);
@@ -52,7 +52,7 @@ async function openEncrypted(options: NodeDataOptions, clusterKey: ClusterKey): 
   if (lstatSync(plainPath, { throwIfNoEntry: false })?.isSymbolicLink() === true) {
     throw new KeyProblem(`${plainPath} is a link, whose target would stay unencrypted: put the folder itself there.`);
   }
-  // Both locks are held before the data key is made, whichever of the two another process may use.
+  // Both databases are locked before the data key is created, because another process may be using either.
   const plain = existsSync(plainPath) ? await open(plainPath) : undefined;
   const stored = await open(databasePath);
   const { key: dataKey, form } = settleDataKey(directory, clusterKey, random);

@@ -21,7 +21,7 @@ export function appliedKey(group: number): Uint8Array {
   return groupKey(appliedSpace, group);
 }
 
-/** Of all groups. */
+/** Returns the range of all groups' records. */
 export function appliedRange(): { start: Uint8Array; end: Uint8Array } {
   return { start: Uint8Array.of(appliedSpace), end: Uint8Array.of(appliedSpace + 1) };
 }

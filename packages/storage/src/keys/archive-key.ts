@@ -1,5 +1,5 @@
-// What a partition has for its table's archive: how far it is archived, and the log entries whose changes are not in
-// the archive yet, by their index (packages/partition, archiving/).
+// Keys of a partition's archiving state: its progress, and the log entries whose changes are not archived yet, by log
+// index (packages/partition, archiving/).
 import { indexOfRecord, recordKey, recordsHeadKey, recordsRange } from "./partition-record-key.ts";
 import { archiveSpace } from "./spaces.ts";
 
@@ -15,7 +15,7 @@ export function indexOfArchiveRecord(key: Uint8Array): number {
   return indexOfRecord(archiveSpace, key);
 }
 
-/** All that a partition keeps for the archive. */
+/** Returns the range of all archive keys of a partition. */
 export function archiveRange(partition: number): { readonly start: Uint8Array; readonly end: Uint8Array } {
   return recordsRange(archiveSpace, partition);
 }

@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, concatBytes } from "@azimuth/foundation/bytes.t
 import { collectionSpace } from "./spaces.ts";
 import { tokenRange } from "./token-bytes.ts";
 
-/** `position` is what all keys of the collection begin with below the table's prefix: token and partition key. */
+/** `position` is the common start of the collection's keys after the table's prefix: token and partition key. */
 export function collectionKey(tableId: number, position: Uint8Array): Uint8Array {
   return concatBytes(prefixOf(tableId), position);
 }

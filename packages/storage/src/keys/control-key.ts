@@ -15,16 +15,16 @@ export function decodeControlKey(key: Uint8Array): { readonly kind: string; read
   return { kind: kind.value, id: decodeOrderedString(key, kind.end, "final").value };
 }
 
-/** Every record of one kind. */
+/** Returns the range of all records of one kind. */
 export function controlKindRange(kind: string): { start: Uint8Array; end: Uint8Array } {
   const start = kindPrefix(kind);
   const end = start.slice();
-  // The prefix ends in 00 00; no other kind's prefix lies between it and 00 01.
+  // The prefix ends in 00 00; no other kind's prefix sorts between it and 00 01.
   end[end.length - 1] = 1;
   return { start, end };
 }
 
-/** Every record of the control plane. */
+/** Returns the range of all records of the control plane. */
 export function controlRange(): { start: Uint8Array; end: Uint8Array } {
   return { start: Uint8Array.of(controlSpace), end: Uint8Array.of(controlSpace + 1) };
 }

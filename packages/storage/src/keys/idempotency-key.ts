@@ -1,9 +1,9 @@
-// Records of answered writes, by which a retry is recognised: "r" | generation (4 bytes) | table id (4 bytes)
-// | token (8 bytes) | request token (16 bytes) → the outcome.
+// Idempotency records, by which a retry is recognised: "r" | generation (4 bytes) | table id (4 bytes) | token (8
+// bytes) | request token (16 bytes) → the outcome.
 //
-// A generation is a span of time: expired generations are dropped with one range delete each. Within one, a
-// partition's records are contiguous, so they split and move with their partition; the table's id keeps them apart
-// from those of another table's partition with the same tokens, which may come, go and be replaced on the same node.
+// A generation is a span of time: expired generations are dropped with one range delete each. Within one, a partition's
+// records are contiguous, so they split and move with their partition; the table's id keeps them apart from those of
+// another table's partition with the same tokens, which may be added, removed and replaced on the same node.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { EngineReader } from "../engine.ts";
 import { idempotencySpace } from "./spaces.ts";
@@ -29,7 +29,7 @@ export function idempotencyKey(
   return key;
 }
 
-/** Where a table's records of one generation with tokens in [firstToken, lastToken], both included, lie. */
+/** Returns the range of a table's records of one generation with tokens in [firstToken, lastToken], inclusive. */
 export function idempotencyRange(
   tableId: number,
   generation: number,
@@ -39,7 +39,7 @@ export function idempotencyRange(
   return tokenRange(recordPrefix(tableId, generation), firstToken, lastToken);
 }
 
-/** The generations of which there are records of a range: a look or two for each that the engine holds of any range. */
+/** Finds the generations that have records in a token range, with one or two seeks per generation in the engine. */
 export function generationsIn(
   reader: Pick<EngineReader, "iterate">,
   of: { readonly tableId: number; readonly firstToken: string; readonly lastToken: string },
@@ -57,14 +57,14 @@ export function generationsIn(
       if (key === undefined) return done(found);
       const isInRange = key.compare(range.end) < 0;
       if (isInRange) found.push(generation);
-      // What lies behind the range may be of a later generation, and in front of its range there.
+      // A key after the range may belong to a later generation and precede that generation's range.
       lookAt(isInRange ? generation + 1 : Math.max(generation + 1, key.readUInt32BE(1)));
     });
   };
   lookAt(0);
 }
 
-/** With `spaceBytes` behind it, for the caller to fill. */
+/** Returns the key prefix, followed by `spaceBytes` for the caller to fill. */
 function recordPrefix(tableId: number, generation: number, spaceBytes = 0): Buffer {
   assert(tableId >>> 0 === tableId && generation >>> 0 === generation, "not a table id or generation");
   const prefix = Buffer.allocUnsafe(prefixBytes + spaceBytes);

@@ -10,7 +10,7 @@ export function indexMarkKey(partition: number, source: number): Uint8Array {
   return new ByteWriter(17).uint8(indexMarkSpace).uint64(partition).uint64(source).finish();
 }
 
-/** The base partition of a mark's key. */
+/** Returns the base partition in a mark's key. */
 export function sourceOfIndexMark(key: Uint8Array): number {
   const reader = new ByteReader(key);
   assert(reader.uint8() === indexMarkSpace && key.length === 17, "not a key of an index mark");
@@ -18,7 +18,7 @@ export function sourceOfIndexMark(key: Uint8Array): number {
   return reader.uint64();
 }
 
-/** The marks that one index partition keeps. */
+/** Returns the range of one index partition's marks. */
 export function indexMarkRange(partition: number): { start: Uint8Array; end: Uint8Array } {
   const prefix = (id: number): Uint8Array => new ByteWriter(9).uint8(indexMarkSpace).uint64(id).finish();
   return { start: prefix(partition), end: prefix(partition + 1) };

@@ -2,7 +2,7 @@
 // changes (packages/partition, index-queue.ts).
 //
 // A record is made by the entry of the base partition's log that changed the item, so the order of the keys is the
-// order of the changes, and the position (log index, ordinal) names a change for ever.
+// order of the changes, and the position (log index, ordinal) identifies a change permanently.
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { indexQueueSpace } from "./spaces.ts";
@@ -10,7 +10,7 @@ import { indexQueueSpace } from "./spaces.ts";
 export interface QueuePosition {
   /** Index in the base partition's log. */
   readonly index: number;
-  /** Among the changes of one entry, from 0. */
+  /** The position among the changes of one entry, from 0. */
   readonly ordinal: number;
 }
 
@@ -24,7 +24,7 @@ export function decodeIndexQueueKey(key: Uint8Array): QueuePosition & { readonly
   return { partition: reader.uint64(), index: reader.uint64(), ordinal: reader.uint32() };
 }
 
-/** Every waiting change of one partition. */
+/** Returns the range of one partition's queued changes. */
 export function indexQueueRange(partition: number): { start: Uint8Array; end: Uint8Array } {
   return { start: prefixWriter(partition).finish(), end: prefixWriter(partition + 1).finish() };
 }

@@ -1,8 +1,8 @@
 // Keys of items: "i" | table id (4 bytes) | token (8 bytes) | partition key (delimited) | sort key (final).
 //
-// An index is a table of its own here, with its own id. The token comes first, so a partition is a contiguous
-// range and a split moves no data; items of one partition key lie together in the order of their sort keys.
-// Operations handle only the part after the table id, "the key below the table's prefix".
+// An index is a table of its own here, with its own id. The token comes first, so a partition is a contiguous range and
+// a split moves no data; items of one partition key are adjacent, in the order of their sort keys. Operations handle
+// only the part after the table id, "the key below the table's prefix".
 import { assert } from "@azimuth/foundation/assert.ts";
 import { decodeOrderedBytes, encodeOrderedBytes, type Decoded, type KeyForm } from "./ordered-bytes.ts";
 import { decodeOrderedNumber, encodeOrderedNumber } from "./ordered-number.ts";
@@ -18,8 +18,8 @@ const tableIdMax = 0xffffffff;
 const noKey = Buffer.alloc(0);
 
 /**
- * The key below the table's prefix. `partitionKey` is in the delimited form of encodeKeyAttribute, `sortKey` in the
- * final one.
+ * Returns the key below the table's prefix. `partitionKey` is in the delimited form of encodeKeyAttribute, `sortKey` in
+ * the final one.
  */
 export function itemKey(token: string, partitionKey: Uint8Array, sortKey: Uint8Array | undefined): Uint8Array {
   const sortAt = tokenBytes + partitionKey.length;
@@ -36,7 +36,7 @@ export interface ItemKeyParts {
   readonly sortKey: string | Uint8Array | undefined;
 }
 
-/** Takes a key below the table's prefix apart; `sortType` is undefined for a table without a sort key. */
+/** Parses a key below the table's prefix; `sortType` is undefined for a table without a sort key. */
 export function decodeItemKey(
   key: Uint8Array,
   partitionType: KeyAttributeType,
@@ -57,7 +57,7 @@ export function isKeyOfTable(key: Uint8Array, tableId: number): boolean {
   return key[0] === itemSpace && (key[1]! << 24 | key[2]! << 16 | key[3]! << 8 | key[4]!) >>> 0 === tableId;
 }
 
-/** The whole key of an item, from its key below the table's prefix. */
+/** Returns the full engine key of an item, from its key below the table's prefix. */
 export function wholeKey(tableId: number, key: Uint8Array): Uint8Array {
   assert(Number.isInteger(tableId) && tableId >= 0 && tableId <= tableIdMax, "not a table id");
   const whole = Buffer.allocUnsafe(tablePrefixBytes + key.length);
@@ -70,19 +70,19 @@ export function wholeKey(tableId: number, key: Uint8Array): Uint8Array {
 /** The length of what `collectionOf` returns. */
 export const collectionNameLength = tablePrefixBytes + tokenBytes;
 
-/** Table and token of an item's whole key, both as `bytesName` gives them; undefined for other keys. */
+/** Returns the table and token of an item's full key, both as `bytesName` strings; undefined for other keys. */
 export function collectionOf(keyName: string): string | undefined {
   if (keyName.length <= collectionNameLength || keyName.charCodeAt(0) !== itemSpace) return undefined;
   return keyName.slice(0, collectionNameLength);
 }
 
-/** The same for a range; undefined unless all its keys have one table and token. */
+/** Returns the collection of a range; undefined unless all its keys have one table and token. */
 export function collectionOfRange(startName: string, endName: string): string | undefined {
   const collection = collectionOf(startName);
   return collectionOf(endName) === collection ? collection : undefined;
 }
 
-/** Where the items of a table with tokens in [firstToken, lastToken], both included, lie. */
+/** Returns the range of a table's items with tokens in [firstToken, lastToken], inclusive. */
 export function partitionRange(
   tableId: number,
   firstToken: string,

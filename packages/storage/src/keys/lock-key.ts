@@ -1,11 +1,11 @@
 // Locks of transactions on items: "l" | table id (4 bytes) | token (8 bytes) | partition key (delimited) | sort key
-// (final), the item's own key in another space, so that a lock lies in the partition of its item, wherever that goes.
+// (final), the item's own key in another space, so that a lock always stays in the partition of its item.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { tablePrefix } from "./item-key.ts";
 import { itemSpace, lockSpace } from "./spaces.ts";
 import { tokenRange } from "./token-bytes.ts";
 
-/** `itemKey` is a whole key. */
+/** `itemKey` is a full engine key. */
 export function lockKey(itemKey: Uint8Array): Uint8Array {
   assert(itemKey[0] === itemSpace, "only items are locked");
   const key = Uint8Array.from(itemKey);
@@ -17,7 +17,7 @@ export function isLockKey(key: Uint8Array): boolean {
   return key[0] === lockSpace;
 }
 
-/** Where the locks on items of a table with tokens in [firstToken, lastToken], both included, lie. */
+/** Returns the range of the locks on a table's items with tokens in [firstToken, lastToken], inclusive. */
 export function lockRange(
   tableId: number,
   firstToken: string,

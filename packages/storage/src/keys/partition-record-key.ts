@@ -1,6 +1,6 @@
-// Keys of records that a partition keeps by the index of the log entry that made them: space | partition (8 bytes) →
-// what it knows of them all, and after it, in the order of the log, space | partition (8) | log index (8) → each
-// record. They lie under the number of the partition that made them, so they stay there when it is split.
+// Keys of records that a partition stores by the index of the log entry that made them: space | partition (8 bytes) → a
+// head with their metadata, and after it, in log order, space | partition (8) | log index (8) → each record. They are
+// keyed by the partition that made them, so they stay with it when it is split.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 
@@ -20,7 +20,7 @@ export function indexOfRecord(space: number, key: Uint8Array): number {
   return new ByteReader(key, headKeyBytes).uint64();
 }
 
-/** The head and all records. */
+/** Returns the range of the head and all records. */
 export function recordsRange(
   space: number, partition: number,
 ): { readonly start: Uint8Array; readonly end: Uint8Array } {

@@ -1,6 +1,5 @@
-// The figures that a partition keeps about itself: "s" | partition (8 bytes) → item count, bytes and live
-// generations of idempotency records (packages/partition, statistics.ts). They are written in the same batch
-// as the effects they count.
+// A partition's statistics: "s" | partition (8 bytes) → item count, bytes and live generations of idempotency records
+// (packages/partition, statistics.ts). They are written in the same batch as the effects they count.
 import { decodeGroupKey, groupKey } from "./group-key.ts";
 import { statisticsSpace } from "./spaces.ts";
 

@@ -10,7 +10,7 @@ export function pendingChildKey(child: number): Uint8Array {
   return groupKey(pendingChildSpace, child);
 }
 
-/** All births that wait on this node. */
+/** Returns the range of all pending children on this node. */
 export function pendingChildRange(): { start: Uint8Array; end: Uint8Array } {
   return { start: Uint8Array.of(pendingChildSpace), end: Uint8Array.of(pendingChildSpace + 1) };
 }

@@ -15,7 +15,7 @@ export function indexOfStreamRecord(key: Uint8Array): number {
   return indexOfRecord(streamSpace, key);
 }
 
-/** All that a partition keeps of its streams. */
+/** Returns the range of all stream keys of a partition. */
 export function streamRange(partition: number): { readonly start: Uint8Array; readonly end: Uint8Array } {
   return recordsRange(streamSpace, partition);
 }

@@ -17,7 +17,7 @@ export function readToken(key: Uint8Array, offset: number): string {
   return Buffer.from(key.buffer, key.byteOffset + offset, tokenBytes).toString("hex");
 }
 
-/** The keys of one prefix whose token lies in [first, last], both included, as a range [start, end). */
+/** Returns the key range [start, end) of one prefix with tokens in [first, last], inclusive. */
 export function tokenRange(prefix: Uint8Array, first: string, last: string): { start: Uint8Array; end: Uint8Array } {
   assert(first <= last, `the token range ${first}…${last} is inverted`);
   const start = Buffer.alloc(prefix.length + tokenBytes);

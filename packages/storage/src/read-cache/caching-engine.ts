@@ -1,11 +1,11 @@
-// An engine that answers from memory what was read before, for items that are used again and again: a write looks at
-// the item that it replaces, and a query reads the same few items. What is known at once is answered before `get` or
-// `next` returns. Nobody can tell the difference to the engine behind it (read-cache.ts).
+// An engine with a read cache, for hot items: a write reads the item that it replaces, and queries read the same few
+// items. Cache hits call back before `get` or `next` returns. Results are always the same as the underlying engine's
+// (read-cache.ts).
 //
-// Short ranges are known by the token in their keys: what writes any item of that token makes them forgotten.
+// Short ranges are cached by the token in their keys: a write to any item of that token invalidates them.
 //
-// A known value has memory of its own, which a write of the same length uses again, and readers get copies. Otherwise
-// each write of a hot item would leave a long-lived buffer behind, which only a collection of the whole heap frees.
+// A cached value has its own buffer, which a write of the same length reuses, and readers get copies. Otherwise each
+// write of a hot item would leave a long-lived buffer behind, which only a full garbage collection frees.
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Engine, EngineIterator, EngineSnapshot, IterateOptions, WriteOperation } from "../engine.ts";
 import { filledIn, type BufferingEngine } from "../write-buffer/buffering-engine.ts";
@@ -14,12 +14,12 @@ import { bytesOfRanges, RangeCache, type KnownRanges } from "./range-cache.ts";
 import { RecentValues } from "./recent-values.ts";
 import { ReadCache } from "./read-cache.ts";
 
-/** Of all values, and again of all ranges. */
+/** The size limit of the value cache, and separately of the range cache. */
 const cachedBytesMax = 32 * 1024 * 1024;
-/** Of one value; a larger one costs more to copy than it saves. */
+/** The largest value that is cached; a larger one costs more to copy than it saves. */
 const valueBytesMax = 16 * 1024;
 const areas = 1 << 16;
-/** Values are given up when so many operations were written and fewer keys read: on a node that no longer leads. */
+/** The value cache is cleared after this many writes with fewer keys read, as on a node that no longer leads. */
 const review = { operations: 1 << 16, keysReadMin: 1 << 10 } as const;
 
 /** `null` stands for a key that has no value. */
@@ -30,10 +30,10 @@ export class CachingEngine implements Engine {
   readonly #values: ReadCache<Known>;
   readonly #ranges: ReadCache<KnownRanges>;
   readonly #rangeCache: RangeCache;
-  /** By `areaOf`: 1 once a value, or a range, was read there. Writes elsewhere have nothing to look up. */
+  /** Indexed by `areaOf`: 1 once a value, or a range, was read there. Writes elsewhere skip the cache. */
   readonly #hasValues = new Uint8Array(areas);
   readonly #hasRanges = new Uint8Array(areas);
-  /** Since the last review. */
+  /** Counts since the last review. */
   #operations = 0;
   #keysRead = 0;
   #isClosed = false;
@@ -109,7 +109,7 @@ export class CachingEngine implements Engine {
     if (collection !== undefined) this.#ranges.written(collection);
   }
 
-  /** Keeping values up to date costs each write a look and a copy, which only reads pay for. */
+  /** Clears the cache if reads are rare: keeping it current costs each write a lookup and a copy. */
   #review(): void {
     if (this.#keysRead < review.keysReadMin) {
       this.#values.forgetAll();
@@ -121,17 +121,17 @@ export class CachingEngine implements Engine {
 
   #forget(start: string, end: string): void {
     this.#values.writtenBetween(start, end);
-    // A range may begin within a collection, whose name lies before it.
+    // A range may begin within a collection, whose name sorts before it.
     this.#ranges.writtenBetween(start.slice(0, collectionNameLength), end);
   }
 }
 
-/** A number for a key's space and, of an item, the last byte of its table's id. */
+/** Returns a number for a key's keyspace and, for an item, the last byte of its table's id. */
 function areaOf(key: Uint8Array): number {
   return ((key[0] ?? 0) << 8) | (key[4] ?? 0);
 }
 
-/** What is known of a value from now on, in the memory of `before` if it fits. Undefined: it is too long. */
+/** Returns the copy of a value to cache, reusing `before` if it fits; undefined if the value is too long. */
 function keep(value: Uint8Array | undefined, before: Known): Known | undefined {
   if (value === undefined) return null;
   if (value.length > valueBytesMax) return undefined;

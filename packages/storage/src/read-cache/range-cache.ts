@@ -1,14 +1,14 @@
-// Answers short ranges of items from memory. A range is noted when it was read to its end in one chunk, is short, and
-// lies within one collection: the items of one table whose keys have the same token.
+// Caches short ranges of items. A range is cached if it was read to its end in one chunk, is short, and is within one
+// collection: the items of one table whose keys have the same token.
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { EngineIterator, EngineReader, IterateOptions, KeyValue } from "../engine.ts";
 import { collectionOfRange } from "../keys/item-key.ts";
 import type { Asked, ReadCache } from "./read-cache.ts";
 
-/** Of one range; copying a longer one costs more than it saves. */
+/** The largest range that is cached; copying a longer one costs more than it saves. */
 const rangeBytesMax = 32 * 1024;
 const pairBytes = 200;
-/** Of one collection. When there are more, its queries differ so much that none comes again. */
+/** Cached ranges per collection. With more, its queries vary so much that none repeats. */
 const rangesMax = 8;
 
 interface KnownRange {
@@ -69,7 +69,7 @@ export class RangeCache {
   }
 }
 
-/** Undefined when it is too long. The pairs of an engine are its own. */
+/** Copies the pairs, which belong to the engine; returns undefined if they are too long. */
 function copyOf(pairs: readonly KeyValue[]): KnownRange | undefined {
   let bytes = 0;
   for (const { key, value } of pairs) bytes += key.length + value.length;

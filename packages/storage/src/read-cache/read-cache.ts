@@ -1,11 +1,11 @@
-// What is known by name of a store whose writes are visible as soon as they are called, and whose reads take time. It
-// never tells something else than the store would: a write replaces or removes what is known in the same call, and a
-// read that was under way when its name was written leaves no trace.
+// A cache, keyed by name, for a store whose writes are visible as soon as they are called and whose reads take time. It
+// never differs from the store: a write replaces or removes the cached value in the same call, and a read that was in
+// flight when its name was written is not cached.
 import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import { RecentMisses } from "./recent-misses.ts";
 import type { RecentValues } from "./recent-values.ts";
 
-/** One name of a read under way. `isSpoilt`: it was written meanwhile. */
+/** One name of a read in flight. `isStale` means that it was written meanwhile. */
 export interface Asked {
   readonly name: string;
   isSpoilt: boolean;
@@ -24,7 +24,7 @@ export class ReadCache<Value> {
     return this.#values.get(name);
   }
 
-  /** For `endRead`; undefined if the name is not hot, or another read of it is under way, which notes it. */
+  /** Returns a handle for `endRead`; undefined if the name is not hot, or another read in flight will cache it. */
   beginRead(name: string): Asked | undefined {
     if (this.#asked.get(name) !== undefined) return undefined;
     if (this.#values.isFull && !(this.#misses ??= new RecentMisses()).isRepeated(name)) return undefined;
@@ -33,13 +33,13 @@ export class ReadCache<Value> {
     return asked;
   }
 
-  /** Without a value nothing is noted. */
+  /** Ends a read, and caches its value if there is one and it is not stale. */
   endRead({ name, isSpoilt }: Asked, value: Value | undefined): void {
     this.#asked.delete(name);
     if (!isSpoilt && value !== undefined) this.#values.set(name, value);
   }
 
-  /** The name is written. If it is known, `replace` makes the new value; undefined: it is forgotten. */
+  /** Notes a write. If the name is cached, `replace` returns the new value, or undefined to evict it. */
   written(name: string, replace?: (before: Value) => Value | undefined): void {
     const asked = this.#asked.get(name);
     if (asked !== undefined) asked.isSpoilt = true;
@@ -55,7 +55,7 @@ export class ReadCache<Value> {
     this.#values.clear();
   }
 
-  /** Any name from `first` on and before `beyond` may be written. */
+  /** Invalidates all names in [first, beyond). */
   writtenBetween(first: string, beyond: string): void {
     for (const [, asked] of this.#asked) asked.isSpoilt = true;
     this.#values.deleteBetween(first, beyond);

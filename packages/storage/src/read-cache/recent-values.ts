@@ -1,8 +1,8 @@
-// Values by name, bounded in bytes; those used lately stay. There are two generations: what is used moves to the young
-// one; when that has half of what is allowed, it becomes the old one and the old one goes. So nothing is done for each
-// value that leaves.
+// A map of values by name, bounded in bytes, that approximates LRU with two generations. A value that is used moves to
+// the young generation; when that reaches half the limit, it becomes the old one and the old one is dropped. So
+// eviction needs no work per value.
 
-/** What an entry takes besides name and value, roughly. */
+/** The approximate overhead of an entry besides its name and value. */
 const entryBytes = 200;
 
 export class RecentValues<Value> {
@@ -17,12 +17,12 @@ export class RecentValues<Value> {
     this.#sizeOf = sizeOf;
   }
 
-  /** More values will drive others out. */
+  /** Whether adding values will evict others. */
   get isFull(): boolean {
     return this.#old.size > 0;
   }
 
-  /** Undefined: nothing is known of this name. */
+  /** Returns undefined if the name is not cached. */
   get(name: string): Value | undefined {
     const value = this.#young.get(name);
     if (value !== undefined) return value;
@@ -51,7 +51,7 @@ export class RecentValues<Value> {
     this.#youngBytes = 0;
   }
 
-  /** Names from `first` on and before `beyond`. */
+  /** Deletes the names in [first, beyond). */
   deleteBetween(first: string, beyond: string): void {
     for (const map of [this.#young, this.#old]) {
       for (const name of map.keys()) if (name >= first && name < beyond) this.delete(name);

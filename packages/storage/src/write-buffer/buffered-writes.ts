@@ -1,15 +1,15 @@
-// The writes that go to the engine as one batch (buffering-engine.ts), and what they say about a key meanwhile. They
-// are indexed only when a read asks, so a follower that serves no reads pays for a copy and no more.
+// The writes that go to the engine as one batch (buffering-engine.ts), with lookups by key until then. They are indexed
+// only when a read needs it, so a follower that serves no reads pays only for a copy.
 //
-// Keys and values are copied into memory that later batches use again. Held as they come, they would outlive small
-// collections of the heap, and with them the messages in which they lie.
+// Keys and values are copied into memory that later batches reuse. If they were held by reference, they would survive
+// minor garbage collections, and so would the messages that contain them.
 import { concatBytes } from "@azimuth/foundation/bytes.ts";
 import type { WriteOperation } from "../engine.ts";
 import { collectionOf } from "../keys/item-key.ts";
 
-/** What an operation takes besides its key and value, roughly. */
+/** The approximate overhead of an operation besides its key and value. */
 const operationBytes = 64;
-/** Memory beyond this is not used again. */
+/** A buffer larger than this is not reused. */
 const keptBytesMax = 2 << 20;
 
 const kinds = ["put", "delete", "delete-range"] as const;
@@ -18,7 +18,7 @@ const [put, deletion, rangeDeletion] = [0, 1, 2];
 const stride = 4;
 const noBytes = new Uint8Array(0);
 
-/** Where the next key begins, when so many bytes of the memory are used. */
+/** Returns the offset of the next key, given the bytes used so far. */
 export type Spacing = (used: number) => number;
 
 export class BufferedWrites {
@@ -26,7 +26,7 @@ export class BufferedWrites {
   #memory = Buffer.alloc(0);
   #used = 0;
   #fields = new Int32Array(16 * stride);
-  /** Where in `#fields` the next operation will be. Operations are named by such places. */
+  /** The offset in `#fields` of the next operation. Such an offset, a "place", identifies an operation. */
   #end = 0;
   /** The indexes below cover the operations before this one. */
   #indexed = 0;
@@ -42,7 +42,7 @@ export class BufferedWrites {
     return this.#used + this.#end / stride * operationBytes;
   }
 
-  /** All keys and values. What the spacing leaves between them is the caller's. */
+  /** All keys and values. The caller may use the gaps that the spacing leaves between them. */
   get memory(): Buffer {
     return this.#memory.subarray(0, this.#used);
   }
@@ -55,7 +55,7 @@ export class BufferedWrites {
     return this.#field(place);
   }
 
-  /** The value follows the key. That of a range's deletion is the range's end. */
+  /** Returns the offset of the value, which follows the key. A range deletion's value is the range's end. */
   valueAt(place: number): number {
     return this.#field(place + 1);
   }
@@ -72,7 +72,7 @@ export class BufferedWrites {
     }
   }
 
-  /** The value that these writes leave under a key's name. Null: they delete it. Undefined: they do not touch it. */
+  /** Returns the value that these writes leave under a key's name: null if deleted, undefined if untouched. */
   find(name: string): Uint8Array | null | undefined {
     this.#index();
     const last = this.#lastByName.get(name);
@@ -90,8 +90,8 @@ export class BufferedWrites {
   }
 
   /**
-   * Operations with the same effect: only the last one of each key, in the order of the keys, which RocksDB inserts
-   * faster. Nothing moves past the deletion of a range. They are valid until `clear`.
+   * Returns equivalent operations: only the last one for each key, in key order, which RocksDB inserts faster. Nothing
+   * is reordered across a range deletion. They are valid until `clear`.
    */
   condensed(): readonly WriteOperation[] {
     return this.condensedPlaces().map((place) => this.#operation(place));

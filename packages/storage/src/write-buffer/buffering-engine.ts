@@ -1,13 +1,13 @@
-// An engine that keeps writes in memory, where reads find them at once, and gives them to the engine behind it in large
-// batches. So a write is answered as soon as it is committed, without a trip through another thread, and what each
-// partition writes again and again (its applied index, its figures) reaches RocksDB once per batch. A crash loses what
-// is gathered, as it loses RocksDB's memtable: the replicated log repeats both.
+// An engine that buffers writes in memory, where reads see them immediately, and passes them to the underlying engine
+// in large batches. So a write is acknowledged as soon as it is committed, without a trip through another thread, and
+// keys that each partition rewrites constantly (its applied index, its statistics) reach RocksDB once per batch. A
+// crash loses the buffer, as it loses RocksDB's memtable: the replicated log replays both.
 //
 // Invariants:
-// - the state is that of the engine behind, with all batches here laid over it in their order;
-// - a write lies within one batch, and batches are handed over in order, one at a time;
+// - the state is that of the underlying engine, with all buffered batches laid over it in order;
+// - a write is within one batch, and batches are passed on in order, one at a time;
 // - every read sees the state at its call. A batch waits for the gets that began before it was sealed. Iterators and
-//   snapshots seal the open batch, and are made when that is written and the next is not begun.
+//   snapshots seal the open batch, and are created after that is written and before the next is begun.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -22,7 +22,7 @@ export interface WriteBufferLimits {
   /** A batch is sealed when it has this many bytes, or this long after its first write. */
   readonly batchBytes: number;
   readonly batchMs: number;
-  /** While more batches than this are sealed and not written, writers are not told that they are done. */
+  /** Backpressure: while more batches than this are sealed and unwritten, writers' callbacks are held. */
   readonly sealedBatchesMax: number;
 }
 
@@ -31,7 +31,7 @@ const defaultLimits: WriteBufferLimits = { batchBytes: 1 << 20, batchMs: 250, se
 /** An engine that works on a batch's memory as a whole, and so needs no view of each key and value. */
 export interface TakesBuffered {
   readonly spacing: Spacing;
-  /** As `write` with the condensed operations. The writes are spaced as asked. */
+  /** Like `write` with the condensed operations. The writes are laid out with `spacing`. */
   writeBuffered(writes: BufferedWrites, done: () => void): void;
 }
 
@@ -39,9 +39,9 @@ export type EngineBehind = Engine & Partial<TakesBuffered>;
 
 interface Batch {
   readonly writes: BufferedWrites;
-  /** Gets under way behind, which must not see the writes that joined this batch after them. */
+  /** Gets in flight in the underlying engine, which must not see writes added to this batch after them. */
   gets: number;
-  /** Run when the engine behind has exactly the state after this batch. */
+  /** Callbacks to run when the underlying engine has exactly the state after this batch. */
   readonly waiting: (() => void)[];
 }
 
@@ -51,7 +51,7 @@ export class BufferingEngine implements Engine {
   readonly #limits: WriteBufferLimits;
   /** Oldest first. The last is open for writes; the others are sealed. */
   readonly #batches: Batch[];
-  /** Of the batch that was written last. */
+  /** The buffer of the last batch written, for reuse. */
   #spare: BufferedWrites | undefined;
   #writers: (() => void)[] = [];
   #sealing: Timer | undefined;
@@ -131,7 +131,7 @@ export class BufferingEngine implements Engine {
     return undefined;
   }
 
-  /** Runs `call` when the engine behind has all writes so far, and no later one. */
+  /** Runs `call` when the underlying engine has all writes so far, and no later one. */
   #whenWritten(call: () => void): void {
     this.#seal();
     const sealed = this.#batches.at(-2);
@@ -178,7 +178,7 @@ export class BufferingEngine implements Engine {
   };
 }
 
-/** The answer to a get: `known` has null for a key without a value, and undefined where the next of `found` belongs. */
+/** Merges a get's results: `known` has null for a missing key, and undefined where the next of `found` belongs. */
 export function filledIn(
   known: readonly (Uint8Array | null | undefined)[], found: readonly (Uint8Array | undefined)[],
 ): readonly (Uint8Array | undefined)[] {

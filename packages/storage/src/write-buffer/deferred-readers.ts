@@ -1,5 +1,5 @@
-// Iterators and snapshots that can be used at once, although the engine makes them only when it has been given the
-// writes that they must show (buffering-engine.ts). Calls wait until then and are passed on in their order.
+// Iterators and snapshots that can be used immediately, although the engine creates them only once it has the writes
+// that they must show (buffering-engine.ts). Calls are queued until then and passed on in order.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { EngineIterator, EngineSnapshot } from "../engine.ts";
 

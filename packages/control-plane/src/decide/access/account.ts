@@ -7,7 +7,7 @@ import type { ControlEffect } from "../../state/control-records.ts";
 import type { ControlState } from "../../state/control-state.ts";
 import { refused, type ControlDecision } from "../decision.ts";
 
-/** Characters of all records together. */
+/** The limit on the characters of all records together. */
 const accountSizeMax = 4 << 20;
 
 export function decideChangeAccount(

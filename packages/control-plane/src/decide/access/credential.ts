@@ -1,6 +1,6 @@
 // Creates and deletes access keys, with which clients sign their requests. They have the form that AWS gives them:
-// "AKIA" and 16 characters of A–Z and 2–7, with a secret of 40 characters of base64's alphabet. The leader draws them
-// at random, and the log carries the result.
+// "AKIA" and 16 characters of A–Z and 2–7, with a secret of 40 characters of base64's alphabet. The leader generates
+// them randomly, and the log carries the result.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { CredentialRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { CreateCredentialCommand, DeleteCredentialCommand } from "@azimuth/cluster/control/commands.ts";

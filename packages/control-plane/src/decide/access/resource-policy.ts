@@ -1,5 +1,6 @@
-// Decides PutResourcePolicy and DeleteResourcePolicy. A policy is part of its table's or stream's definition and goes
-// with it. Its revision is the time of the change, as on DynamoDB; putting the same policy again keeps the revision.
+// Decides PutResourcePolicy and DeleteResourcePolicy. A policy is part of its table's or stream's definition and is
+// deleted with it. Its revision is the time of the change, as on DynamoDB; putting the same policy again keeps the
+// revision.
 import type { SetResourcePolicyCommand } from "@azimuth/model/table-commands.ts";
 import { policyNotFoundText, policyOwner } from "@azimuth/model/resource-policy.ts";
 import { isBeingRestored } from "@azimuth/model/table.ts";

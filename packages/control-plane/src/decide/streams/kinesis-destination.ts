@@ -1,6 +1,6 @@
-// Decides on the streams of Kinesis to which a table sends its changes. A change of a destination takes a moment: its
-// state says what is under way, and the routers, which read the table's changes and deliver them, say when it is done
-// (packages/aws-services/src/stream-readers).
+// Decides on the Kinesis streams to which a table sends its changes. A change of a destination is asynchronous: its
+// state says what is in progress, and the routers, which read the table's changes and deliver them, report when it is
+// done (packages/aws-services/src/stream-readers).
 //
 //   ENABLING → ACTIVE or ENABLE_FAILED;  ACTIVE → UPDATING → ACTIVE;  ACTIVE → DISABLING → DISABLED
 import type { KinesisDestination, TableDefinition } from "@azimuth/model/table.ts";
@@ -13,7 +13,7 @@ import { withNeededStream } from "./change-streams.ts";
 
 type Change = SetKinesisDestinationCommand["change"];
 
-/** Said of every state that does not fit, whatever was asked for. */
+/** DynamoDB's prefix for every wrong state, whichever operation was requested. */
 const notValid = "Table is not in a valid state to enable Kinesis Streaming Destination: ";
 
 export function decideKinesisDestination(
@@ -34,7 +34,7 @@ export function decideKinesisDestination(
   return { effects: [putTable(after)], outcome: { table: after } };
 }
 
-/** Undefined: the change has come too late. A text: why it is refused. */
+/** Returns the new destinations, an error message, or undefined if the change came too late. */
 function changed(
   table: TableDefinition, change: Change, now: number,
 ): readonly KinesisDestination[] | string | undefined {
@@ -49,7 +49,7 @@ function changed(
   }
   const { streamArn } = change;
   const same = kinesis.find((each) => each.streamArn === streamArn);
-  // Every request has a time of its own, by which a late answer to an earlier one is known.
+  // Every request gets a unique time, which identifies a late "settle" for an earlier one.
   const changedAt = Math.max(now, ...kinesis.map((each) => each.changedAt + 1));
   switch (change.kind) {
     case "enable": {

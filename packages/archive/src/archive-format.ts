@@ -1,4 +1,4 @@
-// What is in the objects of a table's archive (archive-names.ts). Both kinds begin and end alike:
+// The format of the objects in a table's archive (archive-names.ts). Both kinds have the same header and trailer:
 //
 //   "AZAR" | version u8 | kind u8 | body | CRC-32 of all before it u32
 //
@@ -15,7 +15,7 @@ export interface ArchivedChange {
   readonly index: number;
   readonly time: number;
   readonly key: Uint8Array;
-  /** Undefined: there was no item any more. */
+  /** The new item; undefined if it was deleted. */
   readonly value: Uint8Array | undefined;
 }
 
@@ -29,10 +29,10 @@ const version = 1;
 const [ofChanges, ofItems] = [1, 2];
 const headBytes = 6;
 const crcBytes = 4;
-/** Room that a writer of changes begins with, beyond what it expects. */
+/** The spare capacity of a writer of changes, beyond the expected size. */
 const writtenAtOnce = 64 << 10;
 
-/** Takes changes one by one and copies them, so that what they were read from need not be kept. */
+/** Encodes changes one by one and copies them, so that their source buffers need not be kept. */
 export class ChangesWriter {
   readonly #writer: ByteWriter;
   count = 0;

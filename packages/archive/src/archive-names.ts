@@ -1,13 +1,13 @@
-// The names of a table's archive in the store of objects. They say all that is needed to find what a moment needs and
-// what can go, so that no object is read for that. Under the table's UUID and the number of the partition that wrote:
+// The object names of a table's archive. The names alone show which objects a point in time needs and which can be
+// deleted, so no object is read for that. Under the table's UUID and the number of the partition that wrote them:
 //
 //   changes/AFTER-THROUGH-SETTLED-EPOCH-FIRST-LAST       changes of items by the entries (AFTER, THROUGH] of its log
 //   items/INDEX-TIME-EPOCH-FIRST-LAST/NUMBER-TOKEN       all items as of entry INDEX, piece by piece
 //   items/INDEX-TIME-EPOCH-FIRST-LAST/whole-PIECES       written last: without it the pieces are leftovers
 //
-// EPOCH, FIRST and LAST are the partition's range meanwhile. SETTLED: every change that is not in the archive up to
-// here is later than that. TIME: no change up to INDEX is later. What a log says does not depend on who reads it, so a
-// name always has the same content, and one that is written again, or overlaps with others, does no harm.
+// EPOCH, FIRST and LAST are the partition's range at the time. SETTLED: every change that is not in the archive up to
+// here is later than that. TIME: no change up to INDEX is later. A log is the same on every replica, so a name always
+// has the same content, and one that is written again, or overlaps with others, does no harm.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { ObjectStore } from "./object-store.ts";
 
@@ -32,7 +32,7 @@ export interface ItemsObject extends ArchivedRange {
   readonly time: number;
 }
 
-/** What there is of one table, with the keys and sizes of the objects. */
+/** The objects of one table, with their keys and sizes. */
 export interface TableArchive {
   readonly changes: readonly (ChangesObject & { readonly key: string; readonly bytes: number })[];
   readonly items: readonly WholeItems[];
@@ -41,7 +41,7 @@ export interface TableArchive {
 }
 
 export interface WholeItems extends ItemsObject {
-  /** In the order of their items; `token` is that of the first. */
+  /** The pieces, in item order; `token` is that of a piece's first item. */
   readonly pieces: readonly { readonly key: string; readonly token: string }[];
   readonly wholeKey: string;
 }
@@ -51,7 +51,7 @@ const range = /(\d+)-([0-9a-f]{16})-([0-9a-f]{16})/.source;
 const changesForm = new RegExp(`^[^/]+/(\\d+)/changes/(\\d+)-(\\d+)-(\\d+)-${range}$`);
 const itemsForm = new RegExp(`^([^/]+/(\\d+)/items/(\\d+)-(\\d+)-${range})/(?:(\\d+)-([0-9a-f]{16})|whole-(\\d+))$`);
 
-/** The UUID of the table that an object belongs to; undefined for whatever else lies in the store. */
+/** Returns the UUID of the table that an object belongs to; undefined for any other object in the store. */
 export function tableOfKey(key: string): string | undefined {
   return /^([0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})\//.exec(key)?.[1];
 }
@@ -91,7 +91,7 @@ export async function listArchive(store: ObjectStore, table: string): Promise<Ta
   return readNames(found);
 }
 
-/** `objects` in the order of their keys. What has no name of an archive is nobody's business here. */
+/** Parses the names of `objects`, which must be in key order. Names that are not part of an archive are ignored. */
 export function readNames(objects: readonly { readonly key: string; readonly bytes: number }[]): TableArchive {
   const changes: TableArchive["changes"][number][] = [];
   const folders = new Map<string, WholeItems & { pieces: { key: string; token: string }[]; expected: number }>();

@@ -1,6 +1,6 @@
-// The flags by which a process is told its buckets, with AZIMUTH_* variables of the same names behind them: folders of
-// this machine by --bucket NAME=DIR, and all other names at an S3 endpoint. The access key of that endpoint comes by
-// the environment, because command lines are seen by everybody on a machine.
+// The flags that configure a process's buckets, with AZIMUTH_* variables of the same names as fallback: local folders
+// by --bucket NAME=DIR, and all other names at an S3 endpoint. The endpoint's access key comes from the environment,
+// because command lines are visible to every user of a machine.
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
 import { FlagError, variableOf, type FlagValues } from "@azimuth/foundation/flags.ts";
 
@@ -15,16 +15,16 @@ export const bucketFlags = {
 } as const;
 
 export interface BucketSettings {
-  /** Folders by the names of their buckets. */
+  /** Local folders, by bucket name. */
   readonly folders: ReadonlyMap<string, string>;
-  /** Where every other bucket is. */
+  /** The S3 endpoint of all other buckets. */
   readonly s3?: S3Settings;
-  /** The bucket in which tables are archived; absent: none. */
+  /** The bucket in which tables are archived, if any. */
   readonly archive?: string;
 }
 
 export interface S3Settings {
-  /** Without a slash at the end. */
+  /** The URL, without a trailing slash. */
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: Credentials & { readonly sessionToken?: string };
@@ -32,7 +32,7 @@ export interface S3Settings {
 
 const nameForm = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 
-/** Throws a FlagError for what is no bucket. */
+/** Reads the settings from flags; throws a FlagError if they are invalid. */
 export function bucketSettingsIn(flags: FlagValues<typeof bucketFlags>): BucketSettings {
   const { archive } = flags;
   const folders = foldersIn(flags.bucket);
@@ -54,7 +54,7 @@ export function bucketSettingsIn(flags: FlagValues<typeof bucketFlags>): BucketS
   return { ...common, s3: { endpoint, region: flags["s3-region"], credentials } };
 }
 
-/** Of entries like exports=/srv/exports. */
+/** Parses entries like exports=/srv/exports. */
 export function foldersIn(entries: readonly string[]): ReadonlyMap<string, string> {
   const folders = new Map<string, string>();
   for (const entry of entries) {

@@ -1,5 +1,5 @@
-// Reads from a table's archive which items changed between two moments, with what they were before and after. Several
-// changes of one item are one. A range's changes are held in memory.
+// Reads from a table's archive which items changed between two points in time, with their values before and after.
+// Several changes of one item are merged into one. A range's changes are held in memory.
 import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import type { TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges } from "./archive-format.ts";
@@ -9,10 +9,10 @@ import { openTableAt } from "./table-at.ts";
 
 export interface ItemChange {
   readonly key: Uint8Array;
-  /** Undefined: there was no such item. */
+  /** The item's value; undefined if it did not exist. */
   readonly before: Uint8Array | undefined;
   readonly after: Uint8Array | undefined;
-  /** Of the last change; milliseconds since 1970. */
+  /** The time of the last change, in milliseconds since 1970. */
   readonly time: number;
 }
 
@@ -24,8 +24,8 @@ interface LastChange extends Pick<ItemChange, "key" | "after" | "time"> {
 const tokenBytes = 8;
 
 /**
- * From `from` on, up to `to` without it. The archive must have the moments before both. Throws a StoreProblem when
- * something is missing or damaged.
+ * Reads the changes in [from, to). The archive must be able to restore the times just before both. Throws a
+ * StoreProblem if an object is missing or damaged.
  */
 export async function changesBetween(
   store: ObjectStore, table: string, { from, to }: { readonly from: number; readonly to: number },

@@ -1,6 +1,6 @@
 // The archive of an encrypted cluster: each object of a table is an envelope under the cluster key. Objects that were
-// written before the cluster had a key are read as they are, until `encryptArchive` replaces them. After that
-// an unsealed object can only come from somebody without the key, and is refused. The control plane records that the
+// written before the cluster had a key are read as they are, until `encryptArchive` replaces them. After that an
+// unsealed object can only come from somebody without the key, and is rejected. The control plane records that the
 // conversion is complete, because a note in the bucket could be deleted by the same person.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { isSealed, seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
@@ -9,12 +9,12 @@ import { chunksOf, joined, readWhole, StoreProblem, type ObjectStore } from "./o
 import { isOfOtherCluster } from "./owners.ts";
 
 export interface EncryptedStore extends ObjectStore {
-  /** Encrypts the cluster's objects that are not yet, and returns their number. */
+  /** Encrypts the cluster's unencrypted objects, and returns their number. */
   encryptArchive(clusterId: string): Promise<number>;
 }
 
 export interface ArchiveEncryption {
-  /** Undefined while the cluster has no key. */
+  /** Returns the cluster key; undefined while there is none. */
   readonly keyOf: () => Uint8Array | undefined;
   /** True once every object of the cluster's tables is sealed. */
   readonly isComplete: () => boolean;
@@ -28,7 +28,7 @@ export function encryptStore(store: ObjectStore, { keyOf, isComplete, random }: 
     if (key === undefined && mustBeSealed(label)) {
       throw new StoreProblem("AccessDenied", "the cluster's archive is encrypted, and --key-file is missing");
     }
-    // Other clusters in the bucket read the notes of owners.
+    // Ownership records stay unencrypted, because other clusters in the bucket read them.
     if (key === undefined || tableOfKey(label) === undefined) return store.put(label, content);
     const chunks: Uint8Array[] = [];
     for await (const chunk of chunksOf(content)) chunks.push(chunk);
@@ -59,7 +59,7 @@ export function encryptStore(store: ObjectStore, { keyOf, isComplete, random }: 
         if (table === undefined || await isOfOtherCluster(store, table, clusterId)) continue;
         const stored = await readWhole(store, key);
         if (stored === undefined || isSealed(stored)) continue;
-        // A name always has the same content. An object that a sweep has just deleted goes again with the next.
+        // A name always has the same content. If this revives an object that a sweep just deleted, the next deletes it.
         await put(key, stored);
         count++;
       }

@@ -1,5 +1,4 @@
-// A store of objects in memory, for the simulator and for tests. It uses no timers, so all that it does happens at one
-// moment of virtual time.
+// An in-memory object store, for the simulator and for tests. It uses no timers, so it takes no virtual time.
 import { checkKey, chunksOf, compareKeys, joined, type ObjectStore } from "./object-store.ts";
 
 export function createMemoryObjectStore(): ObjectStore {

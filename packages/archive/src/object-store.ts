@@ -1,9 +1,9 @@
-// The interface (door) to a store of named objects, as S3 has them in a bucket: what leaves the cluster or comes into
-// it lies there. real-folder-store.ts keeps the objects as files of a folder, real-s3-store.ts has them in a bucket of
-// any S3 endpoint, and memory-object-store.ts serves the simulator. An object is whole or not there: nobody sees one
-// that is being written, and a put that fails leaves what was there before.
+// The interface of an object store, like an S3 bucket: it holds the data that leaves or enters the cluster.
+// real-folder-store.ts keeps the objects as files in a folder, real-s3-store.ts in a bucket of any S3 endpoint, and
+// memory-object-store.ts serves the simulator. Writes are atomic: nobody sees an object that is being written, and a
+// put that fails leaves the previous content.
 //
-// Keys have slashes as folders do. A StoreProblem is thrown for what may go well another time or needs the operator.
+// Keys have slashes as folders do. A StoreProblem is thrown for a failure that is transient or needs the operator.
 import { utf8, compareBytes } from "@azimuth/foundation/bytes.ts";
 
 export interface StoredObject {
@@ -22,21 +22,21 @@ export interface Encryption {
 export interface ObjectStore {
   /** Durable when it resolves. Replaces an object of the same key. Only an S3 endpoint applies `encryption`. */
   put(key: string, content: Content, encryption?: Encryption): Promise<void>;
-  /** Undefined when there is none. The stream throws a StoreProblem when it breaks off. */
+  /** Returns undefined if there is no such object. The stream throws a StoreProblem if it is interrupted. */
   get(key: string): Promise<AsyncIterable<Uint8Array> | undefined>;
-  /** Those whose keys begin with the prefix, which may end within a name, in the order of the keys' UTF-8 bytes. */
+  /** Lists the objects whose keys begin with the prefix, which may end within a name, in UTF-8 byte order of keys. */
   list(prefix: string): AsyncIterable<StoredObject>;
-  /** Well, too, when there is none. */
+  /** Deletes an object; also succeeds if there is none. */
   delete(key: string): Promise<void>;
 }
 
-/** All that a process can reach, by their names. */
+/** The buckets that a process can reach, by name. */
 export interface Buckets {
-  /** Undefined when there is none of that name. One at an S3 endpoint is opened without asking there. */
+  /** Returns undefined for an unknown name. A bucket at an S3 endpoint is opened without contacting the endpoint. */
   open(name: string): ObjectStore | undefined;
 }
 
-/** S3's names for what can be wrong, as exports and imports report them. */
+/** S3's error codes, as exports and imports report them. */
 export type StoreProblemCode = "NoSuchBucket" | "AccessDenied" | "InvalidKey" | "Unavailable";
 
 export class StoreProblem extends Error {
@@ -69,7 +69,7 @@ export async function* chunksOf(content: Content): AsyncGenerator<Uint8Array> {
   else yield* content;
 }
 
-/** For objects that fit into memory. */
+/** Reads an object that fits into memory. */
 export async function readWhole(store: ObjectStore, key: string): Promise<Uint8Array | undefined> {
   const content = await store.get(key);
   if (content === undefined) return undefined;

@@ -1,11 +1,12 @@
-// Notes which cluster each table's archive belongs to. A cluster deletes the archives of tables that it does not know,
-// so without this, clusters that share a bucket would delete each other's backups.
+// Records which cluster each table's archive belongs to. A cluster deletes the archives of tables that it does not
+// know, so without this, clusters that share a bucket would delete each other's backups.
 //
-// Invariant: `owners/TABLE` is written before the first object of the table. It stays, since nodes remember it.
+// Invariant: `owners/TABLE` is written before the first object of the table. It is never deleted, since nodes cache
+// that they wrote it.
 import { equalBytes, utf8 } from "@azimuth/foundation/bytes.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
 
-/** The store for partitions to write to. `clusterId` is empty until the node has a map. */
+/** Wraps the store that partitions write to, recording owners. `clusterId` is empty until the node has a map. */
 export function withOwners(store: ObjectStore, clusterId: () => string): ObjectStore {
   const noted = new Set<string>();
   return {
@@ -22,7 +23,7 @@ export function withOwners(store: ObjectStore, clusterId: () => string): ObjectS
   };
 }
 
-/** False for an archive of a version that noted no owner. */
+/** Returns false for an archive written by a version that recorded no owner. */
 export async function isOfOtherCluster(store: ObjectStore, table: string, clusterId: string): Promise<boolean> {
   const owner = await readWhole(store, ownerKey(table));
   return owner !== undefined && !equalBytes(owner, utf8(clusterId));

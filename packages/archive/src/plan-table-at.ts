@@ -1,12 +1,11 @@
-// Finds what of a table's archive makes the table as it was at a moment. Pure: it works on names alone.
+// Finds the archive objects that make up a table at a point in time. It is pure and works on names alone.
 //
-// Every range of tokens begins with the newest complete set of items from before the moment. What changed since is in
-// the changes of the partition that wrote the items, and of those that splits made of it. An item's versions are
-// ordered by the epoch of the range and the log index: a split raises the epoch of both halves, so a key lies in one
-// partition in each epoch.
+// Every token range starts from the newest complete set of items before that time. Later changes come from the
+// partition that wrote the items, and from the partitions split from it. An item's versions are ordered by range epoch
+// and log index: a split raises the epoch of both halves, so a key is in one partition in each epoch.
 //
-// Nothing is taken for granted: the changes of each partition must follow each other without a gap until one says that
-// all others are later than the moment, and together these must cover all tokens.
+// Completeness is verified: each partition's changes must follow each other without a gap until one object says that
+// all others are later than the point in time, and together these must cover all tokens.
 import { nextToken, previousToken, firstToken as first, lastToken as last } from "@azimuth/placement/token.ts";
 import type { TableArchive, WholeItems } from "./archive-names.ts";
 import { StoreProblem } from "./object-store.ts";
@@ -17,11 +16,11 @@ export interface RangeAt {
   readonly firstToken: string;
   readonly lastToken: string;
   readonly items: WholeItems;
-  /** With the changes since: some of them may be older than the items, or later than the moment. */
+  /** The objects with the changes since. Some of those changes may predate the items, or be after the point in time. */
   readonly changes: readonly Changes[];
 }
 
-/** `time`: milliseconds since 1970. Throws a StoreProblem when the archive does not have all of that moment. */
+/** `time` is in milliseconds since 1970. Throws a StoreProblem if the archive is incomplete for that time. */
 export function planTableAt(archive: TableArchive, time: number): readonly RangeAt[] {
   const bases = archive.items.filter((items) => items.time <= time);
   const starts = new Set([first, ...bases.flatMap(({ firstToken, lastToken }) => [firstToken, nextToken(lastToken)])]);
@@ -66,7 +65,7 @@ function changesSince(
   return found;
 }
 
-/** The changes after an entry as far as none is missing, up to the `end`: all that follow it are later than `time`. */
+/** Follows the changes after an entry while there is no gap, up to `end`, after which all are later than `time`. */
 function follow(
   changes: readonly Changes[], from: number, time: number,
 ): { readonly changes: readonly Changes[]; readonly end: Changes | undefined } {

@@ -1,4 +1,4 @@
-// Opens the buckets that a process was told of.
+// Opens the buckets that a process is configured with.
 import { KeyProblem, type ClusterKey } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import type { BucketSettings } from "./bucket-flags.ts";
 import { encryptStore, type ArchiveEncryption, type EncryptedStore } from "./encrypted-store.ts";
@@ -6,12 +6,12 @@ import { StoreProblem, type Buckets, type ObjectStore } from "./object-store.ts"
 import { createRealFolderStore } from "./real-folder-store.ts";
 import { createRealS3Store } from "./real-s3-store.ts";
 
-/** Where tables are archived; undefined: nowhere. */
+/** Opens the store in which tables are archived; returns undefined if there is none. */
 export function openRealArchive(settings: BucketSettings): ObjectStore | undefined {
   return settings.archive === undefined ? undefined : openRealBuckets(settings).open(settings.archive);
 }
 
-/** The same, with the objects of tables encrypted as soon as the cluster has a key. */
+/** Opens the archive, encrypting the objects of tables as soon as the cluster has a key. */
 export function openEncryptedArchive(
   settings: BucketSettings, clusterKey: () => ClusterKey | undefined, rest: Omit<ArchiveEncryption, "keyOf">,
 ): EncryptedStore | undefined {

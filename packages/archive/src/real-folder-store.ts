@@ -1,6 +1,6 @@
-// Keeps objects as files of a folder, a subfolder for each slash in their keys, so that people can look at them and add
-// their own. An object is written beside the others, in a hidden folder, and gets its name when it is whole and on the
-// disk. The folder has to exist: one that was mistyped must not swallow an export.
+// Keeps objects as files of a folder, a subfolder for each slash in their keys, so that people can inspect them and add
+// their own. An object is written to a hidden subfolder, and renamed once it is complete and durable. The folder has to
+// exist: an export must not go silently to a mistyped path.
 import { randomUUID } from "node:crypto";
 import { createReadStream, promises as disk, type Dirent } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,9 +8,9 @@ import {
   checkKey, chunksOf, compareKeys, StoreProblem, type Content, type ObjectStore, type StoredObject,
 } from "./object-store.ts";
 
-/** What is being written. */
+/** The subfolder for objects that are being written. */
 export const unfinishedFolder = ".azimuth-unfinished";
-/** No write takes this long, so an older file is what a crash left. */
+/** No write takes this long, so an older temporary file was left by a crash. */
 const leftoverMs = 86_400_000;
 const isWindows = process.platform === "win32";
 
@@ -108,12 +108,12 @@ async function* readFile(folder: string, path: string): AsyncGenerator<Uint8Arra
   }
 }
 
-/** `within` is a folder by the beginning of its keys: "" or with a slash at the end. */
+/** `within` is the key prefix of a folder: "" or with a trailing slash. */
 async function* walk(folder: string, within: string, prefix: string): AsyncGenerator<StoredObject> {
   const entries = await disk.readdir(join(folder, within), { withFileTypes: true }).catch(absent) ?? [];
   const keys = await Promise.all(entries.filter(({ name }) => name !== unfinishedFolder)
     .map(async (entry) => `${within}${entry.name}${await isFolder(folder, within, entry) ? "/" : ""}`));
-  // A folder stands among its neighbours where the keys of its objects do.
+  // With its trailing slash, a folder sorts where the keys of its objects do.
   for (const key of keys.sort(compareKeys)) {
     if (!key.startsWith(prefix) && !prefix.startsWith(key)) continue;
     if (key.endsWith("/")) yield* walk(folder, key, prefix);

@@ -1,6 +1,6 @@
-// Reads a table as it was at a moment, from its archive: range by range, each in the order of the keys. A range is what
-// one partition had; exports make a file of each, restores load them. What changed since the archived items is held in
-// memory, so where that is much a range is read in several turns.
+// Reads a table as it was at a point in time, from its archive: range by range, each in the order of the keys. A range
+// is what one partition had; exports make a file of each, restores load them. The changes since the archived items are
+// held in memory, so a range with many is read in several passes.
 import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import { splitTokenRange, type TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges, decodeItems, type ArchivedItem } from "./archive-format.ts";
@@ -8,24 +8,24 @@ import { listArchive } from "./archive-names.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
 import { planTableAt, type RangeAt } from "./plan-table-at.ts";
 
-/** Changes read at a time: as objects hold them. */
+/** The bytes of changes read in one pass, measured as stored in the objects. */
 const changesBytesMax = 64 << 20;
 const itemsPerPage = 1000;
 const tokenBytes = 8;
 
 export interface TableAt {
-  /** Together they cover all tokens; in their order. */
+  /** The ranges, in token order. Together they cover all tokens. */
   readonly ranges: readonly TokenRange[];
   /**
-   * Pages of the items in [first, last] whose keys are greater than `after`, in the order of the keys. Keys are below
-   * the table's prefix and begin with the token (8 bytes).
+   * Yields pages of the items in [first, last] whose keys are greater than `after`, in the order of the keys. Keys are
+   * below the table's prefix and begin with the token (8 bytes).
    */
   items(range: TokenRange, after?: Uint8Array): AsyncGenerator<readonly ArchivedItem[]>;
 }
 
 /**
- * `table`: its UUID. `time`: milliseconds since 1970, for which the archive must be complete: the control plane says
- * when it is. Throws a StoreProblem when something is missing or damaged.
+ * Opens the table with the UUID `table` at `time` (milliseconds since 1970). The archive must be complete for that
+ * time; the control plane says when it is. Throws a StoreProblem if an object is missing or damaged.
  */
 export async function openTableAt(store: ObjectStore, table: string, time: number): Promise<TableAt> {
   const ranges = planTableAt(await listArchive(store, table), time);
@@ -61,7 +61,7 @@ interface Version {
   readonly value: Uint8Array | undefined;
 }
 
-/** The last version of each item that has changed since, by its key. */
+/** Returns the last version of each item that changed after it was archived, by key. */
 async function changesIn(
   store: ObjectStore, { items, changes }: RangeAt, { first, last }: TokenRange, time: number,
 ): Promise<ReadonlyMap<string, Version>> {
@@ -80,7 +80,7 @@ async function changesIn(
   return latest;
 }
 
-/** The archived items of these tokens. */
+/** Yields the archived items of these tokens. */
 async function* piecesIn(
   store: ObjectStore, { items: { pieces } }: RangeAt, { first, last }: TokenRange,
 ): AsyncGenerator<ArchivedItem> {

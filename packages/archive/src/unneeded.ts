@@ -1,15 +1,15 @@
-// Tells what of a table's archive can go: all that no moment needs which can still be asked for. Those are the moments
-// from `since` on, and single ones that backups and restores under way keep. Pure.
+// Lists the archive objects that no restore point needs. The restore points are all times from `since` on, and the
+// individual ones that backups and restores in progress keep. Pure.
 import type { TableArchive, WholeItems } from "./archive-names.ts";
 import { planTableAt } from "./plan-table-at.ts";
 
 export interface KeptMoments {
-  /** Milliseconds since 1970; absent: no others than these are kept. */
+  /** Every time from this one on is kept (milliseconds since 1970). If absent, only those listed are. */
   readonly since?: number | undefined;
   readonly moments: readonly number[];
 }
 
-/** Keys in the order in which they are to be deleted: a set of items first stops counting as whole. */
+/** Returns the keys in deletion order: a set of items loses its completion marker first. */
 export function unneededIn(archive: TableArchive, { since, moments }: KeptMoments): readonly string[] {
   const needed = new Set<string>();
   for (const moment of moments) if (!keep(archive, moment, needed)) return [];
@@ -18,12 +18,12 @@ export function unneededIn(archive: TableArchive, { since, moments }: KeptMoment
   return [
     ...archive.items.filter(gone).flatMap(({ wholeKey, pieces }) => [wholeKey, ...pieces.map(({ key }) => key)]),
     ...archive.changes.filter(({ key }) => !needed.has(key)).map(({ key }) => key),
-    // What is being written looks like a leftover.
+    // While the table is archived, a set that is still being written looks like a leftover.
     ...(since === undefined ? archive.leftovers : []),
   ];
 }
 
-/** False when the moment cannot be had: then it is better to touch nothing. */
+/** Adds the keys that a point in time needs. Returns false if it cannot be restored; then nothing is deleted. */
 function keep(archive: TableArchive, moment: number, needed: Set<string>): boolean {
   try {
     for (const { items, changes } of planTableAt(archive, moment)) {
@@ -39,7 +39,7 @@ function keep(archive: TableArchive, moment: number, needed: Set<string>): boole
 function keepFrom(archive: TableArchive, since: number, needed: Set<string>): boolean {
   if (!keep(archive, since, needed)) return false;
   for (const items of archive.items) if (items.time > since) needed.add(items.wholeKey);
-  // By partition, the first entry after which every change is later than `since`.
+  // For each partition, the first entry after which every change is later than `since`.
   const ends = new Map<number, number>();
   for (const { partition, through, settled } of archive.changes) {
     if (settled >= since) ends.set(partition, Math.min(through, ends.get(partition) ?? Infinity));

@@ -1,21 +1,21 @@
-// What routers and the keeper of capacity say to each other. A table's capacity is one for all routers, so each draws
-// its part of it twice a second, and brings back what it did not use.
+// The messages between routers and the control plane's token buckets. All routers share a table's capacity, so each
+// leases its share twice a second and returns what it did not use. The wire format calls a lease a "draw".
 import type { Direction } from "./partition-meter.ts";
 
 export const drawPeriodMs = 500;
 
 export interface Draw {
   readonly tableId: number;
-  /** The table's id again, or that of its global index whose capacity it is. */
+  /** The id of the table or global index that owns the capacity. */
   readonly owner: number;
   readonly direction: Direction;
-  /** What was not used of the last grant; below zero when requests took more than there was. */
+  /** The unused units of the last grant; negative if requests took more than was granted. */
   readonly left: number;
-  /** What requests have used since the last draw. */
+  /** The units that requests have used since the last lease. */
   readonly used: number;
-  /** What requests would have used since the last draw, with those that were refused. */
+  /** The units requested since the last lease, throttled requests included. */
   readonly wanted: number;
 }
 
-/** Units, in the order of the draws. */
+/** The units granted, in the order of the lease requests. */
 export type Grants = readonly number[];

@@ -1,5 +1,5 @@
-// Whether a table's capacity limits are enforced or only counted. The cluster has one setting for all tables; a table's
-// own is a tag, which every tool of DynamoDB can set: `azimuth:capacity` with the value `enforce` or `count`.
+// Whether a table's capacity limits are enforced or only counted. The cluster has one setting for all tables; a table
+// overrides it with a tag, which every DynamoDB tool can set: `azimuth:capacity` with the value `enforce` or `count`.
 import type { TableDefinition } from "@azimuth/model/table.ts";
 
 export const enforcements = ["count", "enforce"] as const;

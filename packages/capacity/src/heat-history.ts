@@ -1,29 +1,29 @@
-// Remembers what each partition of the cluster served in the last three hours: in steps of ten seconds, later of a
-// minute. Nodes count for as long as they live and report their counts every half second (cluster's node-report.ts).
-// Each node that hears the reports keeps such a history of all nodes, so the end of one loses nothing.
+// Records what each partition of the cluster served in the last three hours: in steps of ten seconds, and of a minute
+// for older data. Nodes count since their start and report their counts every half second (cluster's node-report.ts).
+// Each node that receives the reports keeps a history of all nodes, so losing one node loses nothing.
 //
-// A partition has one span for each range that it had: a split ends its span and begins those of both halves. So what
-// was served before a split belongs to the range of then, and the spans tell when splits were.
+// A partition has one span for each range that it had: a split ends its span and begins those of both halves. So
+// traffic before a split belongs to the range of that time, and the spans show when splits happened.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 
-/** Units read, units written, requests that came when nothing was left, and those of them that were refused. */
+/** Units read, units written, requests that exceeded the capacity, and how many of those were throttled. */
 export type Served = readonly [readUnits: number, writeUnits: number, tooMany: number, refused: number];
 
 export interface HeatRange {
   readonly partition: number;
-  /** Of a table, or of a global index. */
+  /** The id of a table or a global index. */
   readonly tableId: number;
   readonly firstToken: string;
   readonly lastToken: string;
-  /** Raised by each split. */
+  /** The range's epoch, which each split raises. */
   readonly epoch: number;
 }
 
 /** The range that a partition had for a while. Times are in milliseconds since 1970. */
 export interface HeatSpan extends Omit<HeatRange, "tableId"> {
-  /** Null: from before this history began. */
+  /** When the span began; null if that was before this history began. */
   readonly since: number | null;
-  /** Null: it has the range still. */
+  /** When the span ended; null if the partition still has the range. */
   readonly until: number | null;
   readonly cells: readonly HeatCell[];
 }
@@ -32,10 +32,10 @@ export type HeatCell = readonly [from: number, ms: number, ...served: Served];
 
 export interface ServedReport {
   readonly node: number;
-  /** Of the node's process; within it, `sequence` rises. */
+  /** Identifies the node's process; within a session, `sequence` rises. */
   readonly session: string;
   readonly sequence: number;
-  /** Since the replica was opened; absent: nothing. */
+  /** Each replica's counts since it was opened; absent if it has served nothing. */
   readonly groups: readonly { readonly group: number; readonly served?: Served }[];
 }
 
@@ -43,7 +43,7 @@ interface Span {
   readonly range: HeatRange;
   readonly since: number | null;
   until: number | null;
-  /** By the number of their step since 1970. */
+  /** The counts, by step number since 1970. */
   cells: Map<number, Served>;
 }
 
@@ -58,17 +58,17 @@ const stepMs = 10_000;
 const stepsPerMinute = 6;
 const fineSteps = 15 * stepsPerMinute;
 const keptSteps = 180 * stepsPerMinute;
-/** About 15 MB; then the oldest go first. */
+/** The limit on cells, about 15 MB. Above it, the oldest are dropped. */
 const cellsMax = 100_000;
-/** What came in a longer silence cannot be given to a step. */
+/** Traffic during a longer gap between reports cannot be assigned to a step. */
 const silenceMsMax = 5_000;
-/** A process that has sent no more reports than these has just begun to count. */
+/** A process that has sent at most this many reports has just begun to count. */
 const youngSequenceMax = 20;
 const nothing: Served = [0, 0, 0, 0];
 
 export class HeatHistory {
   readonly #clock: Pick<Clock, "now" | "wallNow">;
-  /** By partition; the last one is the present range. */
+  /** The spans of each partition; the last one is the current range. */
   readonly #spans = new Map<number, Span[]>();
   readonly #reporters = new Map<number, Reporter>();
   #isBegun = false;
@@ -92,7 +92,7 @@ export class HeatHistory {
       const since = this.#isBegun ? now : null;
       this.#spans.set(partition, [...spans, { range, since, until: null, cells: new Map() }]);
     }
-    // Only those of a deleted table end.
+    // A partition disappears from the map only when its table is deleted.
     for (const partition of gone) this.#spans.delete(partition);
     this.#isBegun = true;
   }
@@ -109,13 +109,13 @@ export class HeatHistory {
       if (served === undefined) continue;
       const last = servedByGroup.get(group) ?? unseen;
       const isMore = last !== undefined && served.some((count, place) => count !== last[place]);
-      // What a partition served that is not in the map yet is added when it is.
+      // The traffic of a partition that is not in the map yet is added once it is.
       if (!isMore || this.#add(group, last, served)) servedByGroup.set(group, served);
     }
     this.#reporters.set(node, { session, sequence, heardAt: now, servedByGroup });
   }
 
-  /** Of a table or an index, in no order. */
+  /** Returns the spans of a table or an index, unordered. */
   of(tableId: number): readonly HeatSpan[] {
     this.#forget();
     const fineFrom = this.#fineFrom();
@@ -127,7 +127,7 @@ export class HeatHistory {
       }));
   }
 
-  /** The tables and indexes that were used, those with the most requests too many first, then the busiest. */
+  /** Returns the tables and indexes with traffic: first by requests over capacity, then by units. */
   used(): readonly number[] {
     const sums = new Map<number, Served>();
     for (const { range: { tableId }, cells } of [...this.#spans.values()].flat()) {
@@ -137,12 +137,12 @@ export class HeatHistory {
       .map(([tableId]) => tableId);
   }
 
-  /** False when it is not known to which range that belongs. */
+  /** Adds new traffic to the current step. Returns false if the partition's range is unknown. */
   #add(partition: number, last: Served, served: Served): boolean {
     const span = this.#spans.get(partition)?.at(-1);
     if (span === undefined) return false;
     this.#forget();
-    // A replica that was opened anew counts from nothing.
+    // A reopened replica counts from zero.
     const isAnew = served.some((count, place) => count < last[place]!);
     const added = isAnew ? served : served.map((count, place) => count - last[place]!) as unknown as Served;
     const step = Math.floor(this.#clock.wallNow() / stepMs);
@@ -154,7 +154,7 @@ export class HeatHistory {
     return this.#minute * stepsPerMinute - fineSteps;
   }
 
-  /** Once a minute: makes minutes of old steps, and drops what is too old or too much. */
+  /** Once a minute, merges old steps into minutes and drops cells that are too old or too many. */
   #forget(): void {
     const minute = Math.floor(this.#clock.wallNow() / (stepsPerMinute * stepMs));
     if (minute === this.#minute) return;
@@ -164,7 +164,7 @@ export class HeatHistory {
     while (this.#keepFrom(oldest, fineFrom) > cellsMax) oldest += fineSteps;
   }
 
-  /** How many cells are left. */
+  /** Merges and drops cells, and returns how many are left. */
   #keepFrom(oldest: number, fineFrom: number): number {
     let count = 0;
     for (const [partition, spans] of this.#spans) {

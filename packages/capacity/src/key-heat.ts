@@ -1,31 +1,31 @@
-// Finds where to split a partition that is too busy: at the token that divides the traffic, which is seldom the middle
-// of the range. It looks at a sample of the tokens that requests were for, each as likely to be in it as it was costly.
+// Finds where to split a hot partition: at the token that divides the traffic, which is seldom the middle of the range.
+// It samples the tokens of requests, weighted by their cost.
 //
-// A partition is left as it is while most of its traffic is for one token: for one hot item, or for one partition key
-// whose sort keys rise. A split would give one half all of it.
+// A partition is not split while most of its traffic is for one token: for one hot item, or for one partition key with
+// rising sort keys. A split would give one half all of it.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 
 export interface HeatDeps {
   readonly clock: Pick<Clock, "now">;
   readonly random: Random;
-  /** How long a partition is watched before it is found too busy. */
+  /** How long a partition is observed before it counts as hot. */
   readonly heatWindowMs: number;
 }
 
-/** About as many tokens are kept of a window under full load. */
+/** The approximate number of tokens sampled in a window under full load. */
 const samplesPerWindow = 400;
-/** Under heavier load, which only a partition without an enforced limit has, the later traffic is left out. */
+/** Sampling stops here under heavier load, which only a partition without an enforced limit has. */
 const samplesMax = 4 * samplesPerWindow;
-/** Part of the full load from which on a partition is too busy. */
+/** The share of full load from which a partition counts as hot. */
 const busyFrom = 0.8;
-/** Part of the traffic that each half must have. */
+/** The minimum share of the traffic for each half. */
 const shareMin = 0.1;
 
 export class KeyHeat {
   readonly #deps: HeatDeps;
   #beganAt: number;
-  /** Of the present window, in seconds of full load. */
+  /** The load in the current window, in seconds of full load. */
   #load = 0;
   #tokens: string[] = [];
   /** Load until the next sample. */
@@ -43,7 +43,7 @@ export class KeyHeat {
     this.#untilSample -= load;
     while (this.#untilSample < 0 && this.#tokens.length < samplesMax) {
       this.#tokens.push(token);
-      // Chance keeps clients that take turns on a few keys from being sampled at one of them.
+      // A random interval keeps clients that cycle through a few keys from always being sampled at the same one.
       this.#untilSample += 2 * this.#deps.random.next() * this.#sampleEvery();
     }
   }
@@ -70,7 +70,7 @@ export class KeyHeat {
   }
 }
 
-/** The token before which about half of `tokens` are; undefined when no token leaves enough on both sides. */
+/** Returns the token nearest the median of `tokens`; undefined if none leaves enough on both sides. */
 export function dividingToken(tokens: readonly string[]): string | undefined {
   const sorted = tokens.toSorted();
   let best: string | undefined;

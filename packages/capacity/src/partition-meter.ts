@@ -1,9 +1,9 @@
-// Meters what one replica of a partition serves, in DynamoDB's units, and says when that is more than a partition may
-// serve: 3,000 read units or 1,000 write units a second, or a mix of both. So reads and writes share one measure, the
-// load: 1 is all that a partition can do.
+// Meters what one replica of a partition serves, in DynamoDB's units, and detects when that exceeds a partition's
+// limit: 3,000 read units or 1,000 write units per second, or a mix of both. So reads and writes share one measure, the
+// load: 1 is a partition's full throughput.
 //
-// A request is let in as long as anything is left of the present second, and may use more than that: what it will
-// consume is known only afterwards. The next ones pay for it.
+// The meter is a token bucket. A request is admitted while the balance is positive, and may overdraw it, because its
+// cost is known only afterwards. Later requests wait for the deficit to be refilled.
 import type { Throughput } from "@azimuth/model/table.ts";
 import { KeyHeat, type HeatDeps } from "./key-heat.ts";
 
@@ -12,16 +12,16 @@ export type Direction = "read" | "write";
 /** Units of a partition per second (developer guide, "Partitions and data distribution"). */
 export const partitionCeiling: Throughput = { readUnits: 3000, writeUnits: 1000 };
 
-/** Seconds of full load that may be saved up. */
+/** The bucket's size, in seconds of full load. */
 const savedMax = 1;
-/** What one request took beyond that keeps others out for so many seconds at most. */
+/** The largest deficit, in seconds of full load: one request blocks others for at most this long. */
 const owedMax = 5;
 
 export interface Metered extends Throughput {
-  /** Requests that came when nothing was left, refused or not. */
+  /** Requests that exceeded the capacity, whether throttled or not. */
   readonly readsOver: number;
   readonly writesOver: number;
-  /** Those of them that were refused. */
+  /** How many of those requests were throttled. */
   readonly refused: number;
 }
 
@@ -42,7 +42,7 @@ export class PartitionMeter {
     this.#filledAt = deps.clock.now();
   }
 
-  /** Since the replica was opened. */
+  /** The totals since the replica was opened. */
   get metered(): Metered {
     return this.#metered;
   }
@@ -62,7 +62,7 @@ export class PartitionMeter {
     this.#metered.refused++;
   }
 
-  /** `isOver`: the request was let in though nothing was left, which must not cost those after it their turn. */
+  /** Records consumption. `isOver` marks a request admitted over capacity, which is not charged to the bucket. */
   consumed(direction: Direction, units: number, token: string, isOver = false): void {
     const { readUnits, writeUnits } = this.#ceiling;
     const load = units / (direction === "read" ? readUnits : writeUnits);
@@ -72,7 +72,7 @@ export class PartitionMeter {
     this.#heat.note(token, load);
   }
 
-  /** The first token of the second half, if the partition has long been as busy as it can be; undefined: leave it. */
+  /** The first token of the second half, if the partition was hot for a whole window; otherwise undefined. */
   get splitAt(): string | undefined {
     return this.#heat.splitAt();
   }

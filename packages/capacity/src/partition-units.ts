@@ -1,11 +1,11 @@
-// Reads what a partition may serve from a flag, for nodes and for `azimuth start`.
+// Parses a partition's throughput limit from a flag, for nodes and for `azimuth start`.
 import type { Throughput } from "@azimuth/model/table.ts";
 
 const unitsMax = 1_000_000;
 
 /**
- * What a partition serves in a second, as "3000,1000": read units, then write units. Undefined for nothing; throws a
- * RangeError of one sentence.
+ * Parses "3000,1000": read units, then write units, per second. Returns undefined for an empty text; throws a
+ * RangeError with a one-sentence message.
  */
 export function partitionUnitsIn(text: string): Throughput | undefined {
   if (text === "") return undefined;

@@ -1,11 +1,11 @@
-// A router's part of the capacity of each table and global index: what it may still let through before it draws again
-// (token-buckets.ts). Each draw gives back what is left and takes a new part. Requests go on while it is under way, and
-// while the keeper does not answer the router goes on with as much as it was granted last, but never above the table's
-// own rate: what a table had saved up is spent only once.
+// A router's share of the capacity of each table and global index: what it may still admit before its next lease
+// (token-buckets.ts). Each lease returns the unused units and takes a new share. Requests continue while it is in
+// flight. While the control plane does not respond, the router keeps using its last grant per period, but never above
+// the table's own rate: a table's burst capacity is spent only once.
 import { drawPeriodMs, type Draw, type Grants } from "./draw.ts";
 import type { Direction } from "./partition-meter.ts";
 
-/** Whose capacity: a table's, or that of one of its global indexes. */
+/** Identifies the read or write capacity of a table, or of one of its global indexes. */
 export interface BucketKey {
   readonly tableId: number;
   readonly owner: number;
@@ -13,35 +13,35 @@ export interface BucketKey {
 }
 
 interface Budget extends BucketKey {
-  /** What comes in for all routers together from one draw to the next. */
+  /** The units that accrue for all routers together in one lease period. */
   income: number;
   left: number;
-  /** What it took without the keeper: before its first draw, and while there was no answer. */
+  /** The units taken without a grant: before the first lease, and while the control plane did not respond. */
   borrowed: number;
   granted: number;
-  /** By requests since the last draw. */
+  /** The units that requests used since the last lease. */
   used: number;
-  /** The same with those that were refused. */
+  /** The units requested since the last lease, throttled requests included. */
   wanted: number;
-  /** Units of the last request, for those whose cost is not known because they were refused. */
+  /** The units of the last request, as an estimate for throttled requests, whose cost is unknown. */
   lastUnits: number;
   idleDraws: number;
 }
 
-/** A budget that nobody has used for so many draws is given up, with what is left of it. */
+/** A budget that is unused for this many lease periods is dropped, with its remaining units. */
 const idleDrawsMax = 20;
 
 export class TableBudgets {
   readonly #budgets = new Map<number, Budget>();
 
-  /** `unitsPerSecond`: the limit of all routers together. */
+  /** Returns whether the budget is used up. `unitsPerSecond` is the limit of all routers together. */
   isSpent(bucketKey: BucketKey, unitsPerSecond: number): boolean {
     const budget = this.#budgetOf(bucketKey, unitsPerSecond);
     budget.income = (unitsPerSecond * drawPeriodMs) / 1000;
     return budget.left <= 0;
   }
 
-  /** `isOver`: the request was let through though nothing was left, so it costs the next ones nothing. */
+  /** Records consumption. `isOver` marks a request admitted over capacity, which is not charged to the budget. */
   used(bucketKey: BucketKey, units: number, isOver: boolean): void {
     const budget = this.#budgetOf(bucketKey, 0);
     budget.used += units;
@@ -55,7 +55,7 @@ export class TableBudgets {
     budget.wanted += budget.lastUnits;
   }
 
-  /** What to ask the keeper for. Call `answered` with the same draws before the next time. */
+  /** Returns the lease requests to send. Call `answered` with the same requests before calling this again. */
   draws(): readonly Draw[] {
     const draws: Draw[] = [];
     for (const [name, budget] of this.#budgets) {
@@ -69,7 +69,7 @@ export class TableBudgets {
     return draws;
   }
 
-  /** `grants`: undefined when the keeper did not answer. */
+  /** Applies the response to the lease requests; `grants` is undefined if there was none. */
   answered(draws: readonly Draw[], grants: Grants | undefined): void {
     draws.forEach((draw, position) => {
       const budget = this.#budgets.get(nameOf(draw));

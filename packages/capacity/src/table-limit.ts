@@ -1,6 +1,6 @@
 // The limits of a table and of each of its global indexes, which hold for all its partitions together: what was
 // provisioned, or for an on-demand table its own maximum, else the account's quota. A table with provisioned capacity
-// may save up what it does not use for five minutes (developer guide, "Burst capacity").
+// keeps up to five minutes of unused capacity (developer guide, "Burst capacity").
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import type { Direction } from "./partition-meter.ts";
 import type { CapacityLimit } from "./throttling.ts";
@@ -16,7 +16,7 @@ export interface TableLimit {
 const accountQuota = 40_000;
 const burstSeconds = 300;
 
-/** `owner`: the table's id, or that of a global index. */
+/** Returns the limit of `owner`, which is the id of the table or of a global index. */
 export function tableLimit(
   table: Pick<TableDefinition, "tableId" | "billingMode" | "throughput" | "onDemandMaximum" | "indexes">,
   owner: number,

@@ -1,17 +1,17 @@
-// The refusals of requests for want of capacity, as DynamoDB words them. Which exception it is depends on the billing
-// mode, and each names what ran short: `TableWriteKeyRangeThroughputExceeded` with the ARN of the table. The messages,
-// and the exceptions were measured by others against the service (2026-10, about 10,000 throttled requests); the
-// account's quota is worded as its documentation describes it.
+// The throttling errors, as DynamoDB words them. The exception type depends on the billing mode, and each names the
+// exceeded limit: `TableWriteKeyRangeThroughputExceeded` with the ARN of the table. The messages and exceptions were
+// measured by others against DynamoDB (2026-10, about 10,000 throttled requests); the account's quota is worded as its
+// documentation describes it.
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Direction } from "./partition-meter.ts";
 
-/** What ran short: a partition, what was provisioned, the table's own on-demand maximum, or the account's quota. */
+/** The exceeded limit: a partition's, the provisioned units, the table's on-demand maximum, or the account's quota. */
 export type CapacityLimit =
   | "KeyRangeThroughput" | "ProvisionedThroughput" | "MaxOnDemandThroughput" | "AccountLimit";
 
 export interface ThrottlingReason {
   readonly reason: string;
-  /** Below the account: `table/Orders/index/ByDate`. A router makes an ARN of it. */
+  /** The resource part of the ARN, such as `table/Orders/index/ByDate`. A router adds the rest. */
   readonly resource: string;
 }
 
@@ -33,7 +33,7 @@ const maximumExceeded = "Throughput exceeds the maximum OnDemandThroughput confi
 const accountExceeded = "Throughput exceeds the current throughput quota for your account. Please contact Amazon Web " +
   "Services Support to request a quota increase.";
 
-/** `owner`: the table's id, or that of its index whose capacity ran short. */
+/** Returns a throttling error. `owner` is the id of the table or index whose limit was exceeded. */
 export function throttled(
   table: Pick<TableDefinition, "name" | "tableId" | "billingMode" | "indexes">,
   owner: number,

@@ -1,9 +1,9 @@
-// Keeps the capacity of tables that all routers share, at the leader of the control plane (the "global admission
-// control" of the DynamoDB paper of 2022). Each table and index has a bucket that fills at its limit. Routers draw from
-// it: all they want while there is enough, else each in proportion to what it wants.
+// The token buckets for table capacity that all routers share, at the leader of the control plane (the "global
+// admission control" of the DynamoDB paper of 2022). Each table and index has a bucket that fills at its limit. Routers
+// lease from it: all they want while there is enough, and otherwise in proportion to their demand.
 //
-// Nothing of it is stored. A new leader begins with empty buckets, so a table loses what it had saved up, but never
-// gets more than its limit. What a router had in hand when it died is lost, which is half a second's part at most.
+// Nothing is stored. A new leader begins with empty buckets, so a table loses its burst capacity but never exceeds its
+// limit. A router's lease is lost when it dies, which is at most half a second's share.
 import { drawPeriodMs, type Draw, type Grants } from "./draw.ts";
 import type { Direction } from "./partition-meter.ts";
 import type { TableLimit } from "./table-limit.ts";
@@ -12,24 +12,24 @@ interface Bucket {
   level: number;
   filledAt: number;
   readonly madeAt: number;
-  /** Units by the number of the minute. */
+  /** The units used, by minute number. */
   readonly usedByMinute: Map<number, number>;
   readonly wantedByRouter: Map<string, { readonly wanted: number; readonly at: number }>;
 }
 
-/** Traffic may grow by as much from one draw to the next without a refusal, while there is enough. */
+/** The factor by which traffic may grow from one lease to the next without throttling, while there is capacity. */
 const headroom = 4;
-/** A router that has not drawn for so long has no part in the capacity. */
+/** A router that has not leased for this long has no share of the capacity. */
 const silentAfterMs = 3 * drawPeriodMs;
 const minuteMs = 60_000;
 const minutesKept = 15;
-/** A bucket that nobody has drawn from for so long may be of a table that is gone. */
+/** A bucket without a lease for this long is dropped; its table may be deleted. */
 const forgottenAfterMs = 86_400_000;
 
 export class TokenBuckets {
   readonly #buckets = new Map<string, Bucket>();
 
-  /** `limitOf`: undefined for a table that is gone. */
+  /** Grants a router's lease requests. `limitOf` returns undefined for a deleted table. */
   draw(
     router: string, draws: readonly Draw[], limitOf: (draw: Draw) => TableLimit | undefined, now: number,
   ): Grants {
@@ -40,7 +40,10 @@ export class TokenBuckets {
     });
   }
 
-  /** Units per second in each of the last 15 whole minutes, the newest last; undefined for one without traffic. */
+  /**
+   * Returns the units per second in each of the last 15 whole minutes, the newest last; undefined for one without
+   * traffic.
+   */
   traffic(owner: number, direction: Direction, now: number): readonly (number | undefined)[] {
     const used = this.#buckets.get(`${owner}/${direction}`)?.usedByMinute;
     const minute = Math.floor(now / minuteMs);
@@ -50,7 +53,7 @@ export class TokenBuckets {
     });
   }
 
-  /** The buckets at the beginning of a leadership. */
+  /** Drops all buckets, when a leadership begins. */
   clear(): void {
     this.#buckets.clear();
   }
@@ -65,7 +68,7 @@ export class TokenBuckets {
       ?? { level: 0, filledAt: now - drawPeriodMs, madeAt: now, wantedByRouter: new Map(), usedByMinute: new Map() };
     this.#buckets.set(name, bucket);
     const filled = bucket.level + (unitsPerSecond * (now - bucket.filledAt)) / 1000;
-    // What routers owe from before this keeper's time is not asked back.
+    // A router's deficit from before this bucket existed is forgiven.
     bucket.level = Math.min(unitsPerSecond * savedSeconds, filled) + (known === undefined ? 0 : left);
     bucket.filledAt = now;
     const minute = Math.floor(now / minuteMs);
@@ -78,10 +81,10 @@ export class TokenBuckets {
       else wantedByAll += request.wanted;
     }
     const part = wantedByAll === 0 ? 1 / bucket.wantedByRouter.size : wanted / wantedByAll;
-    // An equal part of what comes in until the next draw is there for requests that nobody expects.
+    // An equal share of the next period's refill is available for unexpected requests.
     const equal = (unitsPerSecond * drawPeriodMs) / 1000 / bucket.wantedByRouter.size;
     const share = Math.max(bucket.level * part, equal / 10);
-    // The first router to draw from a new bucket seems to be alone and gets all of it. The others get an advance.
+    // The first router to lease from a new bucket seems to be alone and gets all of it. The others get an advance.
     const advance = now - bucket.madeAt < drawPeriodMs ? Math.min(equal, Math.max(headroom * wanted, equal / 10)) : 0;
     const granted = Math.max(advance, Math.min(bucket.level, Math.max(headroom * wanted, equal), share));
     bucket.level -= granted;

@@ -1,9 +1,9 @@
-// The consistent-hash ring, which decides which nodes hold the replicas of a partition. Every node owns many
-// control points on the ring, and every partition has an angle. Its replicas go to the next nodes clockwise
-// from that angle, one in each availability zone. A node that joins takes over only the arcs before its own
-// points, so little data moves.
+// The consistent-hash ring, which decides which nodes hold the replicas of a partition. Every node owns many control
+// points on the ring, and every partition has an angle. Its replicas go to the next nodes clockwise from that angle,
+// one in each availability zone. A node that joins takes over only the arcs before its own points, so little data
+// moves.
 //
-// The ring itself is the npm package consistent-hash, which draws its control points at random. Azimuth derives them
+// The ring itself is the npm package consistent-hash, which picks its control points at random. Azimuth derives them
 // from the node's name instead, and adds nodes in the order of their names. So every process computes the same ring
 // from the same members, and a node that comes back with an empty disk returns to its old place.
 import { hash } from "node:crypto";
@@ -16,15 +16,15 @@ export interface RingNode {
 }
 
 export interface Ring<Node extends RingNode> {
-  /** In the order of their names. */
+  /** The nodes, sorted by name. */
   readonly nodes: readonly Node[];
-  /** Every node once, clockwise from `angle`. */
+  /** Returns every node once, clockwise from `angle`. */
   walk(angle: string): readonly Node[];
 }
 
 export interface PlacementOptions<Node extends RingNode> {
   readonly replicas: number;
-  /** Nodes to pass over as long as others will do: those that hold more than their share already. */
+  /** Marks nodes that already hold more than their share; they are used only if no other will do. */
   readonly isFull?: (node: Node) => boolean;
 }
 
@@ -51,13 +51,13 @@ export function createRing<Node extends RingNode>(members: readonly Node[]): Rin
   };
 }
 
-/** The angle of a partition: its first token alone would put the partitions of all tables at the same places. */
+/** Returns a partition's angle. Its first token alone would put the partitions of all tables at the same places. */
 export function angleOf(tableId: number, firstToken: string): string {
   return hash("md5", `${tableId}/${firstToken}`, "hex");
 }
 
 /**
- * The nodes for a partition's replicas, in ring order: distinct zones first; when there are fewer zones than
+ * Chooses the nodes for a partition's replicas, in ring order: distinct zones first; when there are fewer zones than
  * replicas, distinct nodes; when there are fewer nodes, as many as there are.
  */
 export function placeReplicas<Node extends RingNode>(
@@ -84,7 +84,7 @@ export function placeReplicas<Node extends RingNode>(
   return chosen;
 }
 
-/** A ring is made at every look at the cluster, of the same records. */
+/** A cache of control points, because every planning round builds a ring from the same records. */
 const pointsByNode = new WeakMap<RingNode, readonly number[]>();
 
 function withControlPoints<Node extends RingNode>(nodes: readonly Node[]): ConsistentHash<Node> {
@@ -105,7 +105,7 @@ function controlPoints(name: string): readonly number[] {
   });
 }
 
-/** By UTF-16 code units, which is the same everywhere; localeCompare is not. */
+/** Compares by UTF-16 code units, which is the same everywhere; localeCompare is not. */
 function compareText(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }

@@ -1,8 +1,8 @@
-// The mutable state of one replica's Raft core. The files that each handle one message or transition share
-// it. It decides nothing: it holds the state, queues messages, and computes what follows from the state.
+// The mutable state of one replica's Raft core. The files that each handle one message or transition share it. It
+// decides nothing: it holds the state, queues messages, and computes what follows from the state.
 //
-// There are two outboxes. `messages` leave with the next Ready. `durableMessages` speak about state that must survive
-// a crash (a vote, an acknowledged entry), so they leave only after the Ready that stores this state is durable.
+// There are two outboxes. `messages` leave with the next Ready. `durableMessages` refer to state that must survive a
+// crash (a vote, an acknowledged entry), so they leave only after the Ready that stores this state is durable.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { isVoter, members } from "./membership/configuration.ts";
 import { RaftLog } from "./log/raft-log.ts";
@@ -52,21 +52,21 @@ export class RaftCore {
 
   /** At a leader: every member of the configuration, itself included. Empty elsewhere. */
   readonly progress = new Map<ReplicaId, Progress>();
-  /** At a candidate or pre-candidate: the answers so far. */
+  /** At a candidate or pre-candidate: the responses so far. */
   readonly votes = new Map<ReplicaId, boolean>();
 
-  /** Ticks since the leader was heard; at a leader, since it last checked its quorum. */
+  /** Ticks since the last message from the leader; at a leader, since it last checked its quorum. */
   electionElapsed = 0;
   heartbeatElapsed = 0;
   electionTimeout = 0;
-  /** Election timeouts in a row that ended without a leader although others were heard. */
+  /** Consecutive election timeouts that ended without a leader although messages from other replicas arrived. */
   fruitlessElections = 0;
-  /** Another replica was heard since this replica last campaigned. */
+  /** Whether a message from another replica arrived since this replica last campaigned. */
   hearsOthers = false;
-  /** Ticks until campaigning because the leader's node is known to be gone; infinite when that is not so. */
+  /** Ticks until campaigning because the leader's node is known to be down; otherwise infinite. */
   hurryTicks = Infinity;
 
-  /** Told to campaign at once, but a committed configuration change has to be applied first. */
+  /** Whether a "timeout-now" is waiting for a committed configuration change to be applied first. */
   campaignWhenApplied = false;
 
   /** At a leader: the replica that leadership is being handed to. */
@@ -105,15 +105,16 @@ export class RaftCore {
   }
 
   /**
-   * When elections fail although messages arrive, then answers take longer than the timeouts are apart: a busy machine
-   * where thousands of groups elect at once. So each failure doubles the time over which the candidates spread.
+   * Picks a random election timeout. If elections fail although messages arrive, responses take longer than the gaps
+   * between candidates' timeouts, as on a busy machine where thousands of groups elect concurrently. So each failure
+   * doubles the interval over which the candidates spread.
    */
   drawElectionTimeout(): void {
     const ticks = this.options.electionTimeoutTicks;
     this.electionTimeout = this.options.random.between(ticks, 2 ** (1 + this.fruitlessElections) * ticks - 1);
   }
 
-  /** A leader is known: the next election starts with short timeouts. */
+  /** Resets the election backoff, once a leader is known. */
   electionEnded(): void {
     if (this.fruitlessElections === 0) return;
     this.fruitlessElections = 0;
@@ -166,9 +167,7 @@ export class RaftCore {
     return new Progress({ replica, match, next, inflightAppendsMax, inflightBytesMax });
   }
 
-  /**
-   * Makes `progress` hold exactly the members; newcomers start as heard of, so that they get their chance.
-   */
+  /** Makes `progress` hold exactly the members. New ones start as active, so the next quorum check spares them. */
   alignProgress(): void {
     const current = members(this.config);
     for (const replica of this.progress.keys()) {

@@ -12,7 +12,7 @@ export interface RaftOptions {
   readonly heartbeatTicks: number;
   /** Bytes of entry data in one append message. At least one entry is always sent. */
   readonly appendBytesMax: number;
-  /** Appends under way to one follower, by count and by bytes, before the leader waits for an answer. */
+  /** The limit on appends in flight to one follower, by count and by bytes, before the leader waits for a response. */
   readonly inflightAppendsMax: number;
   readonly inflightBytesMax: number;
   /** Bytes handed to the applier in one Ready. */

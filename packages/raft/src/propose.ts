@@ -1,6 +1,6 @@
-// Decides which proposals a leader accepts into its log: data, or changes of the group's members. It refuses them
-// while leadership is being handed over, while too many bytes are not committed yet, and while an earlier change of
-// members may still be unapplied. The caller is told the reason.
+// Decides which proposals a leader accepts into its log: data, or changes of the group's members. It rejects them while
+// leadership is being handed over, while too many bytes are not committed yet, and while an earlier change of members
+// may still be unapplied. The result gives the reason.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { RaftCore } from "./core.ts";
 import { encodeConfigChange } from "./membership/config-change-codec.ts";

@@ -1,30 +1,31 @@
 // One replica's Raft core: a synchronous state machine. It uses no disk, network, clock, promises or random numbers;
 // its host passes in everything it needs.
 //
-// The host feeds it (`tick`, `step`, `propose`, `readIndex`, ...) and then, while `hasReady()`, takes a Ready and
-// does what it says:
-// 1. Send `messages` at once. The core holds back messages that may not leave yet.
+// The host feeds it (`tick`, `step`, `propose`, `readIndex`, ...) and then, while `hasReady()`, takes a Ready and does
+// what it says:
+// 1. Send `messages` immediately. The core holds back messages that may not leave yet.
 // 2. Store `snapshot`, `entries` and `hardState`, in that order and atomically: all of one Ready or nothing (a
 //    configuration entry is safe to hold only together with the commit index that came with it). Sync if `mustSync`.
-//    When durable, call `persisted(number)`: it says that this and all earlier Readys are durable. For a Ready
-//    without `mustSync` it need not be called. A lone changed commit index may be lost in a crash.
-// 3. Apply `committed` in order. Call `applyConfigChange` at each entry of kind `config`, before `applied` passes
-//    it. Store the configuration it returns together with the applied index: `initial.config` at a restart is the
+//    When durable, call `persisted(number)`: it says that this and all earlier Readys are durable. For a Ready without
+//    `mustSync` it need not be called. A lone changed commit index may be lost in a crash.
+// 3. Apply `committed` in order. Call `applyConfigChange` at each entry of kind `config`, before `applied` passes it.
+//    Store the configuration it returns together with the applied index: `initial.config` at a restart is the
 //    configuration as of `initial.applied`.
-// 4. Serve each of `reads` once its index is applied; refuse `droppedReads`.
-// Several Readys may be under way: the next may be taken before the last is durable or applied.
+// 4. Serve each of `reads` once its index is applied; fail `droppedReads`.
 //
-// What is guaranteed (with at most a minority of voters losing their disks): one leader per term; entries handed out
-// as committed are durable here, the same at every replica, and never taken back; a confirmed read sees all that was
-// committed when it was asked for. Votes and acknowledgements, the replica's own included, leave or count only when
-// what they speak of is durable; so do requests for votes (see election.ts).
+// Several Readys may be in flight: the next may be taken before the last is durable or applied.
 //
-// A received snapshot: the host stages its state, then steps the message with the meta of what was staged. If the
-// core accepts it, the next Ready has `snapshot`; storing it makes the staged state current, and `persisted` counts
-// it as applied. Otherwise the staged state is to be thrown away.
+// The guarantees (with at most a minority of voters losing their disks): one leader per term; entries handed out as
+// committed are durable here, the same at every replica, and never revoked; a confirmed read sees all that was
+// committed when it was asked for. Votes and acknowledgements, the replica's own included, leave or count only when the
+// state they refer to is durable; so do requests for votes (see election.ts).
 //
-// A replica with an empty configuration waits for a snapshot: it answers votes and never campaigns. The group's
-// first configuration is not in the log, so such a replica refuses entries until it has one.
+// A received snapshot: the host stages its state, then steps the message with the meta of what was staged. If the core
+// accepts it, the next Ready has `snapshot`; storing it makes the staged state current, and `persisted` counts it as
+// applied. Otherwise the staged state must be discarded.
+//
+// A replica with an empty configuration waits for a snapshot: it responds to vote requests and never campaigns. The
+// group's first configuration is not in the log, so such a replica rejects entries until it has one.
 import { RaftCore, type InitialState } from "./core.ts";
 import { maybeCampaign, maybeCampaignAfterApplying } from "./election/election.ts";
 import { transferLeadership } from "./election/transfer.ts";
@@ -50,7 +51,7 @@ import {
   type Role,
 } from "./types.ts";
 
-/** How far another replica is, as its leader knows it. */
+/** Another replica's replication progress, as its leader knows it. */
 export interface ProgressStatus {
   readonly replica: ReplicaId;
   readonly match: number;
@@ -106,7 +107,7 @@ export class Raft {
     return this.#core.log.stableIndex;
   }
 
-  /** Undefined when the entry is compacted away or not there. */
+  /** Returns an entry's term; undefined if the entry is compacted away or missing. */
   termAt(index: number): number | undefined {
     return this.#core.log.term(index);
   }
@@ -156,10 +157,7 @@ export class Raft {
     maybeCampaign(this.#core, false);
   }
 
-  /**
-   * The connection to the leader's node broke: forget its lease and campaign soon, unless it is heard
-   * again.
-   */
+  /** Reports a broken connection to the leader's node: forget its lease and campaign soon, unless it reappears. */
   leaderUnreachable(): void {
     leaderUnreachable(this.#core);
   }
@@ -170,16 +168,13 @@ export class Raft {
     if (progress?.state === "replicate") progress.becomeProbe();
   }
 
-  /**
-   * Every snapshot message must end in this report, or nothing more is sent to the replica until it
-   * answers.
-   */
+  /** Every snapshot message must end in this report, or nothing more is sent to the replica until it responds. */
   reportSnapshot(replica: ReplicaId, ok: boolean): void {
     const progress = this.#core.progress.get(replica);
     if (progress?.state !== "snapshot") return;
     if (!ok) progress.pendingSnapshot = 0;
     progress.becomeProbe();
-    // Its answer, or the answer to the next heartbeat, tells when to go on.
+    // Its response, or the response to the next heartbeat, resumes replication.
     progress.pause();
   }
 
@@ -201,9 +196,7 @@ export class Raft {
     maybeCampaignAfterApplying(this.#core);
   }
 
-  /**
-   * At each applied entry of kind `config`, in order. Without effect if a snapshot has overtaken the entry.
-   */
+  /** Call at each applied entry of kind `config`, in order. It has no effect if a snapshot has overtaken the entry. */
   applyConfigChange(change: ConfigChange): ConfigState {
     return this.#ready.configApplied() ? applyConfigChange(this.#core, change) : this.#core.config;
   }

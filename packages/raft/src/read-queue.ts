@@ -1,11 +1,11 @@
 // The queue of strong reads on a Raft leader. Each read waits until a quorum has confirmed, after the read arrived,
-// that the leader still leads; a leader that was replaced without knowing it would answer with old data. This is
-// ReadIndex (Raft thesis, section 6.4). When leadership is lost, the reads that wait are dropped.
+// that the leader still leads; a leader that was replaced without knowing it would return stale data. This is ReadIndex
+// (Raft thesis, section 6.4). When leadership is lost, the reads that wait are dropped.
 //
 // Reads are not confirmed one by one. Those that arrive before the next output (Ready) share one *position*; its
-// heartbeats carry the position, followers echo it, and the position that a quorum has echoed confirms every
-// read at or below it. A heartbeat sent later for another reason carries the latest position too, so a lost
-// confirmation is made up for.
+// heartbeats carry the position, followers echo it, and the position that a quorum has echoed confirms every read at or
+// below it. A heartbeat sent later for another reason carries the latest position too, so a lost confirmation is
+// recovered.
 //
 // A leader that has not committed in its term does not know the commit index yet: reads wait until it does.
 import { assert } from "@azimuth/foundation/assert.ts";

@@ -1,9 +1,9 @@
-// Builds Readys, the batches of work that the core hands to its host (see raft.ts), and processes the host's
-// report that one is durable.
+// Builds Readys, the batches of work that the core hands to its host (see raft.ts), and processes the host's report
+// that one is durable.
 //
-// Readys are numbered. Those that change state which must survive a crash (`mustSync`) are pending until the
-// host reports them durable. Messages that speak of such state wait for the latest pending Ready; when none
-// is pending they leave at once.
+// Readys are numbered. Those that change state which must survive a crash (`mustSync`) are pending until the host
+// reports them durable. Messages that refer to such state wait for the latest pending Ready; when none is pending they
+// leave immediately.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { RaftCore } from "./core.ts";
 import { maybeCommit } from "./replication/commit.ts";
@@ -87,7 +87,7 @@ export class ReadyBuilder {
     if (own?.maybeAdvance(core.log.stableIndex)) maybeCommit(core);
   }
 
-  /** The next configuration change in order is applied. False when a snapshot has made it void. */
+  /** Notes that the next configuration change is applied. Returns false if a snapshot has superseded it. */
   configApplied(): boolean {
     return this.#configIndexes.shift() !== undefined && !this.#core.log.hasPendingSnapshot;
   }

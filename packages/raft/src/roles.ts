@@ -52,7 +52,7 @@ export function becomeLeader(core: RaftCore): void {
     progress.active = replica === core.id;
     core.progress.set(replica, progress);
   }
-  // There may be a configuration change in the log that is not applied: no other before everything is.
+  // The log may hold an unapplied configuration change, so no other is allowed until all of it is applied.
   core.pendingConfigIndex = last;
   core.termStartIndex = last + 1;
   const first: Entry = { index: last + 1, term: core.term, kind: "normal", data: noData };

@@ -11,10 +11,7 @@ import { broadcastHeartbeat } from "./replication/send.ts";
 import { becomeFollower } from "./roles.ts";
 import { noReplica } from "./types.ts";
 
-/**
- * Longest delay before campaigning when the leader's node is known to be gone; spreads the candidates a
- * little.
- */
+/** Longest delay before campaigning when the leader's node is known to be down; spreads the candidates a little. */
 const hurryTicksMax = 3;
 /** Candidates spread over at most eight times the usual time. */
 const fruitlessElectionsMax = 3;
@@ -63,7 +60,7 @@ function tickOther(core: RaftCore): void {
 
 /**
  * Called when the host loses the connection to the leader's node. This replica then campaigns soon, but the other
- * voters still refuse its pre-vote as long as they hear the leader.
+ * voters still reject its pre-vote as long as they hear from the leader.
  */
 export function leaderUnreachable(core: RaftCore): void {
   if (core.role !== "follower" || core.leader === noReplica) return;

@@ -14,7 +14,7 @@ export interface Entry {
   readonly index: number;
   readonly term: number;
   readonly kind: EntryKind;
-  /** Empty for the entry a new leader appends at once. For `config`, an encoded ConfigChange. */
+  /** Empty for the entry a new leader appends first. For `config`, an encoded ConfigChange. */
   readonly data: Uint8Array;
 }
 
@@ -99,7 +99,7 @@ export interface Message {
   readonly hintIndex: number;
   /** heartbeat and its response: number of the latest read request it confirms. */
   readonly readPosition: number;
-  /** vote: part of a leadership transfer, so voters ignore the lease of the leader they hear. */
+  /** vote: part of a leadership transfer, so voters ignore the lease of their current leader. */
   readonly force: boolean;
   /** snapshot only. The state itself travels outside Raft, before this message is stepped. */
   readonly snapshot: SnapshotMeta | undefined;
@@ -136,9 +136,9 @@ export interface Ready {
   readonly snapshot: SnapshotMeta | undefined;
   /** True when entries, term or vote changed: the store must sync before `persisted`. */
   readonly mustSync: boolean;
-  /** To send at once. Messages that wait for durability come in a later Ready, after `persisted`. */
+  /** Messages to send immediately. Those that wait for durability come in a later Ready, after `persisted`. */
   readonly messages: readonly Message[];
-  /** To apply, in order, then report with `applied`. */
+  /** Entries to apply, in order, and then report with `applied`. */
   readonly committed: readonly Entry[];
   readonly reads: readonly ConfirmedRead[];
   /** Reads that will never be confirmed by this leader: leadership was lost. */

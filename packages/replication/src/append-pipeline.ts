@@ -1,6 +1,6 @@
 // Group commit: puts everything that the groups of this node want to store into one write and one sync of the node's
-// log. Only one write is under way. Entries that arrive meanwhile form the next write, so the slower the disk, the
-// more a sync carries. Writes are stored, and their completions run, in the order they were added.
+// log. Only one write is in flight. Entries that arrive meanwhile form the next write, so the slower the disk, the more
+// a sync carries. Writes are stored, and their completions run, in the order they were added.
 import type { GroupWrite } from "@azimuth/storage/log-store.ts";
 import type { HostContext } from "./host-context.ts";
 
@@ -29,7 +29,7 @@ export class AppendPipeline {
     this.#pending.push({ write, bytes: bytesOf(write), done });
   }
 
-  /** Starts the next write unless one is under way. */
+  /** Starts the next write unless one is in flight. */
   kick(): void {
     if (this.#underWay || this.#closed || this.#pending.length === 0) return;
     const taken = this.#take();
@@ -48,7 +48,7 @@ export class AppendPipeline {
     else this.#idleCallbacks.push(callback);
   }
 
-  /** Nothing is written any more: the log is about to be closed. */
+  /** Stops writing, before the log is closed. */
   close(): void {
     this.#closed = true;
   }

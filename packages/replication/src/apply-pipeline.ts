@@ -1,6 +1,6 @@
-// Writes committed entries to the engine: one batch for all groups that have some. Each group's applied index, term
-// and configuration are in the same batch, so that data and position cannot disagree after a crash. Only one batch is
-// under way; the next gathers meanwhile. Nothing is synced, because the log can repeat it.
+// Writes committed entries to the engine: one batch for all groups that have some. Each group's applied index, term and
+// configuration are in the same batch, so that data and position cannot disagree after a crash. Only one batch is in
+// flight; the next accumulates meanwhile. Nothing is synced, because the log can replay it.
 //
 // Invariant: entries of a group are applied in log order, each exactly once per engine state.
 import { assert, unreachable } from "@azimuth/foundation/assert.ts";
@@ -57,7 +57,7 @@ export class ApplyPipeline {
     group.isQueued = true;
   }
 
-  /** The group's entries will not be applied: it leaves, or a snapshot replaces what they would make. */
+  /** Drops the group's queued entries, when it is removed or a snapshot replaces its state. */
   forget(group: Group): void {
     for (const entry of group.committed.splice(0)) this.#queuedBytes -= entry.data.length;
   }
@@ -67,7 +67,7 @@ export class ApplyPipeline {
     return group.committed.length > 0 && this.#queuedBytes >= this.#context.limits.applyQueueBytesMax;
   }
 
-  /** Starts the next batch unless one is under way. */
+  /** Starts the next batch unless one is in flight. */
   kick(): void {
     if (this.#underWay || this.#closed || this.#queued.length === 0) return;
     if (buggify("a batch is applied late")) {
@@ -100,7 +100,7 @@ export class ApplyPipeline {
     else this.#idleCallbacks.push(callback);
   }
 
-  /** Nothing is applied any more: the engine is about to be closed. */
+  /** Stops applying, before the engine is closed. */
   close(): void {
     this.#closed = true;
   }

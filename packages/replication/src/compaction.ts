@@ -1,15 +1,15 @@
-// Cuts the log of each group, so that it does not grow for ever. An entry may be deleted once its effect is durable
+// Truncates the log of each group, so that it does not grow forever. An entry may be deleted once its effect is durable
 // in the engine and no other replica needs it to catch up:
 //
 //   cut at min(durable applied index, slowest replica's match (leader), snapshots being sent) - a tail
 //
 // The host runs it every few seconds. It flushes the engine first when the last flush was long ago, because only a
-// flush makes effects durable. Once much was applied since the last flush, it does both at once.
+// flush makes effects durable. Once much was applied since the last flush, it does both immediately.
 //
-// Every replica decides this alone, because the entries that it keeps matter only while it leads. A replica that
-// stays behind for long does not hold the log for ever: above a limit of entries or bytes, which is lower where a
-// node has many groups, only durability and snapshots count. A group that has been idle and matched everywhere keeps
-// no tail, so that old log files become free.
+// Every replica decides this alone, because the entries that it keeps matter only while it leads. A replica that stays
+// behind for long does not hold the log forever: above a limit of entries or bytes, which is lower where a node has
+// many groups, only durability and snapshots count. A group that has been idle and matched everywhere keeps no tail, so
+// that old log files become free.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { AppendPipeline } from "./append-pipeline.ts";
@@ -25,7 +25,7 @@ export class Compaction {
   readonly #applies: ApplyPipeline;
   readonly #flusher: Flusher;
   readonly #pinnedIndex: (group: Group) => number;
-  /** Groups whose cut is under way: one at a time, so that each starts from the log as it is. */
+  /** Groups with a truncation in flight. Each has one at a time, so that it starts from the current log. */
   readonly #cutting = new Set<Group>();
   #flushedAt: number;
 
@@ -51,8 +51,8 @@ export class Compaction {
   }
 
   /**
-   * Called every tick. A flush that came late would find that RocksDB has flushed by itself, and would add a small
-   * file. RocksDB compacts after every four files, however small they are.
+   * Flushes early once enough was applied; called every tick. A flush that came late would find that RocksDB has
+   * flushed by itself, and would add a small file. RocksDB compacts after every four files, however small they are.
    */
   maybeRunEarly(): void {
     if (this.#applies.bytesApplied >= this.#context.limits.flushAfterBytes) this.run();
@@ -67,7 +67,7 @@ export class Compaction {
 
   #cut(): void {
     const { groups, limits } = this.#context;
-    // While a node is away, all groups with a replica on it keep the entries that it lacks.
+    // While a node is down, all groups with a replica on it keep the entries that it lacks.
     const logBytesMax = Math.min(limits.logBytesMax, limits.nodeLogBytesMax / groups.size);
     for (const group of groups.values()) {
       const index = cutIndex(group, this.#pinnedIndex(group), { ...limits, logBytesMax });
@@ -83,7 +83,7 @@ export class Compaction {
   }
 }
 
-/** The index up to which to cut a group's log; undefined to leave it as it is. */
+/** Returns the index up to which to truncate a group's log; undefined to leave it as it is. */
 export function cutIndex(group: Group, pinned: number, limits: ReplicationLimits): number | undefined {
   if (!group.initialised) return undefined;
   const log = group.log;

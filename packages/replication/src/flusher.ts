@@ -1,6 +1,5 @@
-// Shares flushes of the engine: all requests for a flush that arrive while one is under way get the next one
-// together. When a flush is done, every group's applied index as of its start is durable, and recovery no
-// longer needs the log below it.
+// Shares flushes of the engine: all requests for a flush that arrive while one is in flight share the next one. When a
+// flush is done, every group's applied index as of its start is durable, and recovery no longer needs the log below it.
 import type { HostContext } from "./host-context.ts";
 
 export class Flusher {
@@ -13,7 +12,7 @@ export class Flusher {
     this.#context = context;
   }
 
-  /** Nothing is flushed any more: the engine is about to be closed. */
+  /** Stops flushing, before the engine is closed. */
   close(): void {
     this.#closed = true;
   }
@@ -23,7 +22,7 @@ export class Flusher {
     this.#waiting.push(done);
     if (this.#underWay) return;
     this.#underWay = true;
-    // Deferred, so that all who ask in one turn share it.
+    // Deferred, so that all callers in one turn share the flush.
     this.#context.clock.defer(() => this.#start());
   }
 

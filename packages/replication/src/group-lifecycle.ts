@@ -1,13 +1,13 @@
 // Creates the replicas of this node, opens them again after a restart, and destroys them.
 //
 // The order of the writes keeps this safe in a crash. Creating: the engine's applied record is durable before the log
-// knows the group, so that a group in the log always has a state. For a partition born by a split this also means
+// knows the group, so that a group in the log always has a state. For a partition created by a split this also means
 // that the split itself is durable in the engine before the child exists. Destroying: the state is deleted before the
 // log, so that a crash in between leaves a replica known to be empty, never data without an owner.
 //
-// Every bootstrap member starts from the same made-up past: entry 1 of term 1, applied, with the given configuration.
-// Starting at 1 and not at 0 makes a leader's first probe of an empty replica fail, which is how that replica gets a
-// snapshot instead of a log that does not begin at its beginning.
+// Every bootstrap member starts from the same synthetic history: entry 1 of term 1, applied, with the given
+// configuration. Starting at 1 and not at 0 makes a leader's first probe of an empty replica fail, which is how that
+// replica gets a snapshot instead of a log that does not begin at its beginning.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { Raft } from "@azimuth/raft/raft.ts";
@@ -36,7 +36,7 @@ export interface LifecycleParts {
   readonly appends: AppendPipeline;
   readonly applies: ApplyPipeline;
   readonly flusher: Flusher;
-  /** The group is removed from this node: every component that holds some of its state drops it. */
+  /** Called when the group is removed from this node, so that every component drops its state. */
   released(group: Group): void;
 }
 
@@ -46,7 +46,7 @@ export class GroupLifecycle {
   readonly #machines = new Map<number, StateMachine>();
   readonly #closedReasons = new Map<number, string>();
   readonly #leaving = new Set<number>();
-  /** Groups being created, opened or destroyed, with what waits for the end of that. */
+  /** Groups being created, opened or destroyed, with the operations that wait for that to finish. */
   readonly #inTransition = new Map<number, (() => void)[]>();
 
   constructor(context: HostContext, parts: LifecycleParts) {
@@ -60,7 +60,7 @@ export class GroupLifecycle {
     return [...this.#closedReasons].map(([group, reason]) => ({ group, reason }));
   }
 
-  /** Groups that have a replica on this node, those that are being opened, created or are closed included. */
+  /** Returns the groups with a replica on this node, including those being opened or created, and closed ones. */
   known(): number[] {
     const known = new Set(this.#context.groups.keys());
     for (const group of this.#machines.keys()) if (!this.#leaving.has(group)) known.add(group);
@@ -123,7 +123,7 @@ export class GroupLifecycle {
   /**
    * Deletes what is left of unfinished creations. If a crash came before the log knew the group, an applied record is
    * left, and the creation may never be requested again. Nothing is deleted after the log has lost records, because a
-   * group that it does not know may exist all the same.
+   * group that it does not know may still exist.
    */
   forgetPending(isRunning: () => boolean): void {
     const { engine, logStore } = this.#context;
@@ -155,8 +155,8 @@ export class GroupLifecycle {
         if (stored.index < log.hardState.commit) probe("a crash came between the log and the engine");
         return this.#add(group, machine, stored, () => {});
       }
-      // Emptying the log and waiting for a snapshot would forget entries that this replica acknowledged and
-      // that a commit may rest on. Only a replica with a new id may start from nothing.
+      // Emptying the log and waiting for a snapshot would forget entries that this replica acknowledged and that a
+      // commit may depend on. Only a replica with a new id may start from nothing.
       const found = stored === undefined ? "lost its state" : `is at ${stored.index}`;
       this.#close(group, `the engine ${found}, the log holds ${start} to ${log.lastIndex()}`);
     });
@@ -189,9 +189,9 @@ export class GroupLifecycle {
 
   #deleteState(group: number, machine: StateMachine | undefined, done: () => void): void {
     const { engine } = this.#context;
-    // Everything that the group has under way was handed to the engine before this write, so it is visible after it.
+    // All the group's in-flight writes reached the engine before this one, so they are visible after it.
     engine.write([{ kind: "delete", key: appliedKey(group) }], () => {
-      // Without a machine it was destroyed before, and the log lost the record of that: no state is left.
+      // No machine means that the replica was destroyed before and the log lost that record: no state is left.
       if (machine === undefined) return done();
       machine.remainsIn(engine, (ranges) => {
         engine.write(ranges.map((range): WriteOperation => ({ kind: "delete-range", ...range })), done);
@@ -230,7 +230,7 @@ export class GroupLifecycle {
       this.#end(id);
       done();
     };
-    // What the engine may hold for a replica without a state is not its own, or not whole.
+    // For a replica without a state, any data in the engine is partial or belongs to another replica.
     if (applied.index === 0) loaded();
     else this.load(group, loaded);
     context.touch(group);

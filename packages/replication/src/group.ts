@@ -27,26 +27,26 @@ export class Group {
   log: GroupLog;
   incarnation = 0;
   closed = false;
-  /** It is in the list of the next turn, and in that of the apply pipeline. */
+  /** Whether the group is queued for the next turn, and for the apply pipeline. */
   isTouched = false;
   isQueued = false;
 
-  /** The latest one that Raft asked to store, whether stored yet or not. */
+  /** The latest hard state that Raft asked to store, whether stored yet or not. */
   hardState: HardState;
   /** A hard state in which only the commit index is new: it needs no sync and travels with the next write. */
   heldHardState: HardState | undefined;
   /** Writes of this group in the append pipeline. */
   storing = 0;
 
-  /** The role, leader and term that the state machine was last told. */
+  /** The role, leader and term last reported to the state machine. */
   role: Role = "follower";
   leader: ReplicaId = 0;
   term = 0;
-  /** Term for which the machine was told that it may decide. */
+  /** The term for which `leaderReady` was last called on the machine. */
   readyTerm = 0;
 
   applied: AppliedState;
-  /** Commit index that the log holds durably: a crash does not take it back. */
+  /** The commit index that the log holds durably, so that it survives a crash. */
   storedCommit: number;
   /**
    * `storedCommit` at the start of this process: until that entry is applied, the engine may hold much less than
@@ -66,12 +66,12 @@ export class Group {
   resetting = false;
   /** Applied index known to survive a crash. */
   durableApplied = 0;
-  /** Compaction's memory of the last look at this group. */
+  /** The applied index at compaction's last check of this group. */
   appliedAtLastLook = 0;
 
   quiet = false;
   idleTicks = 0;
-  /** The commit index as of the last look, to tell idle groups from working ones. */
+  /** The last log index at the previous tick, to distinguish idle groups from working ones. */
   lastIndexAtTick = 0;
 
   constructor(log: GroupLog, machine: StateMachine, raft: Raft, applied: AppliedState) {
@@ -97,7 +97,7 @@ export class Group {
     return this.applied.index > 0 && !this.receiving && !this.loading;
   }
 
-  /** True while it applies again what a crash took from its engine. */
+  /** True while the replica reapplies entries that its engine lost in a crash. */
   get replaying(): boolean {
     return this.applied.index < this.#committedAtStart;
   }
@@ -109,14 +109,14 @@ export class Group {
   }
 
   /**
-   * The configuration as of `applied`, once a crash cannot take back that it holds: others may then act on it, and
-   * destroy a replica whose vote an older configuration needs.
+   * The configuration as of `applied`, once its commit is durable here. Others may then act on it, and destroy a
+   * replica whose vote an older configuration needs.
    */
   get settledConfig(): ConfigState {
     return this.#changedAt <= this.storedCommit ? this.applied.config : this.#configBefore;
   }
 
-  /** The state is that of a snapshot, or none. */
+  /** Resets the applied state to that of a snapshot, or to none. */
   restartFrom(applied: AppliedState): void {
     this.applied = applied;
     this.#changedAt = 0;
@@ -160,7 +160,7 @@ export class Group {
 
 const membersByConfig = new WeakMap<ConfigState, readonly ReplicaId[]>();
 
-/** Every replica that a configuration names, once. Remembered: configurations are never changed in place. */
+/** Returns every replica of a configuration, once. The result is cached: configurations are immutable. */
 export function membersOf(config: ConfigState): readonly ReplicaId[] {
   let members = membersByConfig.get(config);
   if (members === undefined) {

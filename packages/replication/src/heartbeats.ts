@@ -1,7 +1,7 @@
 // Sends the heartbeats of all groups shared with another node as one message per turn, so their cost is per pair of
-// nodes and not per group. The same message, empty if need be, shows that this node lives. Groups that went quiet
-// (quiescence.ts) rely on it: they send no messages, and their followers wake when the leader's node falls silent.
-// Which nodes are silent is found here as well.
+// nodes and not per group. The same message, empty if need be, shows that this node is alive. Groups that went quiet
+// (quiescence.ts) rely on it: they send no messages, and their followers wake when the leader's node falls silent. This
+// file also detects silent nodes.
 import { blankMessage } from "@azimuth/raft/core.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { Heartbeat } from "@azimuth/rpc/messages.ts";
@@ -9,7 +9,7 @@ import { type Group, membersOf } from "./group.ts";
 import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 
-/** The defaults look twice in the time after which a node counts as silent. */
+/** Beats between two recomputations of the peers. With the defaults, that is twice per silence timeout. */
 const beatsPerLook = 3;
 
 export class Heartbeats {
@@ -19,7 +19,7 @@ export class Heartbeats {
   readonly #served = new Set<number>();
   readonly #lastHeard = new Map<number, number>();
   readonly #silent = new Set<number>();
-  /** As of one of the last beats: with thousands of groups it takes long to find out. */
+  /** The peers as of a recent beat, cached because computing them is slow with thousands of groups. */
   #peers: ReadonlySet<number> = new Set();
   #beatsUntilLook = 0;
 
@@ -34,7 +34,7 @@ export class Heartbeats {
     else beats.push(beat);
   }
 
-  /** Sends what this turn gathered. */
+  /** Sends the heartbeats collected in this turn. */
   flush(): void {
     if (this.#outgoing.size === 0) return;
     for (const [node, beats] of this.#outgoing) {
@@ -45,9 +45,9 @@ export class Heartbeats {
     this.#outgoing = new Map();
   }
 
-  /** Once per heartbeat period: a sign of life for every node that shares a group and heard none since. */
+  /** Once per heartbeat period, sends a keepalive to every node that shares a group and got no heartbeat since. */
   beat(): void {
-    // A new group speaks for itself at first: only quiet ones rely on this.
+    // A new group sends its own heartbeats at first: only quiet ones rely on this.
     if (this.#beatsUntilLook-- === 0) {
       this.#peers = this.peers();
       this.#beatsUntilLook = beatsPerLook - 1;
@@ -64,12 +64,12 @@ export class Heartbeats {
     this.#silent.delete(node);
   }
 
-  /** This process stood still for a while: that nothing was heard meanwhile says nothing about others. */
+  /** Discounts a stall of this process, during which receiving nothing says nothing about other nodes. */
   forgive(durationMs: number): void {
     for (const [node, heard] of this.#lastHeard) this.#lastHeard.set(node, heard + durationMs);
   }
 
-  /** Nodes that sent nothing for an election timeout; each is told once per silence. */
+  /** Returns the nodes that sent nothing for an election timeout; each is returned once per silence. */
   newlySilent(): number[] {
     const { electionTimeoutTicks, tickMs } = this.#context.limits;
     const now = this.#context.clock.now();

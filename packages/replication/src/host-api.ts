@@ -10,7 +10,7 @@ export type ProposalResult =
   /** Certainly not applied, now or later. */
   | { readonly kind: "not-leader"; readonly leader: ReplicaId }
   | { readonly kind: "dropped"; readonly reason: string }
-  /** Leadership was lost or the replica destroyed while the entry was under way: it may or may not be applied. */
+  /** Leadership was lost or the replica destroyed while the entry was in flight: it may or may not be applied. */
   | { readonly kind: "unknown" };
 
 export type ReadResult =
@@ -22,16 +22,16 @@ export interface CreateGroupOptions {
   readonly replica: ReplicaId;
   readonly bootstrap: ConfigState | undefined;
   readonly machine: StateMachine;
-  /** Whether it stands for election at once; absent: one of the members of `bootstrap` does, by the group's number. */
+  /** Whether it campaigns immediately. If absent, the group's number picks one member of `bootstrap` to do so. */
   readonly stands?: boolean;
 }
 
-/** How a replica is: what nodes report to the control plane, and what people are shown, is declared by this. */
+/** A replica's status, from which the reports to the control plane and the status pages are derived. */
 export interface ReplicaStatus {
   readonly group: number;
   readonly replica: ReplicaId;
   readonly role: Role;
-  /** 0 when unknown. */
+  /** The leader's replica id; 0 when unknown. */
   readonly leader: ReplicaId;
   readonly term: number;
   readonly commit: number;
@@ -41,7 +41,7 @@ export interface ReplicaStatus {
   readonly quiet: boolean;
   /** False while the replica has no state yet (waits for a snapshot). */
   readonly initialised: boolean;
-  /** At the leader: how far each other replica's log matches, and whether it was heard of lately. Empty elsewhere. */
+  /** At the leader: how far each other replica's log matches, and whether it responded recently. Empty elsewhere. */
   readonly progress: readonly ReplicaProgress[];
 }
 
@@ -85,7 +85,7 @@ export interface ReplicationHost {
 /** Replica ids are `generation × 4096 + node number`, so that a message finds its node by the id. */
 export const replicaIdsPerGeneration = 4096;
 
-/** 0 for replica 0, which is none. */
+/** Returns a replica's node number; 0 for replica 0, which means none. */
 export function nodeOfReplica(replica: ReplicaId): number {
   return replica % replicaIdsPerGeneration;
 }

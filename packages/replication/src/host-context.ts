@@ -1,5 +1,5 @@
-// The state that the parts of the multi-raft host share: its doors (clock, log, engine, transport), its
-// groups, and the function that asks for another turn.
+// The state that the parts of the multi-raft host share: its dependencies (clock, log, engine, transport), its groups,
+// and the function that asks for another turn.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -35,9 +35,9 @@ export interface HostContext {
   readonly groups: Map<number, Group>;
   readonly counters: HostCounters;
   send(node: number, message: WireMessage): void;
-  /** Something happened to the group: the next turn looks at it. */
+  /** Queues the group for the next turn, after something happened to it. */
   touch(group: Group): void;
-  /** Ends the quiet of a group: its clock runs again. */
+  /** Wakes a quiet group, so that it is ticked again. */
   wake(group: Group): void;
 }
 

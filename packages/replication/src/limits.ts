@@ -1,6 +1,6 @@
-// Every maximum and period of the multi-raft host, in one place. A tick is the host's unit of time: each
-// awake group is ticked once per `tickMs`. With the defaults a leader is missed after 0.5 to 1 s of
-// silence, and at once when the connection to its node breaks.
+// Every maximum and period of the multi-raft host, in one place. A tick is the host's unit of time: each awake group is
+// ticked once per `tickMs`. With the defaults a failed leader is detected after 0.5 to 1 s of silence, and immediately
+// when the connection to its node breaks.
 
 export interface ReplicationLimits {
   readonly tickMs: number;
@@ -8,10 +8,10 @@ export interface ReplicationLimits {
   readonly heartbeatTicks: number;
   /** Ticks without work before a group goes quiet; 0 turns quiescence off. */
   readonly quietAfterTicks: number;
-  /** Ticks that a proposal waits for its fate after leadership was lost, before it is answered `unknown`. */
+  /** Ticks that a proposal waits for its outcome after leadership was lost, before it gets `unknown`. */
   readonly orphanedProposalTicks: number;
 
-  /** Messages that wait for the next turn; what comes above is lost, which Raft tolerates. */
+  /** Messages that wait for the next turn; further ones are dropped, which Raft tolerates. */
   readonly inboxMessagesMax: number;
   /** Bytes of entry data in one write of the log. */
   readonly appendBatchBytesMax: number;
@@ -26,14 +26,14 @@ export interface ReplicationLimits {
   readonly proposalBytesMax: number;
 
   readonly snapshotChunkBytes: number;
-  /** Chunks sent and not yet answered. */
+  /** Chunks sent and not yet acknowledged. */
   readonly snapshotWindowChunks: number;
   readonly snapshotSendsMax: number;
   readonly snapshotReceivesMax: number;
   readonly snapshotBytesPerSecond: number;
-  /** A stream without progress for this long is given up. */
+  /** A stream without progress for this long is aborted. */
   readonly snapshotTimeoutMs: number;
-  /** Pause before a failed snapshot is tried again. */
+  /** The pause before a failed snapshot is retried. */
   readonly snapshotRetryMs: number;
 
   readonly compactionPeriodMs: number;
@@ -42,10 +42,10 @@ export interface ReplicationLimits {
   readonly flushAfterMs: number;
   /** Entries kept behind the durable applied index, so that a short absence is caught up from the log. */
   readonly logTailEntries: number;
-  /** Above either, the log is cut even if a replica still needs it: that replica will get a snapshot. */
+  /** Above either, the log is truncated even if a replica still needs it: that replica will get a snapshot. */
   readonly logEntriesMax: number;
   readonly logBytesMax: number;
-  /** Bytes that the logs of all groups of a node have together; each has its share. */
+  /** The limit on the logs of all groups of a node together; each group gets an equal share. */
   readonly nodeLogBytesMax: number;
 }
 

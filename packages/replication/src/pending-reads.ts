@@ -1,6 +1,6 @@
-// The strongly consistent reads of one group on their way through ReadIndex: asked → under way in Raft →
-// confirmed at an index → applied here. One round of heartbeats is under way at a time. Reads that arrive
-// meanwhile share the next one, so the more reads there are, the more a round carries.
+// The strongly consistent reads of one group on their way through ReadIndex: requested → in flight in Raft → confirmed
+// at an index → applied here. One round of heartbeats is in flight at a time. Reads that arrive meanwhile share the
+// next one, so the more reads there are, the more a round carries.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { ConfirmedRead } from "@azimuth/raft/types.ts";
 import type { ReadResult } from "./host-api.ts";
@@ -23,7 +23,7 @@ export class PendingReads {
     return this.#size;
   }
 
-  /** Whether reads wait for a round and none is under way. */
+  /** Whether reads wait for a round and none is in flight. */
   get mayBegin(): boolean {
     return this.#asked.length > 0 && this.#underWay === undefined;
   }
@@ -33,7 +33,7 @@ export class PendingReads {
     this.#size++;
   }
 
-  /** The reads asked since the last call, to be known by `id` from now on. */
+  /** Starts a round, identified by `id`, for the reads requested since the last call. */
   begin(id: number): void {
     assert(this.#underWay === undefined, "a round of reads is under way");
     this.#underWay = { id, waiting: this.#asked };

@@ -6,7 +6,7 @@ import type { Heartbeat } from "@azimuth/rpc/messages.ts";
 import { nodeOfReplica } from "./host-api.ts";
 
 /**
- * Upper bound of terms, indexes and read positions, which a group would reach after nine years at a million a second.
+ * Upper bound of terms, indexes and read positions, which a group would reach after nine years at a million per second.
  */
 const numberMax = 2 ** 48;
 /** How far ahead of a replica's own term and log a message may be. */

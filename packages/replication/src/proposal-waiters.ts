@@ -1,11 +1,11 @@
-// The callers that wait for a proposed entry of one group to be applied. An entry is named by index and term.
-// When the entry applied at an index has another term than the waiter's, the waiter's entry lost its place
-// and can never be applied (Raft's log matching: one committed entry per index). That is the only certain
-// "no" after a proposal was accepted.
+// The callers that wait for a proposed entry of one group to be applied. An entry is named by index and term. When the
+// entry applied at an index has another term than the waiter's, the waiter's entry lost its place and can never be
+// applied (Raft's log matching: one committed entry per index). That is the only certain "no" after a proposal was
+// accepted.
 //
-// Invariant: at most one waiter per index. A second proposal at an index means that this replica led, lost
-// leadership together with the tail of its log, and leads again. The first entry may survive on another
-// replica, so its waiter is answered `unknown`.
+// Invariant: at most one waiter per index. A second proposal at an index means that this replica led, lost leadership
+// together with the tail of its log, and leads again. The first entry may survive on another replica, so its waiter
+// gets `unknown`.
 import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import type { ProposalResult } from "./host-api.ts";
 
@@ -65,7 +65,7 @@ export class ProposalWaiters {
     }
   }
 
-  /** Nothing will be learnt about entries up to `through` any more. */
+  /** Gives `unknown` to the waiters up to `through`, whose outcomes will never be learned here. */
   abandon(through = Infinity): void {
     for (const [index, waiting] of this.#byIndex) {
       if (index > through) continue;

@@ -1,13 +1,12 @@
-// Lets idle groups go quiet, so that they cost nothing. A group without work for a while stops its clock: the
-// leader sends a last heartbeat marked `quiesce` with its term and commit index; a follower that has exactly
-// that state stops too. Nothing is exchanged for the group from then on. Anything but a matching quiesce beat
-// wakes it: a message, a proposal, a read, the loss of the connection to the leader's node, or that node's
-// silence (heartbeats.ts).
+// Lets idle groups go quiet (quiesce), so that they cost nothing. A group without work for a while stops its clock: the
+// leader sends a last heartbeat marked `quiesce` with its term and commit index; a follower that has exactly that state
+// stops too. Nothing is exchanged for the group from then on. Anything but a matching quiesce beat wakes it: a message,
+// a proposal, a read, the loss of the connection to the leader's node, or that node's silence (heartbeats.ts).
 //
-// Why it is safe: a quiet group only stops measuring time. Elections stay as they are (a woken follower still
-// runs its timeout and asks for pre-votes), and reads still need a round of heartbeats. A follower that
-// cannot go quiet answers with a response marked `quiesce`, which wakes the leader; a lost quiesce beat ends
-// in a follower's pre-vote request, which wakes it as well. Group 0, the control plane, never goes quiet.
+// Why it is safe: a quiet group only stops measuring time. Elections stay as they are (a woken follower still runs its
+// timeout and asks for pre-votes), and reads still need a round of heartbeats. A follower that cannot go quiet sends a
+// response marked `quiesce`, which wakes the leader; a lost quiesce beat ends in a follower's pre-vote request, which
+// wakes it as well. Group 0, the control plane, never goes quiet.
 import type { Heartbeat } from "@azimuth/rpc/messages.ts";
 import { type Group, membersOf } from "./group.ts";
 import { quiesceBeat, type Heartbeats } from "./heartbeats.ts";
@@ -15,7 +14,7 @@ import type { HostContext } from "./host-context.ts";
 
 const controlPlaneGroup = 0;
 
-/** At the leader, in place of a tick: true when the group went quiet. */
+/** Called at the leader before a tick. Returns true if the group went quiet, so that the tick is skipped. */
 export function maybeQuiesce(context: HostContext, heartbeats: Heartbeats, group: Group): boolean {
   const { quietAfterTicks } = context.limits;
   const raft = group.raft;
@@ -45,7 +44,7 @@ export function followsIntoQuiet(group: Group, beat: Heartbeat): boolean {
     && !group.busy && !raft.hasReady();
 }
 
-/** Late answers to ordinary heartbeats say nothing new to a quiet leader and must not wake it. */
+/** Late responses to ordinary heartbeats say nothing new to a quiet leader and must not wake it. */
 export function sleepsThrough(group: Group, beat: Heartbeat): boolean {
   return group.quiet && group.leads && beat.response && !beat.quiesce && beat.term === group.raft.term;
 }

@@ -1,14 +1,14 @@
 // The multi-raft host: runs all replicas of one node on one event loop, one log and one engine.
 //
-// Raft itself is pure (packages/raft). The host gives it time (one timer ticks all groups that are awake),
-// messages, disk and an applier, each shared by all groups:
+// Raft itself is pure (packages/raft). The host gives it time (one timer ticks all groups that are awake), messages,
+// disk and an applier, each shared by all groups:
 //   turn.ts              step what arrived, take every group's Ready
 //   append-pipeline.ts   one synced log write for all groups
 //   apply-pipeline.ts    one engine batch for all groups
 //   heartbeats.ts, quiescence.ts   cost per pair of nodes, none for idle groups
 //   snapshot-*.ts, compaction.ts   replicas that are too far behind; logs that would grow
 //   group-lifecycle.ts   creation, restart, destruction
-// This file wires them and holds the clock and the door to callers.
+// This file wires them and holds the timer and the interface for callers.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -66,12 +66,12 @@ export interface NodeReplicationHost extends ReplicationHost {
   handleMessage(fromNode: number, message: WireMessage): boolean;
   peerDown(node: number): void;
   peerUp(node: number): void;
-  /** Stops; what waits is answered `unknown`. `done` runs when no write is under way. */
+  /** Stops the host; waiting proposals get `unknown`. `done` runs when no write is in flight. */
   stop(done: () => void): void;
   /** Hands all leaderships to other replicas, as far as that works within two election timeouts. */
   drain(done: () => void): void;
   stats(): HostStats;
-  /** Throws when a group's state contradicts itself; for simulation, after any step. */
+  /** Throws if a group violates an invariant; for simulation, after any step. */
   checkInvariants(): void;
 }
 
@@ -213,7 +213,7 @@ class Host implements NodeReplicationHost {
       case "snapshot-reply":
         if (!this.#running) return true;
         this.#heartbeats.heard(fromNode);
-        // A bare sign of life says no more than that.
+        // An empty message is only a keepalive.
         if (message.kind === "heartbeats" && message.beats.length === 0) return true;
         this.#turn.receive(fromNode, message);
         return true;
@@ -253,8 +253,8 @@ class Host implements NodeReplicationHost {
     const round = (): void => {
       const groups = [...this.#context.groups.values()];
       for (const group of given) if (!group.leads) gone.add(group);
-      // A group that was handed over and comes back was sent by a node that is drained, too. It stays here, or
-      // the two nodes would pass it to and fro.
+      // A leadership that comes back was sent by a node that is also draining. It stays here, or the two nodes would
+      // pass it back and forth.
       const led = groups.filter((group) => group.leads && !gone.has(group));
       if (led.length === 0 || left-- <= 0 || this.#stopped) return done();
       for (const group of led) {
@@ -326,7 +326,7 @@ class Host implements NodeReplicationHost {
     if (group.quiet && !group.leads) this.#wake(group);
   }
 
-  /** Answers on a later turn: a caller may rely on its waiter not running within the call. */
+  /** Rejects on a later turn: a caller may rely on its waiter not running within the call. */
   #refuse(waiter: (result: ProposalResult) => void, result: ProposalResult): number {
     this.#context.clock.defer(() => waiter(result));
     return 0;
@@ -378,9 +378,8 @@ class Host implements NodeReplicationHost {
   }
 
   /**
-   * The leader's node is gone. Voters campaign one after the other, each group in another order, so that
-   * the first has won before the second begins: two at once would split the votes and cost a whole election
-   * timeout.
+   * Handles the loss of the leader's node. Voters campaign one after another, in a different order for each group, so
+   * that the first has won before the second begins: two at a time would split the votes and cost an election timeout.
    */
   #missLeaderAt(node: number, group: Group): void {
     const { raft } = group;
@@ -388,7 +387,7 @@ class Host implements NodeReplicationHost {
     raft.leaderUnreachable();
     this.#wake(group);
     const voters = raft.config.voters.filter((replica) => nodeOfReplica(replica) !== node);
-    // A replica that is not a voter, or not one yet, has no place of its own.
+    // A replica that is not a voter, or not one yet, shares the first voter's slot.
     const turn = (Math.max(0, voters.indexOf(raft.id)) + group.id) % Math.max(1, voters.length);
     const { clock, random, limits } = this.#context;
     const { term } = raft;
@@ -402,8 +401,8 @@ class Host implements NodeReplicationHost {
   }
 
   /**
-   * A new group's first election need not wait for a timeout: one founder, in each group another, campaigns
-   * at once, and again each tick while the others may still be creating their replicas.
+   * A new group's first election need not wait for a timeout: one founder, which varies by group, campaigns
+   * immediately, and again each tick while the others may still be creating their replicas.
    */
   #standAsFounder(id: number, timesLeft: number): void {
     const group = this.#open(id);

@@ -6,7 +6,7 @@ import { decodeShaped, encodeBody, expectShape, MalformedBody } from "@azimuth/r
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 
 export interface SnapshotHeader extends SnapshotMeta {
-  /** What the state covers, in the state machine's own words; empty when that never changes. */
+  /** The range that the state covers, in a form that the state machine defines; empty if that never changes. */
   readonly extent: string;
 }
 
@@ -14,7 +14,7 @@ export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
   return encodeBody(header);
 }
 
-/** Undefined when the bytes are no such metadata. */
+/** Returns undefined if the bytes are not a valid header. */
 export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotHeader | undefined {
   try {
     const shape = { index: "number", term: "number", config: "object", extent: "string" } as const;

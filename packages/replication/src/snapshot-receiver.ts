@@ -6,10 +6,10 @@
 //   last   → applied record, flush → step the `snapshot` message: Raft makes it the log's start → load → installed
 //
 // Why the log is emptied first: from here on the engine holds neither the old state nor the new one, and a crash must
-// leave a replica that knows it has nothing. Term and vote stay. Forgetting entries is safe: the snapshot's last
-// entry is committed and this replica's log does not contain it, so a quorum without this replica holds it, and with
-// it everything committed before. Entries that this replica had beyond it were never committed. Nor can its vote
-// elect a candidate that lacks the entry, since every majority has a member of that quorum, which refuses. A crash in
+// leave a replica that knows it has nothing. Term and vote stay. Forgetting entries is safe: the snapshot's last entry
+// is committed and this replica's log does not contain it, so a quorum without this replica holds it, and with it
+// everything committed before. Entries that this replica had beyond it were never committed. Nor can its vote elect a
+// candidate that lacks the entry, since every majority has a member of that quorum, which rejects it. A crash in
 // between leaves an empty replica that gets another snapshot.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -36,7 +36,7 @@ interface Receiving {
   readonly meta: SnapshotMeta;
   nextSequence: number;
   progressAt: number;
-  /** All is written and flushed; Raft was asked to make it the log's start. */
+  /** Whether everything is written and flushed, and Raft was asked to make it the log's start. */
   installing: boolean;
 }
 
@@ -74,7 +74,7 @@ export class SnapshotReceiver {
     this.#content(receiving, message);
   }
 
-  /** Gives up receptions that stand still or whose sender's node is gone. */
+  /** Aborts transfers that have stalled or whose sender's node is down. */
   sweep(nodeGone?: number): void {
     const oldest = this.#context.clock.now() - this.#context.limits.snapshotTimeoutMs;
     for (const receiving of [...this.#byGroup.values()]) {
@@ -103,7 +103,7 @@ export class SnapshotReceiver {
     const header = decodeSnapshotHeader(message.meta);
     if (header === undefined) return this.#reply(message, "refused");
     const { extent, ...meta } = header;
-    // A leader that has not applied all of its log may offer a state that reaches into what is another group's by now.
+    // A leader that has not applied all of its log may offer a state that overlaps a range that another group now owns.
     if (!group.machine.mayReceive(extent)) return this.#reply(message, "refused");
     if (!isPlausible(nodeOfReplica(message.from), snapshotMessage(message, meta), raft)) {
       return this.#reply(message, "refused");
@@ -111,11 +111,12 @@ export class SnapshotReceiver {
     if (message.term < raft.term) return this.#reply(message, "refused");
     if (raft.lastIndex >= meta.index) {
       const isCommitted = meta.index <= raft.committed;
-      // What is being stored cannot be looked at yet; the sender tries again.
+      // Entries that are being stored cannot be checked yet; the sender retries.
       if (!isCommitted && group.storing > 0) return this.#reply(message, "refused");
       if (isCommitted || group.log.term(meta.index) === meta.term) {
-        // The log has the entry, and the leader did not know that, or not this replica that it is committed: no state
-        // need travel. Raft tells the leader; a refusal alone would have it offer the same again for ever.
+        // The log has the entry, but the leader did not know that, or this replica did not know that it is committed.
+        // No state needs to be sent. Raft notifies the leader; after a mere rejection it would offer the same snapshot
+        // forever.
         raft.step(snapshotMessage(message, meta));
         this.#context.touch(group);
         return this.#reply(message, "installed");
@@ -172,7 +173,7 @@ export class SnapshotReceiver {
   #emptyRanges(receiving: Receiving): void {
     const { group, header } = receiving;
     const { engine } = this.#context;
-    // What an earlier reception has under way was handed to the engine before this write, so it is visible after it.
+    // An earlier transfer's in-flight writes reached the engine before this one, so they are visible after it.
     engine.write([{ kind: "delete", key: appliedKey(group.id) }], () => {
       if (!this.#isCurrent(receiving)) return;
       group.machine.remainsIn(engine, (ranges) => {
@@ -218,7 +219,7 @@ export class SnapshotReceiver {
     this.#context.touch(group);
   }
 
-  /** Raft's new start of the log is durable. */
+  /** Completes the installation, once Raft's new start of the log is durable. */
   stored(group: Group, meta: SnapshotMeta): void {
     const receiving = this.#byGroup.get(group.id);
     assert(receiving?.installing && receiving.meta.index === meta.index, `group ${group.id} received no such snapshot`);

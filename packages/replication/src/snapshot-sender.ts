@@ -1,12 +1,12 @@
 // Sends a group's state to a replica that is too far behind for the log.
 //
-//   header → continue → chunks, a few ahead of the answers → last (empty) → installed
+//   header → continue → chunks, a few ahead of the acknowledgements → last (empty) → installed
 //
-// The state is an engine snapshot; its index, term and configuration are read from the applied record
-// within that same snapshot, so they belong together by construction. At most `snapshotSendsMax` streams
-// per node, bounded in rate. While a stream runs, the log is not cut above its index, or the receiver would
-// need the next snapshot at once. A failure is reported to Raft after a pause: until then Raft takes the
-// snapshot to be under way and sends none.
+// The state is an engine snapshot; its index, term and configuration are read from the applied record within that same
+// snapshot, so they belong together by construction. At most `snapshotSendsMax` streams per node, bounded in rate.
+// While a stream runs, the log is not truncated above its index, or the receiver would need the next snapshot
+// immediately. A failure is reported to Raft after a pause: until then Raft considers the snapshot in flight and sends
+// none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { SnapshotReplyMessage } from "@azimuth/rpc/messages.ts";
@@ -30,7 +30,7 @@ interface Stream {
   iterator: EngineIterator | undefined;
   sent: number;
   answered: number;
-  /** A read of the engine or a pause for the rate is under way. */
+  /** Whether an engine read or a rate-limit pause is in progress. */
   waiting: boolean;
   complete: boolean;
   closed: boolean;
@@ -55,7 +55,7 @@ export class SnapshotSender {
     return this.#streams.size;
   }
 
-  /** Raft asks for it with a `snapshot` message. */
+  /** Starts a transfer, which Raft requests with a `snapshot` message. */
   start(group: Group, message: Message): void {
     const key = keyOf(group, message.to);
     if (this.#engaged.has(key)) return;
@@ -109,7 +109,7 @@ export class SnapshotSender {
     this.#pump(stream);
   }
 
-  /** Gives up streams that stand still, whose group changed hands, or whose receiver's node is gone. */
+  /** Aborts streams that have stalled, whose group changed leader, or whose receiver's node is down. */
   sweep(nodeGone?: number): void {
     const oldest = this.#context.clock.now() - this.#context.limits.snapshotTimeoutMs;
     for (const stream of [...this.#streams.values()]) {
@@ -217,7 +217,8 @@ export class SnapshotSender {
 
   #report(group: Group, incarnation: number, to: ReplicaId, installed: boolean): void {
     this.#engaged.delete(keyOf(group, to));
-    // Another life of this replica may have asked meanwhile, and was not served: it has to ask again.
+    // A later incarnation of this replica may have requested a snapshot meanwhile without getting one: it must ask
+    // again.
     group.raft.reportSnapshot(to, installed && group.incarnation === incarnation);
     this.#context.wake(group);
   }

@@ -17,7 +17,7 @@ export interface KeyRange {
 
 export interface StoredState {
   readonly ranges: readonly KeyRange[];
-  /** What the state covers, in the machine's own words; empty when that never changes. */
+  /** The range that the state covers, in a form that the machine defines; empty if that never changes. */
   readonly extent: string;
 }
 
@@ -35,11 +35,11 @@ export interface StateMachine {
   roleChanged(role: Role, leader: number, term: number): void;
   /** This replica leads and has applied an entry of its own term: all before is visible in the engine. */
   leaderReady(term: number): void;
-  /** Ranges of all that the engine may hold of it, also of a state that is damaged, not loaded or not whole. */
+  /** Finds all ranges in which the engine may hold this machine's data, even if damaged, unloaded or partial. */
   remainsIn(reader: EngineReader, done: (ranges: readonly KeyRange[]) => void): void;
-  /** The state as `reader`, a snapshot of the engine, holds it: the last entry applied may not be visible in it. */
+  /** Finds the state in `reader`, an engine snapshot, in which the last applied entry may not be visible. */
   stateIn(reader: EngineReader, done: (state: StoredState) => void): void;
-  /** Whether a state of this extent (StoredState) may come to this node. */
+  /** Returns whether this node may receive a snapshot of this extent (StoredState). */
   mayReceive(extent: string): boolean;
   /** The engine's content was replaced by a snapshot, or the process starts: load what is kept in memory. */
   load(done: () => void): void;

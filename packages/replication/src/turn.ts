@@ -82,7 +82,7 @@ export class Turn {
     const touched = this.#touched;
     this.#touched = [];
     for (const group of touched) group.isTouched = false;
-    // Only now: what the messages touched is handled by this turn, and needs no other.
+    // Cleared only now: groups that the messages touched are handled by this turn, and need no other.
     this.#scheduled = false;
     for (const group of touched) this.drain(group);
     this.#parts.appends.kick();
@@ -124,8 +124,8 @@ export class Turn {
   }
 
   /**
-   * A leader may remember entries that this replica gave up for a snapshot (snapshot-receiver.ts), and
-   * announce a commit index within them.
+   * Clamps a heartbeat's commit index. A leader may remember entries that this replica discarded for a snapshot
+   * (snapshot-receiver.ts), and announce a commit index within them.
    */
   #withinLog(group: Group, message: Message): Message {
     const { lastIndex } = group.raft;

@@ -4,12 +4,12 @@
 //   the old image's size field | same bytes after that varint | same bytes at the end varint | the old bytes between
 import { ByteReader, ByteWriter, concatBytes } from "@azimuth/foundation/bytes.ts";
 
-/** An item begins with its size (model/item-codec.ts), which differs even when what follows does not. */
+/** The length of an item's leading size field (model/item-codec.ts), which differs even when what follows does not. */
 const sizeBytes = 4;
 /** A patch that saves less is not worth making. */
 const savedBytesMin = 32;
 
-/** Undefined: the images have too little in common. */
+/** Returns a patch; undefined if the images have too little in common. */
 export function patchOf(before: Uint8Array, after: Uint8Array): Uint8Array | undefined {
   const shorter = Math.min(before.length, after.length);
   let start = sizeBytes;
@@ -22,7 +22,7 @@ export function patchOf(before: Uint8Array, after: Uint8Array): Uint8Array | und
     .raw(before.subarray(0, sizeBytes)).varint(start - sizeBytes).varint(end).raw(between).finish();
 }
 
-/** The old image. */
+/** Returns the old image. */
 export function applyPatch(patch: Uint8Array, after: Uint8Array): Uint8Array {
   const reader = new ByteReader(patch, sizeBytes);
   const [start, end] = [sizeBytes + reader.varint(), after.length - reader.varint()];

@@ -1,14 +1,14 @@
 // Limits of change streams, all of them DynamoDB's, and what follows from a stream's state.
 import type { StreamDefinition } from "@azimuth/model/table.ts";
 
-/** A record can be read for so long, and so can all that a disabled stream or a deleted table leaves. */
+/** How long a record stays readable, also after its stream is disabled or its table deleted. */
 export const streamRetentionMs = 24 * 60 * 60 * 1000;
-/** After that GetRecords refuses an iterator. */
+/** How long GetRecords accepts an iterator. */
 export const iteratorLifeMs = 15 * 60 * 1000;
-/** In one answer of GetRecords: as many records, and about as many bytes of them. */
+/** The limits on one GetRecords response: records, and approximate bytes. */
 export const recordsPerReadMax = 1000;
 export const recordBytesPerReadMax = 1 << 20;
-/** In one answer of DescribeStream, and of ListStreams. */
+/** The page sizes of DescribeStream and ListStreams. */
 export const shardsPerPageMax = 100;
 export const streamsPerPageMax = 100;
 

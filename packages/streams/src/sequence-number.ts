@@ -1,7 +1,7 @@
 // Sequence numbers of stream records. One is made of two numbers that grow along the history of an item and that every
 // replica of its partition agrees on: the epoch of the partition's range, which a split raises in both halves, and the
 // index of the log entry that changed the item. So they are ordered within a shard and from a shard to its children,
-// whoever leads.
+// whichever replica leads.
 //
 //   1 · epoch, 8 digits · log index, 16 digits
 //
@@ -10,7 +10,7 @@ import { assert } from "@azimuth/foundation/assert.ts";
 
 export interface SequencePosition {
   readonly epoch: number;
-  /** In the log of the partition. */
+  /** The index in the partition's log. */
   readonly index: number;
 }
 
@@ -23,7 +23,7 @@ export function sequenceNumber({ epoch, index }: SequencePosition): string {
   return `1${String(epoch).padStart(epochDigits, "0")}${String(index).padStart(indexDigits, "0")}`;
 }
 
-/** Undefined for what no stream here has given out. */
+/** Parses a sequence number; returns undefined if it does not have the format that Azimuth issues. */
 export function readSequenceNumber(text: string): SequencePosition | undefined {
   const [, epoch, index] = form.exec(text) ?? [];
   if (epoch === undefined || !Number.isSafeInteger(Number(index))) return undefined;

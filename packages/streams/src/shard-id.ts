@@ -1,8 +1,8 @@
 // Ids of shards: `shardId-` · the millisecond at which the shard began, 20 digits · `-` · the first token of its range,
 // 16 hex digits. Consumers such as the Kinesis client library read the time in it, as in DynamoDB's own ids.
 //
-// A partition keeps its first token for ever, since a split gives the second half away. So the id leads to the
-// partition that has the shard's records, without a look at any list.
+// A partition keeps its first token permanently, since a split gives the second half away. So the id leads to the
+// partition that has the shard's records, without any lookup in a list.
 import { assert } from "@azimuth/foundation/assert.ts";
 
 const form = /^shardId-[0-9]{20}-([0-9a-f]{16})$/;
@@ -13,7 +13,7 @@ export function shardId(beganAt: number, firstToken: string): string {
   return id;
 }
 
-/** Undefined for an id that no shard here has. */
+/** Returns the first token in a shard id; undefined if the id is malformed. */
 export function tokenOfShard(id: string): string | undefined {
   return form.exec(id)?.[1];
 }

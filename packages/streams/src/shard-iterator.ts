@@ -1,15 +1,15 @@
-// Shard iterators: where GetRecords goes on. Nothing of them is kept anywhere, so any router can read one that another
-// gave out:
+// Shard iterators: the positions at which GetRecords continues. They are stateless, so any router accepts one that
+// another issued:
 //
 //   ARN of the stream | 1 | base64 of (JSON of the rest · checksum)
 //
-// The checksum refuses what was cut off or changed on its way. It protects nothing: whoever may read a stream may read
-// all of it.
+// The checksum detects truncation and corruption. It is not a security measure: a client that may read a stream may
+// read all of it.
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import { crc32 } from "node:zlib";
 import { iteratorLifeMs } from "./limits.ts";
 
-/** `index`: the first log index of the shard's partition that is wanted; "oldest": the oldest record there is. */
+/** The first log index to read in the shard's partition, or "oldest" for the oldest remaining record. */
 export type ShardPosition = number | "oldest";
 
 export interface ShardIterator {
@@ -30,7 +30,7 @@ export function writeIterator({ streamArn, shardId, position, madeAt }: ShardIte
   return `${streamArn}|1|${Buffer.concat([text, checksum]).toString("base64")}`;
 }
 
-/** Undefined for what is no iterator. */
+/** Parses an iterator; returns undefined if it is invalid. */
 export function readIterator(iterator: string): ShardIterator | undefined {
   const [, streamArn, encoded] = form.exec(iterator) ?? [];
   if (streamArn === undefined || encoded === undefined) return undefined;

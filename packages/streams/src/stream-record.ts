@@ -3,7 +3,7 @@
 //   flags u8 | milliseconds since 1970 varint | [key bytes] | [old image bytes] | [new image bytes]
 //
 // Images are items as the table has them (model/item-codec.ts). The item's key below the table's prefix is there only
-// where no image is that would show it. Beside a new image the old one may be a patch (image-patch.ts).
+// if there is no image that contains it. Beside a new image the old one may be a patch (image-patch.ts).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import type { StreamView } from "@azimuth/model/table.ts";
@@ -12,20 +12,20 @@ import { applyPatch, bytesSavedBy } from "./image-patch.ts";
 export const changeNames = ["INSERT", "MODIFY", "REMOVE"] as const;
 export type ChangeName = (typeof changeNames)[number];
 
-/** What happened to an item; it was changed, so the images differ. */
+/** A change of an item; the two images always differ. */
 export interface ItemChange {
   readonly name: ChangeName;
   /** Milliseconds since 1970 at the leader that decided it. */
   readonly time: number;
-  /** Deleted because its time to live was over. */
+  /** Whether the item was deleted by TTL. */
   readonly isExpiry: boolean;
-  /** Below the table's prefix. */
+  /** The item's key, without the table's prefix. */
   readonly key: Uint8Array;
   readonly before: Uint8Array | undefined;
   readonly after: Uint8Array | undefined;
 }
 
-/** As much of a change as the stream's view shows. */
+/** The part of a change that the stream's view shows. */
 export type StreamRecord = Omit<ItemChange, "key"> & { readonly key: Uint8Array | undefined };
 
 const nameMask = 3;
@@ -42,7 +42,7 @@ export function showsAfter(view: StreamView): boolean {
   return view === "NEW_IMAGE" || view === "NEW_AND_OLD_IMAGES";
 }
 
-/** `isPatched`: `change.before` is a patch of `change.after`. */
+/** Encodes a record. `isPatched` means that `change.before` is a patch of `change.after`. */
 export function encodeRecord(change: ItemChange, view: StreamView, isPatched = false): Uint8Array {
   if (isPatched && view !== "NEW_AND_OLD_IMAGES") {
     return encodeRecord({ ...change, before: applyPatch(change.before!, change.after!) }, view);
@@ -60,7 +60,7 @@ export function encodeRecord(change: ItemChange, view: StreamView, isPatched = f
   return writer.finish();
 }
 
-/** Byte fields may be views of `bytes`. */
+/** Decodes a record. Its byte fields may be views of `bytes`. */
 export function decodeRecord(bytes: Uint8Array): StreamRecord {
   const reader = new ByteReader(bytes);
   const flags = reader.uint8();
@@ -75,7 +75,7 @@ export function decodeRecord(bytes: Uint8Array): StreamRecord {
   return { name, time, isExpiry: (flags & isExpiry) !== 0, key, before, after };
 }
 
-/** About the length that the record would have with both images whole. */
+/** Returns the approximate length that the record would have with both images in full. */
 export function wholeBytesOfRecord(bytes: Uint8Array): number {
   if ((bytes[0]! & hasPatch) === 0) return bytes.length;
   const reader = new ByteReader(bytes, 1);
@@ -83,7 +83,7 @@ export function wholeBytesOfRecord(bytes: Uint8Array): number {
   return bytes.length + bytesSavedBy(reader.bytes());
 }
 
-/** The time alone, for a look at how old it is. */
+/** Reads only the record's time. */
 export function timeOfRecord(bytes: Uint8Array): number {
   return new ByteReader(bytes, 1).varint();
 }

@@ -1,5 +1,5 @@
-// Which of a table's streams is which. A table that sends its changes to Kinesis needs them recorded whole. If it has
-// no stream of its own, it has a hidden one for that; if it has one, its records hold more than clients are shown.
+// Selects among a table's streams. A table that sends its changes to Kinesis needs both images recorded. If it has no
+// stream of its own, it has a hidden one for that; if it has one, its records hold more than clients are shown.
 import type { StreamDefinition, StreamView, TableDefinition } from "@azimuth/model/table.ts";
 import { isWritten } from "./limits.ts";
 
@@ -10,7 +10,7 @@ export function latestStream({ streams }: Pick<TableDefinition, "streams">): Str
   return streams?.findLast(({ isHidden }) => isHidden !== true);
 }
 
-/** The one that is being enabled or disabled. */
+/** Returns the stream that is being enabled or disabled. */
 export function changingStream({ streams }: Pick<TableDefinition, "streams">): StreamDefinition | undefined {
   return streams?.find(({ status }) => status === "ENABLING" || status === "DISABLING");
 }
@@ -20,7 +20,7 @@ export function needsWholeChanges({ kinesis = [] }: Pick<TableDefinition, "kines
   return kinesis.some(({ status }) => status !== "DISABLED" && status !== "ENABLE_FAILED");
 }
 
-/** The stream to which partitions write now, and what of each change; undefined: none. */
+/** Returns the stream to which partitions write now, and the view that they record; undefined if there is none. */
 export function writtenStream(table: Streams): { readonly number: number; readonly view: StreamView } | undefined {
   const latest = table.streams?.at(-1);
   if (latest === undefined || !isWritten(latest)) return undefined;

@@ -1,6 +1,6 @@
-// Handles what an operator wishes for a node: POST /nodes?name=node-2&wish=drain is answered with what became of it or
-// with one sentence that says why not. Any node takes the wish and passes it to the control plane, which decides. GET
-// /nodes tells how far it has come: the copies that each node has by the cluster map.
+// Handles an operator's action on a node: POST /nodes?name=node-2&action=drain responds with the result, or with one
+// sentence that says why it failed. Any node accepts the request and passes it to the control plane, which decides. GET
+// /nodes shows the progress: the replicas that each node has according to the cluster map.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import { nodeActions, type ControlOutcome, type NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { controlGroup, type NodeState } from "@azimuth/cluster/map/cluster-map.ts";
@@ -12,7 +12,7 @@ export interface NodeRequest {
   readonly wish: NodeAction;
 }
 
-/** `already`: it was so before it was asked for. */
+/** The HTTP response. `already` means that the node was in the requested state before. */
 export type NodeAnswer = { readonly status: number } & {
   readonly json: { readonly name: string; readonly state: NodeState; readonly already: boolean }
     | { readonly error: string };
@@ -22,10 +22,10 @@ export interface NodeCopies {
   readonly name: string;
   readonly zone: string;
   readonly state: NodeState;
-  /** Copies of partitions, and of the control plane, that it holds or is to hold. */
+  /** The replicas that it holds or is assigned, including the control plane's. */
   readonly copies: number;
   readonly holdsControl: boolean;
-  /** Of these copies, those that are coming or going. */
+  /** How many of these replicas are being added or removed. */
   readonly moving: number;
 }
 
@@ -33,7 +33,7 @@ const deadlineMs = 5000;
 
 export const unreadableNodeAction = failure(400, `Say which node, and one of ${nodeActions.join(", ")}.`);
 
-/** Undefined when it cannot be read. */
+/** Parses the query; returns undefined if it is invalid. */
 export function nodeRequestIn(query: URLSearchParams): NodeRequest | undefined {
   const name = query.get("name") ?? "";
   const wish = nodeActions.find((known) => known === query.get("wish"));
@@ -43,7 +43,7 @@ export function nodeRequestIn(query: URLSearchParams): NodeRequest | undefined {
 export function askForNode(
   controlClient: ControlClient, { name, wish }: NodeRequest, done: (answer: NodeAnswer) => void,
 ): void {
-  // A removal that is repeated would be told that there is no such node.
+  // A removal is not retried, because a repeat would fail with "no such node".
   const options = { trace: "", deadlineMs, repeatable: wish !== "remove" };
   controlClient.send({ operation: "NodeWish", name, wish }, options, (answer) =>
     done(answer.status === "ok" ? answerOf(name, answer.outcome)

@@ -1,7 +1,7 @@
-// Handles an operator's request to split a partition: POST /split?partition=7&at=8000 is answered with the child's
-// number or with one sentence that says why not. Any node takes the request and passes it to the control plane, which
-// decides; the partition's leader carries the split out. The request names the range that this node's map shows. So a
-// request that is repeated, or comes after another one, cannot split one of the new halves.
+// Handles an operator's request to split a partition: POST /split?partition=7&at=8000 responds with the child's number
+// or with one sentence that says why not. Any node takes the request and passes it to the control plane, which decides;
+// the partition's leader executes the split. The request names the range that this node's map shows. So a request that
+// is repeated, or comes after another one, cannot split one of the new halves.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
@@ -14,7 +14,7 @@ export interface SplitRequest {
   readonly at: string | undefined;
 }
 
-/** `already`: it was being split before it was asked for, perhaps elsewhere than where it was asked for. */
+/** The HTTP response. `already` means that a split was in progress before, perhaps at another token. */
 export type SplitAnswer = { readonly status: number } & {
   readonly json:
     | { readonly partition: number; readonly child: number; readonly at: string; readonly already: boolean }
@@ -26,7 +26,7 @@ const deadlineMs = 5000;
 export const unreadableSplit: SplitAnswer =
   failure(400, "Say which partition, by its number, and perhaps at which token: 1 to 16 hexadecimal digits.");
 
-/** Undefined when it cannot be read. */
+/** Parses the query; returns undefined if it is invalid. */
 export function splitRequestIn(query: URLSearchParams): SplitRequest | undefined {
   const partition = query.get("partition") ?? "";
   const at = query.get("at");

@@ -16,16 +16,16 @@ export interface ControlMembershipDeps {
   /** Node numbers that group 0 starts on. */
   readonly founders: readonly number[];
   identity(): Identity;
-  /** Makes the control plane's machine; opened or destroyed here. */
+  /** Creates the control plane's machine, which this file opens and destroys. */
   create(): Control;
-  /** This node holds that replica of group 0 from now on: remember it. */
+  /** Records that this node now holds that replica of group 0. */
   joined(replica: number): void;
-  /** The replica has left. */
+  /** Called when the replica has been removed. */
   left(): void;
 }
 
 export interface ControlMembership {
-  /** Undefined while this node holds no replica of group 0. */
+  /** Returns undefined while this node holds no replica of group 0. */
   current(): Control | undefined;
   /** Call at start and whenever the map changed. */
   follow(): void;
@@ -35,7 +35,7 @@ export function createControlMembership(deps: ControlMembershipDeps): ControlMem
   const { log, logStore, follower } = deps;
   let control: Control | undefined;
   let isLost = false;
-  /** A replica is being destroyed: until its log is gone it would be taken for one to be opened. */
+  /** Whether a replica is being destroyed. Until its log is gone, it would be mistaken for one to open. */
   let isLeaving = false;
 
   const open = (): void => {
@@ -50,12 +50,12 @@ export function createControlMembership(deps: ControlMembershipDeps): ControlMem
     if (!recovered && !founding && !isNew) return;
     const replica = assigned ?? replicaIdOf(0, identity.number);
     if (!recovered && replica === identity.controlReplica) {
-      // It has forgotten what it voted and acknowledged: only one with another id may take its place.
+      // The replica has forgotten its votes and acknowledgements, so only one with another id may take its place.
       if (!isLost) log.error("the log has lost the control plane's replica: it stays away until it is replaced");
       isLost = true;
       return;
     }
-    // The process ended before it noted that this replica was there: should the log lose it now, it is missed.
+    // The process ended before recording this replica. Record it now, so that a later loss from the log is noticed.
     if (recovered && held > (identity.controlReplica ?? 0)) deps.joined(held);
     control = deps.create();
     control.open({ recovered, replica, founding }, () => deps.joined(replica));

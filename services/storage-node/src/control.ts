@@ -16,14 +16,14 @@ import { emptyConfig } from "@azimuth/raft/membership/configuration.ts";
 export interface Control {
   readonly plane: ControlPlane;
   readonly watches: WatchServer;
-  /** `founding`: this replica is one of those that group 0 starts with. */
+  /** Opens or creates the replica. `founding` means that it is one of group 0's initial replicas. */
   open(
     options: { readonly recovered: boolean; readonly replica: number; readonly founding: boolean },
     created: () => void,
   ): void;
-  /** Whether this replica knows the present leader of group 0. */
+  /** Whether this replica knows the current leader of group 0. */
   isInTouch(): boolean;
-  /** The replica of group 0 leaves this node for good; `done` once nothing of it is left. */
+  /** Removes the replica of group 0 from this node permanently; `done` runs once nothing of it is left. */
   destroy(done: () => void): void;
   close(): void;
 }
@@ -45,12 +45,12 @@ export interface ControlDeps {
     readonly isEncrypted: boolean;
     /** Replica ids that group 0 starts with. */
     readonly founders: readonly number[];
-    /** Numbers of all the nodes that found the cluster. */
+    /** The numbers of all the cluster's founding nodes. */
     readonly foundingNodes: readonly number[];
   };
   instruct(node: number, instruction: Instruction): void;
   sendMap(watcher: string, delta: MapDelta): void;
-  /** The map changed here: the node's own copy follows. */
+  /** Passes a change of the map to the node's own copy. */
   mapChanged(delta: MapDelta): void;
 }
 

@@ -1,16 +1,16 @@
-// Keeps the storage nodes from filling their disks. A node whose disk is full ends, since a write that fails is
-// fatal, and without a majority of them nothing can be read any more, nor deleted to make room. So a reserve is left:
+// Keeps the storage nodes from filling their disks. A node whose disk is full exits, since a failed write is fatal, and
+// without a majority of nodes nothing can be read, or deleted to free space. So a reserve is kept:
 //
-//   enough   everything goes on
-//   short    less than the reserve is left: data that clients add is refused
-//   spent    less than half of it: what has been acknowledged, and still has to come to an index, waits too
+//  enough   all writes are accepted
+//   short    less than the reserve is free: new data from clients is rejected
+//   spent    less than half of it is free: acknowledged changes that still have to reach an index wait, too
 //
-// Reads, deletions, and what ends transactions go on to the last byte.
+// Reads, deletions, and the commits and aborts of transactions continue to the last byte.
 //
-// An entry needs a majority of its partition's replicas, whichever of them leads. So a leader refuses when too few of
-// their nodes have room, and not for its own disk alone: one full disk is like one lost node, and stops no writes.
-// Its node uses its reserve, as long as that lasts. Nodes that are short of room repeat that to all others until they
-// have room again.
+// An entry needs a majority of its partition's replicas, whichever of them leads. So a leader rejects writes when too
+// few of their nodes have space, and not for its own disk alone: one full disk is like one lost node, and stops no
+// writes. That node uses its reserve for as long as it lasts. Nodes that are short of space keep notifying all others
+// until they have space again.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { listed } from "@azimuth/cluster/delivery/retry-causes.ts";
@@ -18,7 +18,7 @@ import type { Growth } from "@azimuth/partition/writes/write-task.ts";
 import { nodeOfReplica, type GroupStatus } from "@azimuth/replication/host-api.ts";
 import type { Disk, DiskSpace } from "@azimuth/storage/disk.ts";
 
-/** Topic of the notice that carries a RoomNotice. */
+/** The topic of a SpaceNotice. The topic and the member `room` are part of the wire format. */
 export const spaceTopic = "disk-room";
 
 export type SpaceLevel = "enough" | "short" | "spent";
@@ -41,9 +41,9 @@ export interface DiskGuardDeps {
   readonly node: number;
   nameOf(node: number): string | undefined;
   status(group: number): Pick<GroupStatus, "config" | "progress"> | undefined;
-  /** Is told what there is after each look. */
+  /** Called with the status after each measurement. */
   looked(status: DiskStatus | undefined): void;
-  /** Tells all other nodes. */
+  /** Sends a notice to all other nodes. */
   tell(notice: SpaceNotice): void;
 }
 
@@ -51,25 +51,25 @@ export interface DiskGuard {
   start(): void;
   stop(): void;
   heard(notice: SpaceNotice): void;
-  /** Why a partition that this node leads may not grow now; undefined: it may. */
+  /** Returns why a partition that this node leads may not grow now; undefined if it may. */
   refusal(group: number, growth: Growth): string | undefined;
-  /** Undefined while the room is not known. */
+  /** Returns undefined while the free space is unknown. */
   status(): DiskStatus | undefined;
 }
 
 const megabyte = 2 ** 20;
 const lookPeriodMs = 1000;
 const lookPeriodMsMin = 50;
-/** No disk is filled faster: as long as more is free, there is no need to look. */
+/** The fastest rate at which a disk is assumed to fill, which determines when to measure next. */
 const fastestBytesPerMs = megabyte / 4;
-/** What another node has said is forgotten after this time. */
+/** How long another node's notice stays valid. */
 const noticeLastsMs = 5 * lookPeriodMs;
-/** Of the reserve, before there is room again: not each file that comes and goes is to change that. */
+/** The multiple of the reserve that must be free to return to "enough", so that the level does not flap. */
 const enoughAgain = 1.5;
 
 /**
- * However large the disk is, a node may need some 70 MB more all at once, when RocksDB writes down what it holds in
- * memory and begins another log; and a local cluster's three nodes do so together. Small disks have to do with less.
+ * Returns a disk's reserve. On any disk a node may suddenly need about 70 MB more, when RocksDB flushes its memtable
+ * and starts a new log, and a local cluster's three nodes do so together. Small disks get a smaller reserve.
  */
 export function reserveOf({ totalBytes }: Pick<DiskSpace, "totalBytes">): number {
   return Math.min(256 * megabyte, totalBytes / (totalBytes < 256 * megabyte ? 8 : 4));
@@ -77,7 +77,7 @@ export function reserveOf({ totalBytes }: Pick<DiskSpace, "totalBytes">): number
 
 export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
   const { clock, log, disk, node: self } = deps;
-  /** Nodes without enough room, and until when that counts. */
+  /** Nodes without enough space, and when their notices expire. */
   const shortNodes = new Map<number, { readonly room: SpaceLevel; readonly until: number }>();
   let latest: DiskStatus | undefined;
   let timer: Timer | undefined;
@@ -119,7 +119,7 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
       const before = spaceOf(node);
       if (room === "enough") shortNodes.delete(node);
       else shortNodes.set(node, { room, until: clock.now() + noticeLastsMs });
-      // It may be the disk under this node, too.
+      // The other node may share this node's disk.
       if (room !== before) look();
     },
     refusal(group, growth) {
@@ -137,13 +137,13 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
   };
 }
 
-/** It stands in the client's error message. */
+/** Returns the reason for the client's error message. */
 function reasonFor(names: readonly string[]): string {
   const disks = names.length === 1 ? `the disk of ${names[0]} has` : `the disks of ${listed(names.toSorted())} have`;
   return `${disks} no room for new data; reads and deletions go on`;
 }
 
-/** By the disk that is closest to its reserve. */
+/** Returns the status of the disk that is closest to its reserve. */
 function judge(rooms: readonly DiskSpace[], before: SpaceLevel): DiskStatus | undefined {
   const share = (disk: DiskSpace): number => disk.freeBytes / reserveOf(disk);
   const [tightest] = rooms.toSorted((left, right) => share(left) - share(right));
@@ -159,7 +159,7 @@ function mustWait(room: SpaceLevel, growth: Growth): boolean {
   return room === "spent" || (room === "short" && growth === "new");
 }
 
-/** More often when the reserve may be reached soon. */
+/** Returns the pause until the next measurement, which is shorter when the reserve may be reached soon. */
 function pauseAfter(status: DiskStatus | undefined): number {
   if (status === undefined || status.room !== "enough") return lookPeriodMs;
   const untilReached = (status.freeBytes - status.reserveBytes) / fastestBytesPerMs;

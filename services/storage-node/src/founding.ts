@@ -1,5 +1,5 @@
 // Gets a new node its number: founds the cluster together with the other initial members, or joins the cluster that
-// exists (identity.ts has the rule). Goes on until it succeeds; a node with a number skips all this.
+// exists (identity.ts has the rule). It retries until it succeeds; a node with a number skips all this.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";

@@ -1,17 +1,17 @@
-// What GET /heat answers: the tables and indexes that were used, the most throttled first, and for one of them what
-// each of its partitions served in the last hours. The console and `azimuth capacity --heat` put the answers of all
-// nodes together.
+// The response of GET /heat: the tables and indexes with traffic, the most throttled first, and for one of them what
+// each of its partitions served in the last hours. The console and `azimuth capacity --heat` merge the responses of all
+// nodes.
 import type { HeatHistory, HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 import { nameOf } from "./status.ts";
 
 export interface NodeHeat {
-  /** An index with its table, as in "Orders/ByDate". */
+  /** The names of the tables. An index is named with its table, as in "Orders/ByDate". */
   readonly tables: readonly string[];
-  /** Units a second of one partition. */
+  /** The units per second that one partition may serve. */
   readonly ceiling: Throughput;
-  /** Of the table that was asked for. */
+  /** The history of the requested table. */
   readonly spans: readonly HeatSpan[];
 }
 

@@ -1,10 +1,10 @@
-// Runs the regular background work for the partitions on this node: it ends abandoned transactions, deletes expired
-// items and old records of answered writes and of streams, fills new indexes, opens and closes streams, archives
-// tables and restores them. Each task checks whether there is something to do, and returns at once if not. It makes
-// its changes through the partition's log, so only leaders act.
+// Runs the periodic background work for the partitions on this node: it resolves abandoned transactions, deletes
+// expired items and old idempotency and stream records, backfills new indexes, opens and closes streams, archives
+// tables and restores them. Each task returns immediately if there is nothing to do. It makes its changes through the
+// partition's log, so only leaders act.
 //
-// New indexes and streams are looked for at every report and whenever the map has changed, because the control plane
-// waits for their progress in the report, and they appear in the map.
+// New indexes and streams are checked for at every report and whenever the map changes, because they appear in the map,
+// and the control plane waits for their progress in the report.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import type { TransactionRecovery } from "@azimuth/partition/transactions/transaction-recovery.ts";
@@ -13,16 +13,16 @@ export interface HousekeepingDeps {
   readonly clock: Clock;
   readonly recovery: Pick<TransactionRecovery, "look">;
   partitions(): Iterable<Partition>;
-  /** Deletes what no archive is kept for any more. */
+  /** Deletes the archive objects that are no longer needed. */
   sweepArchives(): void;
 }
 
 export interface HousekeepingPeriods {
-  /** How often expired items are looked for; 0: never. */
+  /** How often expired items are swept; 0 means never. */
   readonly ttlSweepMs?: number | undefined;
-  /** How often records of answered writes are looked for that are too old to be asked for. */
+  /** How often idempotency records that no retry can need are swept. */
   readonly recordSweepMs?: number | undefined;
-  /** How often archives are looked through for what is not needed any more. */
+  /** How often archives are swept for objects that are no longer needed. */
   readonly archiveSweepMs?: number | undefined;
 }
 
@@ -45,7 +45,7 @@ export function createHousekeeping(deps: HousekeepingDeps, periods: Housekeeping
   const forEach = (work: (partition: Partition) => void) => (): void => {
     for (const partition of partitions()) work(partition);
   };
-  /** Begins one period after the start; 0: never. */
+  /** Each task first runs one period after the start; a period of 0 disables it. */
   const chores: readonly { readonly everyMs: number; readonly work: () => void }[] = [
     { everyMs: recoveryPeriodMs, work: () => recovery.look() },
     { everyMs: recordSweepMs, work: forEach((partition) => partition.expireRecords()) },

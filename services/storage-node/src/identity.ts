@@ -1,11 +1,11 @@
 // The identity of this node: a name given by its operator, a random incarnation made with its data directory, and a
 // number given by the cluster. A node whose disk is lost has another incarnation and gets another number, so that its
-// replicas can never be taken for the ones that were lost.
+// replicas can never be mistaken for the ones that were lost.
 //
 // Founding. The initial members found the cluster together, without a control plane to ask. A new node asks all other
 // initial members for their identities. If each is as new as itself, or founded the cluster together with this very
-// incarnation, it takes its position in the list as its number; if any founded it without, the cluster exists already
-// and this node joins.
+// incarnation, it takes its position in the list as its number; if any founded it without this incarnation, the cluster
+// exists already and this node joins.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
@@ -19,13 +19,13 @@ export interface Identity {
   readonly incarnation: string;
   /** 0 until the node has founded or joined. */
   readonly number: number;
-  /** Incarnations, by name, of those it founded the cluster with; empty when it joined. */
+  /** The incarnations of the nodes that it founded the cluster with, by name; empty if it joined. */
   readonly foundedWith: Readonly<Record<string, string>>;
   /** The replica of the control plane that is durably here, or was; absent before there was one. */
   readonly controlReplica?: number | undefined;
 }
 
-/** What a node answers to "identify". */
+/** A node's response to "identify". */
 export type IdentifyAnswer = Pick<Identity, "cluster" | "name" | "incarnation" | "number" | "foundedWith">;
 
 export function loadIdentity(files: Files, fresh: { cluster: string; name: string; incarnation: string }): Identity {
@@ -54,7 +54,7 @@ export type FoundingVerdict =
   | { readonly kind: "join" }
   | { readonly kind: "found"; readonly identity: Identity };
 
-/** Decides what a new node does, from what the other initial members answered so far (by name). */
+/** Decides what a new node does, from the other initial members' responses so far (by name). */
 export function decideFounding(
   own: Identity,
   members: readonly Member[],

@@ -1,5 +1,5 @@
-// Holds changes on their way to global indexes back for as long as a fault says. A partition sends one batch after the
-// other, so a change that has just missed one waits up to twice as long. When the fault ends, all that waits goes on.
+// Delays changes on their way to global indexes, for the fault `index-lag`. A partition sends one batch at a time, so a
+// change that has just missed one waits up to twice as long. When the fault ends, all delayed batches are sent.
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 

@@ -1,7 +1,6 @@
 // Sends changes from the partitions on this node to the partitions of global secondary indexes. It finds them in this
-// node's copy of the map, and their leaders as for all commands (packages/cluster, dispatch.ts). A batch without an
-// answer is given up after a while; the index queue then looks at the map again and repeats it (packages/partition,
-// index-queue.ts).
+// node's copy of the map, and their leaders as for all commands (packages/cluster, dispatch.ts). A batch without a
+// response times out; the index queue then consults the map again and retries it (packages/partition, index-queue.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -17,7 +16,7 @@ export interface IndexSenderDeps {
   readonly dispatcher: BatchDispatcher;
   /** The map that the dispatcher follows. */
   readonly routes: MapFollower;
-  /** Absent: nothing is held back. */
+  /** Delays batches for fault injection; nothing is delayed if absent. */
   readonly lag?: IndexLag | undefined;
 }
 

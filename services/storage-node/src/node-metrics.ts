@@ -19,7 +19,7 @@ const totals = {
   compactions: ["azimuth_compactions_total", "Times that a log was cut"],
 } as const;
 
-/** Call the result with a fresh status before exposing. */
+/** Returns a function that updates the metrics. Call it with a fresh status before exposing them. */
 export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => void {
   const counters = (Object.keys(totals) as (keyof typeof totals)[]).map((name) => {
     const [metric, help] = totals[name];
@@ -69,7 +69,7 @@ export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => voi
 
 type Values = readonly (readonly [labels: Labels, value: number])[];
 
-/** The result sets these values and forgets all others. */
+/** Returns a function that sets the given label sets of a gauge and removes all others. */
 function showingOnly(gauge: Gauge): (values: Values) => void {
   let shown = new Map<string, Labels>();
   return (values) => {

@@ -1,9 +1,9 @@
-// Frees the disk space of deleted items while room is short. Deletions make room only when RocksDB has compacted the
-// files that held the items. It does that as more data is written, but on a full disk no data is. So this file
-// starts the compaction of partitions that have lost much.
+// Frees the disk space of deleted items while space is short. Deletions free space only when RocksDB has compacted the
+// files that held the items. It does that as more data is written, but on a full disk none is. So this file starts the
+// compaction of partitions that have shrunk much.
 //
-// A compaction writes the remaining data anew before the old files are deleted. If there is no room for that, it is
-// left to RocksDB.
+// A compaction rewrites the remaining data before the old files are deleted. If there is no space for that, it is left
+// to RocksDB.
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDescriptor } from "@azimuth/partition/descriptor.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
@@ -12,21 +12,21 @@ import type { DiskStatus } from "./disk-guard.ts";
 
 interface Known {
   readonly descriptor: PartitionDescriptor;
-  /** The most it had since it was last compacted. */
+  /** The partition's largest size since it was last compacted. */
   bytesMax: number;
   bytes: number;
-  /** Looks since its replica is gone. */
+  /** The number of checks since its replica was removed. */
   looksGone: number;
 }
 
-/** Compacting is worth while when this share of a partition has been deleted. */
+/** The share of a partition that must be deleted for a compaction to be worthwhile. */
 const deletedShareMin = 0.1;
-/** Above this many, those that are gone are forgotten. */
+/** With more tracked partitions than this, removed ones are forgotten. */
 const knownMax = 10_000;
-/** By then what a replica leaves behind has been deleted. */
+/** The number of checks after which a removed replica's data is assumed to be deleted. */
 const looksGoneMin = 5;
 
-/** Call the result whenever the guard has looked. */
+/** Returns a function to call after each measurement of the disk guard. */
 export function createReclaimer(
   engine: Engine, partitions: () => Iterable<Partition>,
 ): (status: DiskStatus | undefined) => void {

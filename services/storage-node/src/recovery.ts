@@ -1,5 +1,5 @@
-// The node's part in transactions: it asks the ledger about locks on items of its partitions and ends what
-// coordinators left behind (packages/partition, transaction-recovery.ts). For that it reaches other partitions as a
+// The node's part in transactions: it asks the ledger about locks on items of its partitions and resolves transactions
+// that coordinators abandoned (packages/partition, transaction-recovery.ts). For that it reaches other partitions as a
 // router does.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";

@@ -1,7 +1,7 @@
-// Tells the nodes of group 0 which replicas this node holds and how they are: every half second, and at once when one
-// came or went. The autoadmin knows the nodes only by these reports, so they also name the partitions that have grown
-// too large, with the point at which to split them. All nodes of group 0 get the reports, so that its next leader has
-// them too.
+// Reports this node's replicas and their status to the nodes of group 0: every half second, and immediately when one is
+// created or destroyed. The autoadmin knows the nodes only by these reports, so they also name the partitions that have
+// grown too large, with the point at which to split them. All nodes of group 0 get the reports, so that its next leader
+// has them too.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -19,20 +19,20 @@ export interface ReporterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly host: NodeReplicationHost;
-  /** Partitions with more are split. */
+  /** Partitions with more bytes than this are split. */
   readonly partitionBytesMax: number;
   identity(): Identity;
-  /** Undefined while they are being opened. */
+  /** Returns undefined while the replicas are being opened. */
   replicas(): Replicas | undefined;
-  /** Has its moment before each report. */
+  /** Called before each report. */
   followTables(): void;
   send(report: NodeReport): void;
 }
 
 export interface Reporter {
-  /** At the end of this turn. */
+  /** Sends a report at the end of this turn. */
   soon(): void;
-  /** As `soon`, with what has not changed, too. */
+  /** Like `soon`, but the report includes unchanged replicas, too. */
   tellAll(): void;
   start(): Timer;
 }

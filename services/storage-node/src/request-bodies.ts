@@ -1,5 +1,5 @@
-// Decodes the bodies of requests and notices that enter a node, and checks that they have the members on which the
-// code relies. A body that does not is refused with MalformedBody before anything has been done.
+// Decodes the bodies of requests and notices that enter a node, and checks that they have the members on which the code
+// relies. A body that does not is rejected with MalformedBody before anything has been done.
 import type { ControlRequest } from "@azimuth/cluster/control/commands.ts";
 import { isControlOperation } from "@azimuth/cluster/control/control-operations.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
@@ -118,7 +118,7 @@ export function instructionIn(body: Uint8Array): Instruction {
   return instruction;
 }
 
-/** Steps of transactions have names of their own and are told apart by the partition. */
+/** Checks that the operation is known. Transaction steps have their own names, which the partition handles. */
 function expectKnown(command: WriteCommand | PointReadCommand | RangeReadCommand, kind: string): void {
   const { operation } = command;
   const isStep = command.kind === "write" ? isTransactionCommand(command) : isTransactionRead(command);

@@ -1,6 +1,6 @@
-// Answers the requests to a storage node: writes and reads of its partitions, control commands, watches of the map,
-// and questions for its identity. There is one function per method. Statuses other than "ok" tell the sender how to
-// correct its map or its choice of node.
+// Handles the requests to a storage node: writes and reads of its partitions, control commands, watches of the map, and
+// identity requests. There is one function per method. Statuses other than "ok" tell the sender how to correct its map
+// or its choice of node.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -29,15 +29,15 @@ const empty = new Uint8Array(0);
 
 export interface RequestHandlerDeps {
   identify(): IdentifyAnswer;
-  /** Absent: expired items are not counted. */
+  /** The counts of expired items; they are not counted if absent. */
   readonly expired?: ExpiredCounts;
-  /** Undefined until the node has opened its replicas. */
+  /** Returns undefined until the node has opened its replicas. */
   replicas(): Replicas | undefined;
-  /** Undefined on nodes that hold no replica of group 0. */
+  /** Returns undefined on nodes that hold no replica of group 0. */
   controlPlane(): { readonly plane: ControlPlane; readonly watches: WatchServer; isInTouch(): boolean } | undefined;
   /** This node's own copy of the map. */
   map(): ClusterMap;
-  /** A fault holds changes to global indexes back. */
+  /** Returns whether a fault is delaying changes to global indexes. */
   isIndexLate(): boolean;
   readonly past: Pick<PastStates, "keep">;
   readonly log: Logger;
@@ -91,7 +91,7 @@ function logAnswer(log: Logger, from: string, { method, group, attempt, trace }:
   log.debug("answered", { requestId: trace, from, method, partition: group, attempt, status });
 }
 
-/** `replica` and `leads` name the replica that answers, if a partition does. */
+/** Sends the response. `replica` and `leads` describe the responding replica, if it is a partition's. */
 type Reply = (status: string, body?: Uint8Array, replica?: number, leads?: boolean) => void;
 
 function write(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
@@ -129,7 +129,7 @@ function read(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): 
 function settleIndexes(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
   const partition = deps.replicas()?.get(request.group);
   if (partition === undefined) return reply("unknown-partition");
-  // Somebody wants to see what a late index does.
+  // Under `index-lag`, do not wait: the fault is meant to expose a lagging index.
   if (deps.isIndexLate()) return reply("ok", encodeBody({}));
   partition.settleIndexes((answer) => replyWith(partition, answer, reply));
 }
@@ -150,7 +150,7 @@ function replyWith(partition: Partition, answer: PartitionReply, reply: Reply, r
   }
 }
 
-/** A request with the epoch from before the last split is answered with that split (packages/cluster, dispatch.ts). */
+/** Encodes the last split, for the response to a request with an older epoch (packages/cluster, dispatch.ts). */
 function splitTold({ descriptor: { epoch }, statistics: { lastSplit } }: Partition): Uint8Array {
   return lastSplit === undefined ? empty : encodeBody({ epoch, ...lastSplit } as unknown as Plain);
 }
@@ -168,7 +168,7 @@ function control(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply
 
 function watch(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply): void {
   const control = deps.controlPlane();
-  // A replica that hears no leader may have been removed long ago: its map says nothing of now.
+  // A replica without a leader may have been removed long ago, so its map may be stale.
   const { since } = watchRequestIn(request);
   if (control === undefined || !control.isInTouch()) {
     const map = deps.map();

@@ -1,5 +1,5 @@
-// The status that a node shows to people: its replicas, its log and its disk, as GET /status answers. The console and
-// `azimuth status` read it there; the node's metrics are computed from it.
+// The status that a node shows to people: its replicas, its log and its disk, as GET /status returns it. The console
+// and `azimuth status` read it there; the node's metrics are computed from it.
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { GroupStatus, ReplicationHost } from "@azimuth/replication/host-api.ts";
@@ -15,11 +15,11 @@ export interface NodeGroupStatus extends Omit<GroupStatus, "config"> {
   readonly table?: string | undefined;
   readonly firstToken?: string | undefined;
   readonly lastToken?: string | undefined;
-  /** A split under way, by the map that this node follows: the other half's number and first token. */
+  /** A split in progress, by the map that this node follows: the other half's number and first token. */
   readonly splitting?: { readonly child: number; readonly at: string } | undefined;
   readonly items: number;
   readonly bytes: number;
-  /** Capacity units that this replica has served since it was opened, and requests that were too many. */
+  /** Capacity units that this replica has served since it was opened, and requests over capacity. */
   readonly metered?: Metered;
 }
 
@@ -28,21 +28,21 @@ export interface NodeStatus {
   readonly zone: string;
   readonly node: number;
   readonly incarnation: string;
-  /** An operator has it emptied, or emptied already. */
+  /** Whether an operator has asked to drain the node, even if it is empty by now. */
   readonly draining: boolean;
-  /** Empty until it has a map. */
+  /** The cluster's id; empty until the node has a map. */
   readonly clusterId: string;
   /** Revision of the cluster map that it follows. */
   readonly revision: number;
   readonly groups: readonly NodeGroupStatus[];
   readonly log: ReturnType<LogStore["stats"]>;
-  /** Undefined where it cannot be told. */
+  /** The disk's status; undefined if it cannot be measured. */
   readonly disk: DiskStatus | undefined;
   /** What the replication host has done so far; undefined until it is opened. */
   readonly replication: HostStats | undefined;
 }
 
-/** A global index by its table's name and its own. */
+/** Returns the name of a table, or "table/index" for a global index. */
 export function nameOf(follower: MapFollower, tableOrIndexId: number): string | undefined {
   const table = follower.tableOwning(tableOrIndexId);
   const index = table?.indexes?.find(({ indexId }) => indexId === tableOrIndexId);

@@ -1,18 +1,18 @@
-// A storage node: one process of one zone that holds replicas of partitions, and perhaps one of the control plane.
-// This file wires the parts together; each part is in a file or package of its own:
+// A storage node: one process of one zone that holds replicas of partitions, and perhaps one of the control plane. This
+// file wires the parts together; each part is in a file or package of its own:
 //
 //   identity and number      identity.ts, founding.ts
 //   replicas of partitions   replicas/ → packages/partition
-//   work that comes round    housekeeping.ts
+//   periodic work            housekeeping.ts
 //   control plane, if here   control-membership.ts, control.ts → packages/control-plane
 //   many groups, one log     packages/replication
 //   requests                 requests.ts
 //   the rest of the cluster  packages/cluster, stored-map.ts
 //   reports                  reporter.ts
-//   room on the disk         disk-guard.ts, reclaimer.ts
+//   disk space               disk-guard.ts, reclaimer.ts
 //   archives of tables       table-archives.ts
 //
-// The node reaches the outside only through its doors, so the simulator runs this same code.
+// The node reaches the outside only through its injected dependencies, so the simulator runs this same code.
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import { isEnforced, type Enforcement } from "@azimuth/capacity/enforcement.ts";
 import { HeatHistory } from "@azimuth/capacity/heat-history.ts";
@@ -84,16 +84,16 @@ export interface StorageNodeDeps {
   readonly files: Files;
   readonly logStore: LogStore;
   readonly transport: Transport;
-  /** Absent: there always is room. */
+  /** Measures free space. If absent, there is always space. */
   readonly disk?: Disk | undefined;
   /** Where tables are archived. Absent: there are no backups, and no point-in-time recovery. */
   readonly archive?: ObjectStore | undefined;
-  /** Those that strike its indexes; the others strike its doors. */
+  /** The active faults, for `index-lag`. Other faults are injected into the dependencies. */
   readonly faults?: ActiveFaults | undefined;
 }
 
 export interface StorageNodeConfig extends HousekeepingPeriods {
-  /** The node has a cluster key. */
+  /** Whether the node has a cluster key. */
   readonly isEncrypted?: boolean;
   readonly cluster: string;
   readonly name: string;
@@ -108,15 +108,15 @@ export interface StorageNodeConfig extends HousekeepingPeriods {
   readonly partitionsPerTable?: number | undefined;
   /** Partitions with more bytes of items are split; 10 GB, as DynamoDB does, when absent. */
   readonly partitionBytesMax?: number | undefined;
-  /** Whether tables without a setting of their own are refused what exceeds their capacity; "count" when absent. */
+  /** Whether capacity is enforced for tables without their own setting; "count" when absent. */
   readonly capacity?: Enforcement | undefined;
-  /** What one partition serves in a second; DynamoDB's when absent. */
+  /** The units per second that one partition may serve; DynamoDB's when absent. */
   readonly partitionUnits?: Throughput | undefined;
-  /** A partition that has been too busy for so long is split. */
+  /** How long a partition must be hot before it is split. */
   readonly heatWindowMs?: number | undefined;
-  /** True: the leaders of a busy cluster go to one zone, which costs less where the nodes share a machine. */
+  /** Whether the leaders of a busy cluster go to one zone, which costs less where the nodes share a machine. */
   readonly colocatesLeaders?: boolean | undefined;
-  /** Between two changes of a table's time to live; undefined: none. */
+  /** The minimum time between two changes of a table's TTL; none if undefined. */
   readonly ttlUpdateIntervalMs?: number | undefined;
 }
 
@@ -125,24 +125,24 @@ export interface StorageNode {
   /** True once it has a number, its replicas are open and it has a map. */
   isReady(): boolean;
   status(): NodeStatus;
-  /** What partitions of all nodes served in the last hours, if this node has a replica of group 0. */
+  /** Returns what the partitions of all nodes served in the last hours, if this node has a replica of group 0. */
   heat(table: string | undefined): NodeHeat;
   /** Asks the control plane to split a partition, wherever its replicas are. */
   split(request: SplitRequest, done: (answer: SplitAnswer) => void): void;
-  /** Asks the control plane for what an operator wishes for a node, this one or another. */
+  /** Sends the control plane an operator's action on a node, this one or another. */
   wish(request: NodeRequest, done: (answer: NodeAnswer) => void): void;
   /** Whether the conversion of the archive is complete, by this node's map. */
   isArchiveEncrypted(): boolean;
-  /** Tells the control plane that it is. `done` gets the reason if that failed. */
+  /** Records in the control plane that the archive is encrypted. `done` gets the reason if that failed. */
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void;
-  /** Of every node, by this node's map. */
+  /** Returns the replica counts of every node, according to this node's map. */
   copies(): readonly NodeCopies[];
-  /** Hands leaderships to others, as far as there are any, and follows no instructions meanwhile. */
+  /** Transfers leaderships to other nodes where possible, and ignores instructions meanwhile. */
   drain(done: () => void): void;
   stop(done: () => void): void;
-  /** Throws when a replica's state contradicts itself; for simulation, between events. */
+  /** Throws if a replica violates an invariant; for simulation, between events. */
   checkInvariants(): void;
-  /** How each replica stands, for a fraction of the cost of `status`; for the lab, which asks after every event. */
+  /** Visits each replica's status, far more cheaply than `status`; for the lab, which asks after every event. */
   visitReplicas(visit: (status: GroupStatus, partition: Partition | undefined) => void): void;
   /** The ranges of the engine that make up a partition's state here; for simulation. */
   rangesOf(partition: number): readonly { readonly start: Uint8Array; readonly end: Uint8Array }[];
@@ -157,7 +157,7 @@ export function createStorageNode(deps: StorageNodeDeps, config: StorageNodeConf
   return new NodeProcess(deps, config);
 }
 
-/** What exists once the node has its number. */
+/** The parts that exist once the node has its number. */
 interface Opened {
   readonly host: NodeReplicationHost;
   readonly replicas: Replicas;
@@ -173,7 +173,7 @@ class NodeProcess implements StorageNode {
   readonly #transport: Transport;
   readonly #requester: Requester;
   readonly #follower = new MapFollower();
-  /** The way to other nodes' replicas: it knows of splits before group 0 does. */
+  /** The map for routing to other nodes' replicas; it learns of splits before group 0 does. */
   readonly #routes = this.#follower.mirror();
   readonly #names: NodeNames;
   readonly #connection: ClusterConnection;
@@ -187,7 +187,7 @@ class NodeProcess implements StorageNode {
   #identity: Identity;
   #opened: Opened | undefined;
   #draining = false;
-  /** Of all partitions here: none until they are opened. */
+  /** Returns all partitions on this node; none until they are opened. */
   readonly #partitions = (): Iterable<Partition> => this.#opened?.replicas.all() ?? [];
 
   constructor(deps: StorageNodeDeps, config: StorageNodeConfig) {
@@ -227,8 +227,8 @@ class NodeProcess implements StorageNode {
     const { clock, log, files } = this.#deps;
     const { name, zone, advertise: endpoint, members } = this.#config;
     loadMap(files, this.#follower);
-    // Before joining, because only the map names the present leader of group 0, and the nodes that hold it: its
-    // replica here may have been removed, or cut off, without hearing of it.
+    // Connect before joining, because only the map names the current leader of group 0 and the nodes that hold it: its
+    // replica here may have been removed, or partitioned away, without knowing it.
     this.#connection.start({
       message: (from, message) => this.#receive(from, message),
       peerDown: (peer) => this.#peerDown(peer),
@@ -304,7 +304,7 @@ class NodeProcess implements StorageNode {
     });
   }
 
-  /** Reaches other partitions as a router does. */
+  /** Creates a dispatcher that reaches other partitions as a router does. */
   #createDispatcher(): BatchDispatcher {
     const { clock, random } = this.#deps;
     return createDispatcher({

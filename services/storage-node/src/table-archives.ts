@@ -1,6 +1,6 @@
-// The node's part in the archives of tables. Its partitions write and read them (packages/partition, archiving/).
-// The node that leads the control plane also deletes what nothing is kept for any more: no point-in-time recovery,
-// backup or restore under way needs it.
+// The node's part in the archives of tables. Its partitions write and read them (packages/partition, archiving/). The
+// node that leads the control plane also deletes the objects that no point-in-time recovery, backup or restore in
+// progress needs.
 import { listArchive, tableOfKey } from "@azimuth/archive/archive-names.ts";
 import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { isOfOtherCluster, withOwners } from "@azimuth/archive/owners.ts";
@@ -17,7 +17,7 @@ export interface TableArchivesDeps {
   readonly metrics: Metrics;
   readonly store: ObjectStore;
   readonly follower: { readonly clusterId: string };
-  /** This node's replica of it, if it has one. */
+  /** Returns this node's replica of the control plane, if it has one. */
   controlPlane(): Pick<ControlPlane, "archives"> | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface TableArchives extends ArchiveDeps {
   sweep(): void;
 }
 
-/** Between two lines of the log on the same trouble. */
+/** The minimum time between two log lines about archive failures. */
 const toldAgainAfterMs = 60_000;
 const askedForMs = 5000;
 
@@ -58,7 +58,7 @@ export function createTableArchives(deps: TableArchivesDeps): TableArchives {
     for await (const { key } of store.list("")) tables.add(tableOfKey(key));
     for (const table of tables) {
       if (table === undefined || await isOfOtherCluster(store, table, follower.clusterId)) continue;
-      // The control plane is asked after that: of what has come since, nothing is touched.
+      // List first and ask the control plane afterwards, so that objects written in between are not deleted.
       const archive = await listArchive(store, table);
       for (const key of unneededIn(archive, await keptOf(table))) await store.delete(key);
     }

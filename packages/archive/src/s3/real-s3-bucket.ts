@@ -17,7 +17,7 @@ export function openS3Bucket(settings: S3Settings, name: string): ObjectStore {
   };
 }
 
-/** Some servers list folder by folder, which is not the order of the keys. */
+/** Lists and sorts the objects. Some servers list folder by folder, which is not key order. */
 async function* list(bucket: BucketClient, prefix: string): AsyncGenerator<StoredObject> {
   const objects: StoredObject[] = [];
   for await (const object of listPages(bucket, prefix)) objects.push(object);
@@ -32,7 +32,7 @@ async function* listPages(bucket: BucketClient, Prefix: string): AsyncGenerator<
     for (const { Key = "", Size: bytes = 0 } of page.Contents ?? []) {
       // A server that ignores the requested encoding does not name it in the response.
       const key = page.EncodingType === "url" ? decodeKey(bucket, Key) : Key;
-      // Consoles of S3 make such an object for a folder.
+      // S3 consoles create such an object for a folder.
       if (!key.endsWith("/")) yield { key, bytes };
     }
     if (!page.IsTruncated) return;

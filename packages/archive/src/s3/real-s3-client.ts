@@ -13,9 +13,9 @@ const connectMsMax = 10_000;
 const clientBySettings = new WeakMap<S3Settings, S3Client>();
 
 interface SdkError extends Error {
-  /** Of a socket. */
+  /** The error code of a socket. */
   readonly code?: string;
-  /** In S3's error document. */
+  /** The code in S3's error document. */
   readonly Code?: string;
   readonly $metadata?: { readonly httpStatusCode?: number };
 }
@@ -38,7 +38,7 @@ export class BucketClient {
     return output;
   }
 
-  /** Undefined when S3 says NoSuchKey. A 404 without that code may come from any web server, and is a problem. */
+  /** Returns undefined for NoSuchKey. A 404 without that code may come from any web server, and is an error. */
   async find<Output>(request: (client: S3Client) => Promise<Output>): Promise<Output | undefined> {
     try {
       return await request(this.#client);
@@ -52,7 +52,7 @@ export class BucketClient {
     return new StoreProblem("Unavailable", `${this.#place}: ${cause}`);
   }
 
-  /** For a response that reports success, but lacks what S3 always sends. */
+  /** Returns the error for a response that reports success but lacks what S3 always sends. */
   notS3(lack: string): StoreProblem {
     return this.problem(`${lack}; is this an S3 endpoint?`);
   }

@@ -1,10 +1,10 @@
-// Reads an object from S3. A response that breaks off or falls silent is continued by a request for the remaining
-// range of the same version of the object.
+// Reads an object from S3. A response that is interrupted or stalls is resumed by a request for the remaining range of
+// the same version of the object.
 import type { Readable } from "node:stream";
 import { GetObjectCommand, type GetObjectCommandOutput } from "@aws-sdk/client-s3";
 import { attemptsMax, silenceMsMax, type BucketClient } from "./real-s3-client.ts";
 
-/** Undefined when there is no such object. */
+/** Returns undefined if there is no such object. */
 export async function download(bucket: BucketClient, Key: string): Promise<AsyncIterable<Uint8Array> | undefined> {
   const first = await bucket.find((client) => client.send(new GetObjectCommand({ Bucket: bucket.Bucket, Key })));
   if (first === undefined) return undefined;

@@ -1,5 +1,5 @@
 // Writes an object to S3, and resolves only when the server has shown that it stored it. Long content goes in parts,
-// which S3 joins when all are there, so that an object is whole or not there.
+// which S3 joins when all are there, so that an object appears atomically.
 import { createHash } from "node:crypto";
 import {
   AbortMultipartUploadCommand, CompleteMultipartUploadCommand, CreateMultipartUploadCommand, DeleteObjectCommand,
@@ -99,7 +99,7 @@ function md5Of(bytes: Uint8Array): Buffer {
   return createHash("md5").update(bytes).digest();
 }
 
-/** Each but the last has `partBytes`. */
+/** Cuts content into parts; each but the last has `partBytes`. */
 async function* partsOf(content: Content): AsyncGenerator<Uint8Array, undefined> {
   let gathered: Uint8Array[] = [];
   let bytes = 0;

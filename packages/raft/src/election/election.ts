@@ -1,8 +1,7 @@
-// How a replica campaigns to become leader, and how it votes for others (Raft paper 5.2 and 5.4; pre-vote: thesis
-// 9.6).
+// How a replica campaigns to become leader, and how it votes for others (Raft paper 5.2 and 5.4; pre-vote: thesis 9.6).
 //
-// A campaign first asks for pre-votes at the next term, changing nothing; only a quorum of them starts a real
-// election. A transfer of leadership skips this and makes voters ignore the lease of the leader they hear.
+// A campaign first asks for pre-votes at the next term, changing nothing; only a quorum of them starts a real election.
+// A transfer of leadership skips this and makes voters ignore the lease of their current leader.
 //
 // Requests for real votes wait until the candidate's own log, term and vote are durable. Otherwise a candidate that
 // crashes and forgets its last entries could campaign in the same term again and count a vote that was given to the
@@ -22,13 +21,13 @@ export function maybeCampaign(core: RaftCore, transfer: boolean): void {
   else campaignForPreVotes(core);
 }
 
-/** The end of a transfer of leadership, at its target. */
+/** Completes a leadership transfer at its target. */
 export function handleTimeoutNow(core: RaftCore): void {
   core.campaignWhenApplied = core.promotable && core.log.hasUnappliedConfigChange();
   maybeCampaign(core, true);
 }
 
-/** More is applied: what kept a transfer's target from campaigning may be over. */
+/** Starts a transfer's postponed campaign, once no committed configuration change is left to apply. */
 export function maybeCampaignAfterApplying(core: RaftCore): void {
   if (core.campaignWhenApplied && !core.log.hasUnappliedConfigChange()) handleTimeoutNow(core);
 }
@@ -65,7 +64,7 @@ function voteRequest(
   return { ...blankMessage, type, from: core.id, to, term, index: lastIndex, logTerm: lastTerm, force };
 }
 
-/** A voter that hears a leader does not help to depose it (check quorum, thesis 4.2.3). */
+/** A voter that is in contact with a leader does not help to depose it (check quorum, thesis 4.2.3). */
 export function ignoresCandidates(core: RaftCore, message: Message): boolean {
   const hearsLeader = core.leader !== noReplica && core.electionElapsed < core.options.electionTimeoutTicks;
   if (hearsLeader && !message.force) probe("a candidate was ignored for the leader that is heard");
@@ -73,8 +72,8 @@ export function ignoresCandidates(core: RaftCore, message: Message): boolean {
 }
 
 /**
- * Answers a vote or pre-vote request whose term is not below ours. Every candidate is answered, even by a learner: it
- * may have been promoted without knowing it yet, and its vote may be the one that is needed.
+ * Responds to a vote or pre-vote request whose term is not below ours. Every candidate gets a response, even from a
+ * learner: it may have been promoted without knowing it yet, and its vote may be the one that is needed.
  */
 export function handleVoteRequest(core: RaftCore, message: Message): void {
   const preVote = message.type === "pre-vote";
@@ -95,10 +94,9 @@ export function handleVoteRequest(core: RaftCore, message: Message): void {
 }
 
 /**
- * A rejection tells how far the voter knows the log to be committed. The candidate may hold the very same
- * entries without knowing that they are, a change of configuration among them; and in the old configuration
- * it may need the vote of a replica that, being removed and having the longer log, can neither lead nor ever
- * vote for it.
+ * A rejection carries the voter's commit index. The candidate may hold the same entries, including a configuration
+ * change, without knowing that they are committed. In the old configuration it may then need the vote of a replica
+ * that, being removed and having the longer log, can neither lead nor ever vote for it.
  */
 export function rejectVote(core: RaftCore, type: "vote-response" | "pre-vote-response", to: ReplicaId): void {
   const commit = core.log.committed;
@@ -125,7 +123,7 @@ export function handleVoteResponse(core: RaftCore, message: Message): void {
   recordVote(core, message.from, !message.reject);
 }
 
-/** Takes what a refusal says about the commit index; see rejectVote. */
+/** Adopts the commit index that a rejection carries; see rejectVote. */
 export function learnCommit(core: RaftCore, message: Message): void {
   const { commit, logTerm } = message;
   if (core.role === "leader") return;

@@ -1,7 +1,7 @@
-// Hands leadership to a chosen voter (Raft thesis, section 3.10). The leader stops taking proposals, brings the
-// target up to date, then tells it to campaign at once. It gives up after one election timeout (see tick.ts). A
-// leader that a configuration change has removed tells the voter that is furthest to campaign, too, so that the group
-// need not wait for an election timeout.
+// Hands leadership to a chosen voter (Raft thesis, section 3.10). The leader stops taking proposals, brings the target
+// up to date, then tells it to campaign immediately. It gives up after one election timeout (see tick.ts). A leader
+// that a configuration change has removed tells the most up-to-date voter to campaign, too, so that the group need not
+// wait for an election timeout.
 import type { RaftCore } from "../core.ts";
 import { blankMessage } from "../core.ts";
 import type { Progress } from "../replication/progress.ts";

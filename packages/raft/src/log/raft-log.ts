@@ -10,7 +10,7 @@ import type { Entry, HardState, LogView, SnapshotMeta } from "../types.ts";
 import { UnstableLog } from "./unstable-log.ts";
 
 const noEntries: readonly Entry[] = [];
-/** Bytes looked at in one step when searching committed entries for configuration changes. */
+/** Bytes read in one step when searching committed entries for configuration changes. */
 const scanBytesMax = 1 << 20;
 
 export class RaftLog {
@@ -55,7 +55,7 @@ export class RaftLog {
     return this.unstable.snapshot !== undefined;
   }
 
-  /** Undefined when the entry is compacted away or not there. */
+  /** Returns an entry's term; undefined if the entry is compacted away or missing. */
   term(index: number): number | undefined {
     const unstable = this.unstable;
     if (index >= unstable.offset) return unstable.entries[index - unstable.offset]?.term;
@@ -69,7 +69,7 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** At least one entry of [low, high), then as many as fit in `maxBytes` of data. */
+  /** Returns at least one entry of [low, high), then as many as fit in `maxBytes` of data. */
   entries(low: number, high: number, maxBytes: number): readonly Entry[] {
     if (low >= high) return noEntries;
     const offset = this.unstable.offset;
@@ -102,7 +102,7 @@ export class RaftLog {
     return term > lastTerm || (term === lastTerm && index >= this.lastIndex);
   }
 
-  /** The largest index ≤ `index` whose term is ≤ `term`; its term is 0 when it is compacted away. */
+  /** Finds the largest index ≤ `index` whose term is ≤ `term`; its term is 0 when it is compacted away. */
   findConflict(index: number, term: number): { index: number; term: number } {
     let at = index;
     for (;;) {

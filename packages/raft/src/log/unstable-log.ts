@@ -1,14 +1,14 @@
-// The end of the log that is not durable yet, laid over the durable LogView: entries from `offset` on, and
-// perhaps a received snapshot that becomes the log's new start.
+// The end of the log that is not durable yet, laid over the durable LogView: entries from `offset` on, and perhaps a
+// received snapshot that becomes the log's new start.
 //
-// Invariants: `entries[k].index === offset + k`; everything below `offset` is durable and may be read from
-// the view; the view's own entries at or above `offset` are out of date and never looked at.
+// Invariants: `entries[k].index === offset + k`; everything below `offset` is durable and may be read from the view;
+// the view's own entries at or above `offset` are stale and never read.
 //
-// Each write handed to a Ready is remembered as "Ready n makes everything through index i durable". When an
-// entry at index j is overwritten while its write is under way, `i` of every such write is lowered to j - 1.
-// So a late completion can never mark a newer entry stable, even if an old leader's entry comes back at the
-// same index and term after having been overwritten in between (the ABA problem: at the moment of that
-// completion the disk may still pass through the state in between).
+// Each write handed to a Ready is remembered as "Ready n makes everything through index i durable". When an entry at
+// index j is overwritten while its write is in flight, `i` of every such write is lowered to j - 1. So a late
+// completion can never mark a newer entry stable, even if an old leader's entry comes back at the same index and term
+// after having been overwritten in between (the ABA problem: at the time of that completion the disk may still pass
+// through the state in between).
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Entry, SnapshotMeta } from "../types.ts";
 
@@ -68,7 +68,7 @@ export class UnstableLog {
     for (const write of this.#writes) write.through = 0;
   }
 
-  /** What has not been handed out yet, now bound to Ready `number`. */
+  /** Returns what has not been handed out yet, and binds it to Ready `number`. */
   handOut(number: number): { entries: readonly Entry[]; snapshot: SnapshotMeta | undefined } {
     const snapshot = this.#snapshotHanded ? undefined : this.snapshot;
     const last = this.lastIndex;

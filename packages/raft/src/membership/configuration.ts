@@ -1,9 +1,9 @@
-// Configurations of a Raft group as values: its members, the result of a change, and when a change is
-// refused. Pure; the transition inside a running group is membership.ts.
+// Configurations of a Raft group as values: its members, the result of a change, and when a change is rejected. Pure;
+// the transition inside a running group is membership.ts.
 //
-// One step is a simple change: at most one voter comes or goes, so old and new majorities overlap. Several steps
-// enter a joint configuration, in which both majorities decide; a second entry, `leave`, ends it. A voter that
-// becomes a learner waits in `learnersNext` until then, because the outgoing majority still counts it.
+// One step is a simple change: at most one voter is added or removed, so old and new majorities overlap. Several steps
+// enter a joint configuration, in which both majorities decide; a second entry, `leave`, ends it. A voter that becomes
+// a learner waits in `learnersNext` until then, because the outgoing majority still counts it.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { ConfigChange, ConfigChangeStep, ConfigState, ReplicaId } from "../types.ts";
 
@@ -39,7 +39,7 @@ export function members(config: ConfigState): ReplicaId[] {
   return [...all].sort((left, right) => left - right);
 }
 
-/** Why `change` cannot follow `config`; undefined when it can. */
+/** Returns why `change` cannot follow `config`; undefined if it can. */
 export function refusalOf(config: ConfigState, change: ConfigChange): string | undefined {
   if (change.kind === "leave") {
     if (!isJoint(config)) return "there is no joint configuration to leave";

@@ -1,11 +1,11 @@
 // Applies a change of a Raft group's members at each replica, once its log entry is committed. If the change removes
 // the leader, the leader steps down and tells another voter to campaign; otherwise it counts majorities by the new
-// members from then on. A leader also ends joint configurations (configuration.ts) here, without being asked.
-// propose.ts decides whether a change may begin.
+// members from then on. A leader also ends joint configurations (configuration.ts) here, automatically. propose.ts
+// decides whether a change may begin.
 //
 // A change takes effect when it is applied, not when it is appended as in the Raft thesis. That is safe because a
-// replica with committed changes yet to apply does not campaign, and a leader proposes no change before the last one
-// is applied.
+// replica with committed changes yet to apply does not campaign, and a leader proposes no change before the last one is
+// applied.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { RaftCore } from "../core.ts";

@@ -1,4 +1,4 @@
-// Advances a leader's commit index once a quorum has stored an entry durably. The followers then have to hear of it.
+// Advances a leader's commit index once a quorum has stored an entry durably. The followers then have to be notified.
 // The first commit of a term also releases the strong reads that waited for it, because only from then on does the
 // leader know what is committed.
 import { probe } from "@azimuth/foundation/probe.ts";

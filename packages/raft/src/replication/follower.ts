@@ -20,7 +20,7 @@ export function handleAppend(core: RaftCore, message: Message): void {
     return;
   }
   const hasCommitted = log.commitTo(Math.min(message.commit, matched));
-  // No commit waits for the answer to the mere news of one. A leader that wants it asks again after a heartbeat.
+  // No commit depends on a response to a pure commit update. A leader that needs one probes again after a heartbeat.
   if (hasCommitted && message.entries.length === 0 && log.committed === matched) return;
   acknowledge(core, message, matched);
 }

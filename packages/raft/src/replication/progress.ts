@@ -1,12 +1,12 @@
-// What a leader knows of one replica: how far its log matches the leader's, which entry to send next, and how
-// many may be sent without an answer. That depends on one of three states:
+// What a leader knows of one replica: how far its log matches the leader's, which entry to send next, and how many may
+// be sent without a response. That depends on one of three states:
 //
-// - probe: the point where the logs agree is unknown. The leader sends one append, then waits for an answer
-//   to it or to a heartbeat.
-// - replicate: `next` advances with every append sent, before it is acknowledged. The number of appends under
-//   way is bounded.
-// - snapshot: the log no longer has the entry that the replica needs. The leader sends nothing until the
-//   snapshot is reported or acknowledged.
+// - probe: the point where the logs agree is unknown. The leader sends one append, then waits for a response to it or
+//   to a heartbeat.
+// - replicate: `next` advances with every append sent, before it is acknowledged. The number of appends in flight is
+//   bounded.
+// - snapshot: the log no longer has the entry that the replica needs. The leader sends nothing until the snapshot is
+//   reported or acknowledged.
 //
 // Invariant: 0 ≤ match < next. `match` is the last entry that the replica made durable in this leader's term.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -21,17 +21,17 @@ export class Progress {
   match: number;
   next: number;
   state: ProgressState = "probe";
-  /** Heard of since the leader last checked its quorum. */
+  /** Whether the replica has responded since the leader last checked its quorum. */
   active = false;
   #wasActive = false;
   pendingSnapshot = 0;
   /** Latest read position this replica has confirmed. */
   readPosition = 0;
-  /** The last round of reads was confirmed without it, so it is left out of those until the next heartbeat. */
+  /** Whether the last read round was confirmed without this replica; it is then skipped until the next heartbeat. */
   isSpared = false;
-  /** An append must go out even if there is nothing new to send, because its answer is wanted. */
+  /** Whether to send an append even if there is nothing new, because its response is needed. */
   probeWanted = false;
-  /** probe: an append is under way. replicate: the window was full when the last append went out. */
+  /** probe: an append is in flight. replicate: the window was full when the last append went out. */
   #paused = false;
   /** Highest commit index this replica has been sent in an append. */
   #sentCommit = 0;
@@ -46,12 +46,12 @@ export class Progress {
     assert(this.match < this.next, "progress: match is not below next");
   }
 
-  /** Heard of since the check before the last one: does not go out at the moment of a check, as `active` does. */
+  /** Whether it responded since the check before last. Unlike `active`, this does not drop to false at each check. */
   get heardLately(): boolean {
     return this.active || this.#wasActive;
   }
 
-  /** The leader has checked its quorum; `isSelf`: this is the leader's own. */
+  /** Starts a new round after the leader's quorum check. `isSelf` marks the leader's own progress. */
   beginRound(isSelf: boolean): void {
     this.#wasActive = this.active;
     this.active = isSelf;
@@ -92,7 +92,7 @@ export class Progress {
     this.#paused = true;
   }
 
-  /** Lets one more append through, so that a lost answer or a lost window of appends is noticed. */
+  /** Lets one more append through, so that a lost response or a lost window of appends is noticed. */
   resume(): void {
     this.#paused = false;
   }
@@ -112,14 +112,14 @@ export class Progress {
 
   /**
    * Whether an empty append would let the replica commit more of the entries that it was already sent. False while
-   * appends are under way: under load the next append carries the commit index, and this is checked again when the
-   * last one is answered.
+   * appends are in flight: under load the next append carries the commit index, and this is checked again when the last
+   * one is acknowledged.
    */
   canBumpCommit(committed: number): boolean {
     return this.inflights.count === 0 && committed > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
 
-  /** The replica acknowledged everything through `index`. Returns false for an old answer. */
+  /** The replica acknowledged everything through `index`. Returns false for a stale response. */
   maybeAdvance(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -128,7 +128,7 @@ export class Progress {
     return true;
   }
 
-  /** The replica refused an append whose previous index was `rejected`. Returns false for an old answer. */
+  /** The replica rejected an append whose previous index was `rejected`. Returns false for a stale response. */
   maybeRetreat(rejected: number, matchHint: number): boolean {
     if (this.state === "replicate") {
       if (rejected <= this.match) return false;

@@ -1,6 +1,5 @@
-// How a leader handles its followers' answers to appends and heartbeats. An answer corrects what the leader knows of
-// that follower (progress.ts). It may also commit entries, confirm strong reads, or complete a transfer of
-// leadership.
+// How a leader handles its followers' responses to appends and heartbeats. A response updates what the leader knows of
+// that follower (progress.ts). It may also commit entries, confirm strong reads, or complete a transfer of leadership.
 import type { RaftCore } from "../core.ts";
 import { maybeSendTimeoutNow } from "../election/transfer.ts";
 import type { Message } from "../types.ts";
@@ -24,9 +23,9 @@ function handleRejection(core: RaftCore, progress: Progress, message: Message): 
   if (!progress.maybeRetreat(message.index, hint)) return;
   if (progress.state === "replicate") progress.becomeProbe();
   if (message.index === progress.match && message.hintIndex === 0) {
-    // Where it is known to match, as even an empty log does at index 0, only a replica without any state refuses: a
-    // new one, or one that gave up its log for a snapshot that never came to its end. `match` stays as it was. That
-    // snapshot was committed without this replica and lay above all it had acknowledged, so no commit rests on it.
+    // Only a replica without any state rejects at its known match, as even an empty log matches at index 0: a new one,
+    // or one that discarded its log for a snapshot that never completed. `match` stays as it was. That snapshot was
+    // committed without this replica and was above all it had acknowledged, so no commit depends on it.
     progress.pause();
     offerSnapshot(core, progress);
     return;
@@ -42,7 +41,7 @@ function handleAcknowledgement(core: RaftCore, progress: Progress, message: Mess
   if (progress.state === "probe") {
     progress.becomeReplicate();
   } else if (progress.state === "snapshot") {
-    // Any index from which our log continues will do, be it another snapshot's than the one offered.
+    // Any index from which our log continues will do, even that of a different snapshot than the one offered.
     if (progress.match + 1 >= core.log.firstIndex) progress.becomeReplicate();
   } else {
     progress.inflights.freeThrough(message.index);

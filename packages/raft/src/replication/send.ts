@@ -55,9 +55,7 @@ function sendAppend(core: RaftCore, progress: Progress, allowEmpty: boolean): bo
   return true;
 }
 
-/**
- * Tells the host that this follower needs a snapshot. A follower that is not heard of must first come back.
- */
+/** Tells the host that this follower needs a snapshot. An inactive follower must respond first. */
 export function offerSnapshot(core: RaftCore, progress: Progress): false {
   const index = core.log.applied;
   const term = core.log.term(index);
@@ -81,8 +79,8 @@ export function broadcastHeartbeat(core: RaftCore): void {
 }
 
 /**
- * One round of heartbeats to confirm the reads that wait. Learners have no say in it, and the majority that answered
- * first last time is enough. If one of those has failed, the next heartbeat takes the round to all.
+ * Sends one round of heartbeats to confirm the waiting reads. Learners do not count, and the majority that responded
+ * first last time is enough. If one of those has failed, the next regular heartbeat takes the round to all.
  */
 export function broadcastReadRound(core: RaftCore): void {
   const position = core.reads.startRound();

@@ -8,7 +8,7 @@ export type HashKey = string;
 
 export interface HashKeyRange {
   readonly first: HashKey;
-  /** Included. */
+  /** The last key, inclusive. */
   readonly last: HashKey;
 }
 
@@ -23,13 +23,13 @@ export function decimalOf(key: HashKey): string {
   return numberOf(key).toString();
 }
 
-/** Undefined for what is beyond 2^128 - 1. `decimal`: nothing but digits. */
+/** Parses a string of decimal digits; returns undefined above 2^128 - 1. */
 export function readHashKey(decimal: string): HashKey | undefined {
   const number = BigInt(decimal);
   return number < count ? keyOf(number) : undefined;
 }
 
-/** Divides all keys into so many ranges, the last of which has what does not go into equal parts. */
+/** Divides all keys into `parts` equal ranges; the last one gets the remainder. */
 export function evenRanges(parts: number): readonly HashKeyRange[] {
   assert(parts >= 1, "hash keys are divided into at least one range");
   const width = count / BigInt(parts);

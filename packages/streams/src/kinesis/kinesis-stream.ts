@@ -1,8 +1,8 @@
-// A stream of Kinesis and its shards, as the cluster remembers it: plain data, and what becomes of it when shards are
-// split or merged.
+// A Kinesis stream and its shards, as the cluster stores it: plain data, and how it changes when shards are split or
+// merged.
 //
-//   begin: the stream is UPDATING, the new shards are listed but take nothing (`isComing`)
-//   then an end is written behind the last record of each old shard (services/request-router, shard-writer.ts)
+//   begin: the stream is UPDATING, the new shards are listed but accept no records (`isComing`)
+//   then an end marker is written after the last record of each old shard (shard-writer.ts)
 //   finish: the old shards are closed, the new ones take records, the stream is ACTIVE
 //
 // So a record of a partition key is in a child only if all records before it are in its parents.
@@ -10,20 +10,20 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import { evenRanges, type HashKey, type HashKeyRange } from "./hash-keys.ts";
 
 export interface KinesisShard extends HashKeyRange {
-  /** From 0 on, in the order in which the stream's shards were made. */
+  /** The shard's number, from 0, in order of creation. */
   readonly number: number;
   /** Milliseconds since 1970; later than its parents'. */
   readonly openedAt: number;
-  /** One after a split, two after a merger. Absent: the stream began with it. */
+  /** One parent after a split, two after a merge; absent for the stream's initial shards. */
   readonly parents?: readonly number[];
-  /** Milliseconds since 1970, and the place behind its last record. Absent: it takes records. */
+  /** When it closed (milliseconds since 1970), and the place after its last record. Absent while it is open. */
   readonly closed?: { readonly at: number; readonly place: number };
   readonly isComing?: true;
 }
 
 export interface KinesisStream {
   readonly name: string;
-  /** Another one for each stream that had this name. */
+  /** Distinguishes streams that have had the same name. */
   readonly id: string;
   /** Milliseconds since 1970. */
   readonly createdAt: number;
@@ -44,7 +44,7 @@ export function shardIdOf(number: number): string {
   return `shardId-${String(number).padStart(12, "0")}`;
 }
 
-/** The service takes any word before the number, or none; undefined for what names no shard. */
+/** Parses a shard id; returns undefined if it is invalid. Kinesis accepts any word before the number, or none. */
 export function readShardId(id: string): number | undefined {
   const number = Number(shardForm.exec(id)?.[1] ?? Number.NaN);
   return number <= shardNumberMax ? number : undefined;
@@ -66,9 +66,9 @@ export function shardFor(stream: KinesisStream, key: HashKey): KinesisShard {
 }
 
 export interface Resharding {
-  /** Open shards that lie side by side or are apart, in the order of their ranges. */
+  /** The open shards to close, adjacent or not, in the order of their ranges. */
   readonly closing: readonly KinesisShard[];
-  /** They cover the same hash keys, and none has parts of more than two of those shards. */
+  /** The new ranges. They cover the same hash keys, and each overlaps at most two of those shards. */
   readonly ranges: readonly HashKeyRange[];
 }
 
@@ -86,13 +86,13 @@ export function beginResharding(
   return { ...stream, status: "UPDATING", shards: [...stream.shards, ...coming] };
 }
 
-/** Those that take no more records once their end is written. */
+/** Returns the shards that a resharding closes; they accept no records once their end is written. */
 export function endingShards({ shards }: KinesisStream): readonly KinesisShard[] {
   const ending = new Set(shards.flatMap(({ isComing, parents = [] }) => (isComing === true ? parents : [])));
   return shards.filter(({ number }) => ending.has(number));
 }
 
-/** `ends`: the place behind the last record of each shard that ends. */
+/** Completes a resharding. `ends` has the place after the last record of each closing shard. */
 export function finishResharding(
   stream: KinesisStream, ends: ReadonlyMap<number, number>, at: number,
 ): KinesisStream {
@@ -103,7 +103,7 @@ export function finishResharding(
   return { ...stream, status: "ACTIVE", shards };
 }
 
-/** Without the shards whose last records are older than the retention. */
+/** Drops the shards that were closed before the retention period. */
 export function withoutOldShards(stream: KinesisStream, now: number): KinesisStream {
   const since = now - retentionMsOf(stream);
   return { ...stream, shards: stream.shards.filter(({ closed }) => closed === undefined || closed.at > since) };

@@ -1,11 +1,11 @@
-// Places of records in a shard of Kinesis, and the sequence numbers that the API shows for them.
+// Positions ("places") of records in a Kinesis shard, and the sequence numbers that the API shows for them.
 //
 // Records are kept in batches, which are numbered from 1 on without a gap (record-batch.ts). A place is one number:
 //
 //   number of the batch · 1024 + position in it
 //
-// A sequence number has 56 digits, like those of the service, and grows along the life of a partition key, since a
-// shard's children are opened after it:
+// A sequence number has 56 digits, like those of Kinesis, and grows along the life of a partition key, since a shard's
+// children are opened after it:
 //
 //   49 · when the shard was opened, in ms, 14 digits · place, 20 digits · number of the shard, 12 digits · 00000002
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -37,7 +37,7 @@ export function sequenceNumberAt({ number, openedAt }: ShardOpening, place: numb
   return `49${padded(openedAt, timeDigits)}${padded(place, placeDigits)}${padded(number, shardDigits)}${end}`;
 }
 
-/** Undefined for what no stream here has given out. */
+/** Parses a sequence number; returns undefined if it does not have the format that Azimuth issues. */
 export function readSequence(text: string): (ShardOpening & { readonly place: number }) | undefined {
   const [, openedAt, place, number] = form.exec(text) ?? [];
   if (openedAt === undefined || !Number.isSafeInteger(Number(place))) return undefined;

@@ -12,10 +12,10 @@ export interface KinesisRecord {
 }
 
 export interface RecordBatch {
-  /** When they arrived; never earlier than the batch before. */
+  /** When the records arrived; never earlier than the previous batch. */
   readonly arrivedAt: number;
   readonly records: readonly KinesisRecord[];
-  /** No batch comes after it. */
+  /** Whether this is the shard's last batch. */
   readonly isEnd: boolean;
 }
 
@@ -30,7 +30,7 @@ export function encodeBatch({ arrivedAt, records, isEnd }: RecordBatch): Uint8Ar
   return writer.finish();
 }
 
-/** Data are views of `bytes`. */
+/** Decodes a batch. The records' data are views of `bytes`. */
 export function decodeBatch(bytes: Uint8Array): RecordBatch {
   const reader = new ByteReader(bytes);
   assert(reader.uint8() === format, "a batch of records was written by a newer version of Azimuth");

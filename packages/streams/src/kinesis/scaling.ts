@@ -1,16 +1,16 @@
-// How the open shards of a stream become more or fewer. A shard is split in two, or merged with its neighbour; the
-// count can be doubled or halved at once, as on the service.
+// Plans changes to the number of a stream's open shards. A shard is split in two, or merged with its neighbour; the
+// count can be doubled or halved in one step, as on Kinesis.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { keyBefore, middleOf, widthOf, type HashKey } from "./hash-keys.ts";
 import type { KinesisShard, Resharding } from "./kinesis-stream.ts";
 
-/** `at`: where the second half begins. */
+/** Splits a shard; `at` is the first key of the second half. */
 export function splitAt(shard: KinesisShard, at: HashKey): Resharding {
   assert(shard.first < at && at <= shard.last, "a shard is split within its range");
   return { closing: [shard], ranges: [{ first: shard.first, last: keyBefore(at) }, { first: at, last: shard.last }] };
 }
 
-/** `right` begins where `left` ends. */
+/** Merges two shards; `right` must begin where `left` ends. */
 export function merged(left: KinesisShard, right: KinesisShard): Resharding {
   assert(keyBefore(right.first) === left.last, "neighbours are merged");
   return { closing: [left, right], ranges: [{ first: left.first, last: right.last }] };

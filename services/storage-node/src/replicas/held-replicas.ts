@@ -1,5 +1,5 @@
-// The replicas that are on this node at present, and the operations under way on them. The other files of this folder
-// share this state.
+// The replicas that are on this node now, and the operations in progress on them. The other files of this folder share
+// this state.
 //
 // Keys in the engine are ordered by token and not by partition, so no two replicas here may ever hold the same range.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -15,7 +15,7 @@ export class HeldReplicas {
   /** Replicas being destroyed, by group. */
   readonly leaving = new Map<number, Partition>();
 
-  /** Of a partition whose replica is here or leaves; its range is that after all splits. */
+  /** Returns the descriptor of a replica that is here or being destroyed, with its range after all splits. */
   descriptorOf(partition: number): PartitionDescriptor | undefined {
     return (this.partitions.get(partition) ?? this.leaving.get(partition))?.descriptor;
   }

@@ -17,7 +17,7 @@ export interface LostReplicasParts {
   readonly held: HeldReplicas;
   readonly list: ReplicaList;
   open(descriptor: PartitionDescriptor, range: RangeVersion | undefined): Partition;
-  /** Nothing of it is left: its successor may come. */
+  /** Called when nothing of a lost replica is left, so that its successor may be created. */
   settled(group: number): void;
 }
 
@@ -40,7 +40,7 @@ export class LostReplicas {
     this.#replicaByGroup.set(partition, replica);
   }
 
-  /** Deletes what is left of those that the map has replaced. */
+  /** Deletes the data of the lost replicas that the map has replaced. */
   follow(map: GroupLookup): void {
     for (const [group, replica] of this.#replicaByGroup) {
       if (mustDestroy(map, { group, replica })) this.#deleteRemains(group);
@@ -48,9 +48,9 @@ export class LostReplicas {
   }
 
   /**
-   * What the engine holds of a replica that the log has lost, without the children that live here. It waits while
-   * some of it may be another's, as until that one's state is loaded. Gone for good before the list forgets it: a
-   * crash must not bring back data that no list names.
+   * Deletes a lost replica's data from the engine, except that of its children on this node. It waits while some of the
+   * range may belong to another replica, such as one whose state is not loaded yet. The deletion is durable before the
+   * list forgets the replica: a crash must not bring back data that no list names.
    */
   #deleteRemains(group: number): void {
     const { engine, held, list, open, settled } = this.#parts;

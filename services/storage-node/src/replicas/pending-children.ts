@@ -36,7 +36,7 @@ export class PendingChildren {
     this.#parts = parts;
   }
 
-  /** Begins the children whose split is in the engine and that were not created before the process ended. */
+  /** Creates the children whose split is in the engine but whose replica was not created before the process ended. */
   resume(done: () => void): void {
     const pendingChildren: PendingChild[] = [];
     walkRange(this.#parts.engine, { ...pendingChildRange(), chunkBytes }, (pairs) => {
@@ -55,7 +55,7 @@ export class PendingChildren {
     const isThere = held.partitions.has(group) || held.busy.has(group) || lost.has(group);
     if (replica === undefined || isThere || logStore.wasRemoved(group, replica)) return this.#forget(group);
     list.put(descriptor);
-    // With it the parent's range as it is now: by this list its replica is known should it lose its state.
+    // Also save the parent's current range: if its replica loses its state, only the list knows that range.
     for (const parent of held.partitions.values()) parent.noteChild(descriptor);
     list.save();
     const bootstrap = { ...emptyConfig, voters };
@@ -68,7 +68,7 @@ export class PendingChildren {
     this.#parts.engine.write([{ kind: "delete", key: pendingChildKey(child) }], () => {});
   }
 
-  /** Children that were to come from a replica that is no more come by a snapshot. */
+  /** Deletes the pending children of a destroyed replica; they will arrive by a snapshot instead. */
   abandon(parent: Partition, done: () => void): void {
     if (parent.unborn.length === 0) return done();
     const ranges = parent.pendingChildRanges().map((range): WriteOperation => ({ kind: "delete-range", ...range }));

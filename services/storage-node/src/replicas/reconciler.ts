@@ -15,7 +15,7 @@ import type { HeldReplicas } from "./held-replicas.ts";
 import type { LostReplicas } from "./lost-replicas.ts";
 import type { ReplicaList } from "./replica-list.ts";
 
-/** Creates a replica here; `started` once it is durably there. */
+/** Creates a replica here; `started` runs once it is durable. */
 export type StartReplica = (
   options: Omit<CreateGroupOptions, "machine">, descriptor: PartitionDescriptor, started: () => void,
 ) => void;
@@ -31,15 +31,15 @@ export interface ReconcilerParts {
   node(): number;
   findTable(tableOrIndexId: number): TableDefinition | undefined;
   open(descriptor: PartitionDescriptor): Partition;
-  /** Gives up the children that a destroyed replica was to have. */
+  /** Deletes the pending children of a destroyed replica. */
   abandonChildren(parent: Partition, done: () => void): void;
-  /** A replica came or went. */
+  /** Called when a replica was created or destroyed. */
   changed(): void;
 }
 
 export class Reconciler {
   readonly #parts: ReconcilerParts;
-  /** Once what splits have begun is known: before, such a child could be taken for one that waits for a snapshot. */
+  /** Whether the pending children are known. Before that, one could be mistaken for a replica that needs a snapshot. */
   #isReady = false;
   #map: GroupLookup | undefined;
 
@@ -53,7 +53,7 @@ export class Reconciler {
     const { held, list, lost, logStore, node, findTable } = this.#parts;
     const here = logStore.groups().map(({ group, replica }) => ({ group, replica }));
     const fate = compare(map, node(), here, (group, replica) => logStore.wasRemoved(group, replica));
-    // The control plane's replica has a life of its own (control-membership.ts).
+    // The control plane's replica is managed separately (control-membership.ts).
     for (const { group } of fate.destroy) {
       if (group !== controlGroup && !held.busy.has(group)) this.#destroy(group);
     }
@@ -73,7 +73,7 @@ export class Reconciler {
     this.again();
   }
 
-  /** Something here has changed: what had to wait for it may go on. */
+  /** Reconciles again after a local change, which may unblock postponed work. */
   again(): void {
     if (this.#map !== undefined) this.follow(this.#map);
   }
@@ -105,7 +105,7 @@ export class Reconciler {
     const replica = held.partitions.get(group);
     held.busy.add(group);
     log.info("destroying a replica", { partition: group });
-    // The list forgot it once it was destroyed; damage has taken the record of that out of the log.
+    // The replica was destroyed and dropped from the list before, but log damage erased the record of its removal.
     if (replica === undefined) return host.destroyGroup(group, () => this.settled(group));
     replica.close();
     held.partitions.delete(group);
@@ -117,7 +117,7 @@ export class Reconciler {
     }));
   }
 
-  /** A replica has been created or destroyed. */
+  /** Called when a replica has been created or destroyed. */
   settled(group: number): void {
     this.#parts.held.busy.delete(group);
     this.#parts.changed();

@@ -9,9 +9,9 @@ import type { HeldReplicas } from "./held-replicas.ts";
 
 const fileName = "replicas.json";
 
-/** One line of the list. */
+/** One entry of the list. */
 export interface Listed extends PartitionDescriptor {
-  /** The replica that is durably there, or was. Absent: its creation may not have come that far. */
+  /** The id of the replica that is or was durably here. Absent if its creation may not have finished. */
   readonly replica?: number | undefined;
   /** The range after splits. */
   readonly range?: RangeVersion | undefined;
@@ -40,7 +40,7 @@ export class ReplicaList {
     return this.#listedByPartition.get(partition);
   }
 
-  /** Not on the disk before `save`. */
+  /** Adds or replaces an entry. It is not on disk until `save`. */
   put(listed: Listed): void {
     this.#listedByPartition.set(listed.partition, listed);
   }
@@ -50,7 +50,7 @@ export class ReplicaList {
     this.save();
   }
 
-  /** Ranges are written as the replicas here have them now. */
+  /** Writes the list, with the current ranges of the replicas on this node. */
   save(): void {
     const list = [...this.#listedByPartition.values()].map((listed) => {
       const current = this.#held.descriptorOf(listed.partition);
@@ -60,7 +60,7 @@ export class ReplicaList {
     this.#files.writeAtomically(fileName, utf8(`${JSON.stringify(list)}\n`));
   }
 
-  /** Once for all replicas that are created together. */
+  /** Saves at the end of the turn, once for all replicas that are created together. */
   saveSoon(): void {
     if (this.#isSaveScheduled) return;
     this.#isSaveScheduled = true;

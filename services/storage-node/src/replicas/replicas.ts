@@ -79,7 +79,7 @@ class NodeReplicas implements Replicas {
         continue;
       }
       this.#list.put({ ...descriptor, replica: recovered.replica, range });
-      // The process ended before it noted that the replica was there: should the log lose it now, it is missed.
+      // The process ended before recording the replica. Record it now, so that a later loss from the log is noticed.
       if (replica === undefined) this.#list.saveSoon();
       const machine = new Partition(this.#partitionDeps, descriptor, range);
       this.#held.partitions.set(partition, machine);

@@ -23,8 +23,8 @@ import type { SnapshotReceiver } from "./snapshot-receiver.ts";
 import type { SnapshotSender } from "./snapshot-sender.ts";
 
 /**
- * The most Readys taken from one group in a turn. A Ready that stores nothing can make the next one available at
- * once.
+ * The most Readys taken from one group in a turn. A Ready that stores nothing can make the next one available
+ * immediately.
  */
 const readysPerTurnMax = 8;
 

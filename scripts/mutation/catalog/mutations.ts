@@ -176,13 +176,13 @@ export const mutations: readonly Mutation[] = [
     }
   }
 
-  /** Nothing`,
+  /** Gives`,
     to: `      this.#byIndex.delete(index);
       waiting.done({ kind: "applied", index, value: "applied" });
     }
   }
 
-  /** Nothing`,
+  /** Gives`,
   },
   {
     name: "take the fate of another leader's entry for one's own",

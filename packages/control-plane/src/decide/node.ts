@@ -119,6 +119,7 @@ export function decideArchiveEncrypted({ meta }: ControlState): ControlDecision 
   return { effects: [putMeta({ ...meta, isArchiveEncrypted: true })], outcome: {} };
 }
 
+/** Deletes the record of a retired node, once no membership mentions it. */
 export function decideForgetNode(state: ControlState, command: ForgetNodeCommand): ControlDecision {
   const node = state.nodes.get(command.node);
   if (node === undefined || !node.retired || isMentioned(state, command.node)) return ignored;

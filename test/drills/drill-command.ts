@@ -10,24 +10,24 @@ import { root } from "../../scripts/source-files.ts";
 
 export interface DrillRun {
   readonly code: number;
-  /** What the terminal shows. */
+  /** The terminal output. */
   readonly output: string;
-  /** Undefined when the command refused to run the drill. */
+  /** Undefined if the command did not run the drill. */
   readonly verdict: DrillVerdict | undefined;
 }
 
 export interface DrillPlace {
-  /** Where the drill's file lies, or the reports are to go. */
+  /** The working directory, for the drill file and the reports. */
   readonly folder: string;
-  /** Words that say which cluster, such as --data. */
+  /** The flags that select the cluster, such as --data. */
   readonly where: readonly string[];
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }
 
-/** One breaks the network, one breaks answers. Neither waits for processes to start, which takes long on a busy machine. */
+/** A network fault and a response fault. Neither waits for processes to start, which is slow on a busy machine. */
 const usualDrills = ["zone-cut-off", "lost-responses"];
 
-/** Two of the ready drills, or all of drills/ with AZIMUTH_DRILLS=all. */
+/** Returns two of the built-in drills, or all of drills/ with AZIMUTH_DRILLS=all. */
 export function drillsToTry(choice: string | undefined): readonly string[] {
   if (choice === undefined) return usualDrills;
   if (choice !== "all") return choice.split(",");

@@ -1,6 +1,6 @@
-// Plants a mistake in a copy of the database and runs a drill on it: the verdict must convict the database, not the
-// application. The copy forgets which writes it has carried out. Answers come later than the router waits for one (3 s),
-// so it asks again while its time limit lasts, and the database carries the same write out again.
+// Plants a bug in a copy of the database and runs a drill on it: the verdict must blame the database, not the
+// application. The copy has no idempotency records. Responses take longer than the router's timeout for an attempt (3
+// s), so it retries within its time limit, and the database applies the same write again.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

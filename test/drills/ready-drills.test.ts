@@ -1,5 +1,5 @@
-// Runs ready drills on a real local cluster by the command line: each must pass, because the database is right and the
-// built-in loads are. Two run as a test; `AZIMUTH_DRILLS=all npm test -- ready-drills` runs all of drills/.
+// Runs built-in drills on a real local cluster from the command line. Each must pass, because the database and the
+// built-in loads are correct. Two run by default; `AZIMUTH_DRILLS=all npm test -- ready-drills` runs all of drills/.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

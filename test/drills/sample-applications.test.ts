@@ -1,6 +1,6 @@
-// Runs the sample applications on a real cluster whose answers get lost, are throttled or come only in part. A drill must
-// convict every wrong one of its mistake, with the sentence that explains it, and no fixed one of anything. One round of
-// drills runs as a test; `AZIMUTH_ROUNDS=10 npm test -- sample-applications` runs ten and counts.
+// Runs the sample applications on a real cluster with lost responses, throttling and partial batches. A drill must
+// report the bug of every wrong application with the right message, and nothing for a fixed one. One round runs by
+// default; `AZIMUTH_ROUNDS=10 npm test -- sample-applications` runs ten and counts.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
@@ -20,7 +20,7 @@ import { samples, type SampleDeps } from "./sample-applications.ts";
 // eslint-disable-next-line node/no-process-env
 const rounds = Number(process.env["AZIMUTH_ROUNDS"] ?? 1);
 const roundMsMax = 120_000;
-/** Half of the answers are lost: often enough that every round meets it but one in a million. */
+/** Half of the responses are lost, so with these counts only one round in a million misses the bug. */
 const timesInRound: Partial<Readonly<Record<FindingType, number>>> = { "applied twice": 20, "retry failed its own condition": 30 };
 const faults: readonly FaultSpec[] = [
   { kind: "answers", disturbance: "lost", percent: 50, table: samples["applied twice"].table },
@@ -73,19 +73,19 @@ async function createTable(client: DynamoDBClient, TableName: string): Promise<v
   await waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName });
 }
 
-/** With clients of its own, as an SDK stops to repeat calls when too many of a client have failed. */
+/** Each run has its own clients, because an SDK client stops retrying when its retry quota is used up. */
 async function run(kind: FindingType, version: "wrong" | "fixed", round: number): Promise<void> {
   const client = DynamoDBDocumentClient.from(new DynamoDBClient(service));
   const hastyClient = DynamoDBDocumentClient.from(new DynamoDBClient({ ...service, maxAttempts: 1 }));
   const sampleDeps: SampleDeps = { client, hastyClient };
-  // A call may fail for good after all its attempts.
+  // A call may fail after retries.
   await Promise.all(Array.from({ length: timesInRound[kind] ?? 1 }, (_, time) =>
     samples[kind][version](sampleDeps, `${version}-${round}-${time}`).catch(() => undefined)));
   client.destroy();
   hastyClient.destroy();
 }
 
-/** One drill on all applications at once, each on its own table. */
+/** Runs one drill on all applications concurrently, each on its own table. */
 async function runRound(version: "wrong" | "fixed", round: number): Promise<DrillVerdict> {
   const meanwhile = async (): Promise<void> => {
     for (const fault of faults) assert.deepEqual((await deps.inject(fault)).problems, []);
@@ -98,7 +98,7 @@ async function runRound(version: "wrong" | "fixed", round: number): Promise<Dril
   return verdict;
 }
 
-/** In how many rounds it held for each kind. */
+/** Asserts `holds` for each type of finding in every round. */
 async function countRounds(
   version: "wrong" | "fixed", holds: (kind: FindingType, verdict: DrillVerdict) => boolean,
 ): Promise<void> {

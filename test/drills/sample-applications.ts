@@ -1,6 +1,6 @@
-// Small applications that are wrong on purpose, one for each kind of mistake that a drill finds, and their fixed
-// twins. Each does one thing for one `id`, with the AWS SDK, as many real programs do it. The test beside this file runs
-// them while the service misbehaves, and expects every wrong one to be convicted and no fixed one.
+// Small applications that are wrong on purpose, one for each type of finding, and their fixed twins. Each does one
+// thing for one `id` with the AWS SDK, as many real programs do. The test beside this file runs them under injected
+// faults, and expects a finding for every wrong one and none for a fixed one.
 import { setTimeout as wait } from "node:timers/promises";
 import {
   BatchWriteCommand, GetCommand, PutCommand, QueryCommand, ScanCommand, TransactWriteCommand, UpdateCommand,
@@ -17,7 +17,7 @@ export interface SampleDeps {
 type Application = (deps: SampleDeps, id: string) => Promise<void>;
 
 export interface Sample {
-  /** Its only one, with the key `id`. */
+  /** The application's only table, with the key `id`. */
   readonly table: string;
   readonly wrong: Application;
   readonly fixed: Application;
@@ -36,7 +36,7 @@ export const samples: Readonly<Record<FindingType, Sample>> = {
       const more = { UpdateExpression: "ADD visits :one", ExpressionAttributeValues: { ":one": 1 } };
       await client.send(new UpdateCommand({ TableName: "Visits", Key: { id }, ...more }));
     },
-    /** The SDK gives the transaction a token, by which the service recognises it. */
+    /** The SDK gives the transaction an idempotency token, by which DynamoDB recognises a retry. */
     async fixed({ client }, id) {
       const more = { UpdateExpression: "ADD visits :one", ExpressionAttributeValues: { ":one": 1 } };
       await client.send(new TransactWriteCommand({
@@ -149,7 +149,7 @@ async function piecesOf(client: DynamoDBDocumentClient, id: string): Promise<num
   return (Item as { readonly pieces: number }).pieces;
 }
 
-/** False when somebody else was faster. */
+/** Returns false if another client wrote first. */
 async function replacePieces(client: DynamoDBDocumentClient, id: string, pieces: number): Promise<boolean> {
   const Item = { id, pieces: pieces - 1 };
   const onlyIf = { ConditionExpression: "pieces = :seen", ExpressionAttributeValues: { ":seen": pieces } };

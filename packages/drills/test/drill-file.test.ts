@@ -1,4 +1,4 @@
-// The reader of drill files: what a right one means, and the one sentence with its line for each wrong one.
+// Tests the parser of drill files: the meaning of a valid file, and the message and line for each invalid one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDrillFile } from "../src/file/drill-file.ts";

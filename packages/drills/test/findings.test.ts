@@ -1,5 +1,4 @@
-// Each judge of mistakes with made-up traffic: an application that is wrong is convicted with the right
-// sentence, and its mended twin is not.
+// Tests each detector on synthetic traffic: a buggy application gets the right finding, and its fixed twin gets none.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { detectFindings } from "../src/findings/detect-findings.ts";

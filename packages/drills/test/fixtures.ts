@@ -1,5 +1,4 @@
-// Made-up traffic for tests of the judges: requests as a router would have noted them, one after the other,
-// each 5 ms long unless it says otherwise.
+// Synthetic traffic for tests of the detectors and checkers: requests as a router records them, 5 ms long by default.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { defineTables } from "../src/traffic/table-definitions.ts";
 import { readTraffic, type Traffic } from "../src/traffic/traffic.ts";
@@ -19,7 +18,7 @@ export const tables = defineTables([{
 
 type Told = Partial<Omit<RequestRecord, "input" | "output">> & { readonly input?: object; readonly output?: object };
 
-/** `at`: milliseconds after the start. */
+/** `at` is in milliseconds after the start. */
 export function request(at: number, operation: string, input: object, told: Told = {}): RequestRecord {
   const { output = {}, input: _input, ...rest } = told;
   const { Key, Item } = input as { readonly Key?: object; readonly Item?: { readonly id: object } };
@@ -32,7 +31,7 @@ export function request(at: number, operation: string, input: object, told: Told
   };
 }
 
-/** A first attempt that was carried out without an answer, and what came of the second. */
+/** Returns a first attempt that was applied but whose response was lost, and its retry. */
 export function lostThenRepeated(at: number, operation: string, input: object, second: Told = {}): readonly RequestRecord[] {
   const invocation = `call-${at}`;
   return [

@@ -1,4 +1,4 @@
-// What the database owed, judged from made-up traffic.
+// Tests the check of the database guarantees on synthetic traffic.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkGuarantees } from "../src/guarantees/check-guarantees.ts";

@@ -1,4 +1,4 @@
-// When a drill's verdict says that the machine was too busy to judge by.
+// Tests when a drill's verdict notes that the machine was overloaded.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callsOf } from "../src/verdict/calls.ts";

@@ -1,4 +1,4 @@
-// How long after the last fault a verdict says that all was as before.
+// Tests the recovery time of a verdict, and the detection of lost traffic.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callsOf } from "../src/verdict/calls.ts";

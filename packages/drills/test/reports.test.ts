@@ -1,4 +1,4 @@
-// How the reports of a drill word what was found.
+// Tests the wording of a drill's reports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { DrillVerdict } from "../src/drill-verdict.ts";

@@ -1,5 +1,5 @@
-// The course of a drill on a clock that the test moves: when it strikes, that it heals whatever happens, and when there is
-// no verdict. The cluster is made up: its routers tell of one request for each 100 ms.
+// Tests the phases of a drill on a manual clock: when it injects faults, that it always heals, and when there is no
+// verdict. The cluster is a mock whose router records one request every 100 ms.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
@@ -43,13 +43,13 @@ interface MockOptions {
   readonly startApplication?: DrillDeps["startApplication"];
   readonly error?: string | null;
   readonly injectionError?: string;
-  /** Whether the service fails to answer the judge at this time. */
+  /** Whether the checker's own requests fail at this time. */
   readonly failsAt?: (ms: number, operation: string) => boolean;
-  /** Whether the router fails to tell of its requests. */
+  /** Whether the router fails to return its request log at this time. */
   readonly isMuteAt?: (ms: number) => boolean;
-  /** Whether there is no router, so that nobody's requests are noted either. */
+  /** Whether no router runs at this time, so that no request is recorded either. */
   readonly isGoneAt?: (ms: number) => boolean;
-  /** Which of its starts a router is in. */
+  /** The id of the router's run, which changes with a restart. */
   readonly runAt?: (ms: number) => string;
 }
 
@@ -59,7 +59,7 @@ function cluster({
 }: MockOptions = {}) {
   const clock = new ManualClock();
   const actions: string[] = [];
-  /** When it was asked to keep whole requests. */
+  /** The times at which the router was asked to record bodies. */
   const asked: number[] = [];
   const others: CurrentFault[] = [];
   const fetchJson: FetchJson = async (_url, { headers }) => {

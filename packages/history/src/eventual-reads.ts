@@ -1,13 +1,12 @@
-// Checks eventually consistent reads, which may be out of date but must still keep three promises. A value
-// that is read was really written: its write had at least begun. It never comes from the future. And each
-// replica never goes back, neither behind a value it has shown nor behind a write it has acknowledged.
+// Checks eventually consistent reads, which may be stale but still have three guarantees. A value that is read was
+// really written. Its write began before the read ended. And reads at one replica are monotonic: it never returns an
+// older version than one it has returned or acknowledged.
 //
 //   write  input { version, value? }, output { replica? }   versions of a key are unique and grow along its history
-//   read   output { version, value?, replica? }             version 0 for an item that is not there
+//   read   output { version, value?, replica? }             version 0 for an absent item
 //
-// A replica that may have lost some of its state in between (its process was started again, or it was rebuilt
-// from nothing) counts as another replica: give it another name. An operation without a known replica has
-// none; such a read is only checked against the writes.
+// A replica that may have lost state (it restarted, or was rebuilt from nothing) counts as another replica: give it
+// another name. A read whose replica is unknown is only checked against the writes.
 import { groupByKey, precedes, type Operation } from "./history.ts";
 import { nameOperation, sameJson, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 
@@ -34,7 +33,7 @@ export function checkEventualReads(operations: Iterable<Operation>): Verdict {
   return verdictOf(anomalies, `${count} operations on ${byKey.size} items`);
 }
 
-/** Reads of what was not written, or not yet. */
+/** Finds reads of a value that was never written, or not yet. */
 function unfounded(operations: readonly Operation[], reads: readonly Operation[]): Anomaly[] {
   const writesByVersion = new Map<number, Operation[]>();
   for (const write of operations) {
@@ -62,7 +61,7 @@ function unfounded(operations: readonly Operation[], reads: readonly Operation[]
   return anomalies;
 }
 
-/** Reads at a replica that returned an older version than one that it had shown or acknowledged before they began. */
+/** Finds reads that returned an older version than their replica had returned or acknowledged before. */
 function backward(operations: readonly Operation[]): Anomaly[] {
   const anomalies: Anomaly[] = [];
   const byReplica = new Map<string, Operation[]>();
@@ -96,7 +95,7 @@ function backward(operations: readonly Operation[]): Anomaly[] {
   return anomalies;
 }
 
-/** The version that the item had at the replica when it answered, or at least that. */
+/** Returns a lower bound on the item's version at the replica when it responded. */
 function versionAt({ f, input, output }: Operation): number {
   return ((f === "read" ? output : input) as Written).version;
 }

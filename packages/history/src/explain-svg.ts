@@ -1,6 +1,6 @@
-// Draws a counter-example as a small SVG picture that needs no other text: a title, a time line (processes as rows,
-// operations as boxes from invocation to return, unknown outcomes open to the right, the offending operation in red),
-// arrows for what must come before what, and the sentence that says why no order explains it.
+// Draws a counterexample as a self-contained SVG: a title, a timeline (processes as rows, operations as boxes from
+// invocation to return, unknown outcomes open to the right, the offending operation in red), arrows for the ordering
+// constraints, and the explanation.
 import { layOut, timesOf, wrap, type Box, type Timeline } from "./timeline.ts";
 import type { Anomaly } from "./verdict.ts";
 
@@ -11,9 +11,9 @@ const margin = 24;
 const titleHeight = 64;
 const lineHeight = 19;
 const widthMin = 640;
-/** Of the sentence's letters, on average and with some room. */
+/** The average width of a letter of the explanation, with some margin. */
 const letterWidth = 7.7;
-/** Between arrows that connect the same two operations. */
+/** The distance between arrows that connect the same two operations. */
 const arrowSpread = 44;
 
 const style = `
@@ -68,7 +68,7 @@ interface Place {
   readonly middle: number;
 }
 
-/** Unknown ends reach to the right edge. */
+/** Returns a function that positions a box. A box with an unknown outcome extends to the right edge. */
 function placer(gutter: number, edge: number): (box: Box) => Place {
   return (box) => ({
     left: gutter + box.left * characterWidth,
@@ -101,7 +101,7 @@ function drawBox(box: Box, place: (box: Box) => Place): string {
   return `<g>${title}<path class="box ${box.operation.outcome}${culprit}" d="${shape}"/>${text}</g>`;
 }
 
-/** The curve goes below the boxes, its label above them. */
+/** An arrow's SVG in two parts: the curve is drawn behind the boxes, and the label in front of them. */
 interface Arrow {
   readonly path: string;
   readonly text: string;
@@ -116,7 +116,7 @@ function drawArrows(anomaly: Anomaly, timeline: Timeline, place: (box: Box) => P
   });
 }
 
-/** Order in time goes from an end to a beginning; other arrows go between the boxes' middles. */
+/** An arrow for time order leads from a box's end to another's start; other arrows connect their middles. */
 function drawArrow(from: Place, to: Place, label: string, number: number): Arrow {
   const isTime = label === "real time" || label === "process";
   const offset = (number % 2 === 0 ? -0.5 : 0.5) * arrowSpread;
@@ -134,7 +134,7 @@ function drawArrow(from: Place, to: Place, label: string, number: number): Arrow
   const middleY = (startY + endY) / 2 + bend;
   const [start, end] = [round(startX), round(endX)];
   const curve = `M${start} ${startY} C${start} ${middleY} ${end} ${middleY} ${end} ${endY}`;
-  // Beside the head of the arrow, where no box can be.
+  // The label goes beside the head of the arrow, where no box can be.
   const isLeft = isTime || number % 2 === 0;
   const labelX = endX + (isLeft ? -8 : 8);
   const labelY = goesDown > 0 ? endY - 12 : sameRow ? endY - 8 : endY + 18;

@@ -15,7 +15,7 @@ import type { Anomaly, Verdict } from "./verdict.ts";
 
 const lineWidth = 100;
 
-/** All anomalies of a verdict, or the one sentence of a good one. */
+/** Formats all anomalies of a verdict, or its one-line summary if it has none. */
 export function explainVerdictAsText(verdict: Verdict): string {
   if (verdict.anomalies.length === 0) return `${verdict.verdict}: ${verdict.explanation}\n`;
   return verdict.anomalies.map(explainAsText).join("\n");

@@ -1,14 +1,14 @@
-// A history: everything that clients of a cluster did and saw, in Jepsen's form. There is one event when an
-// operation is invoked and one when it ends. `ok` says that it took effect, `fail` that it did not, `info` that
-// its outcome is unknown. jepsen-format.ts writes it for outside checkers.
+// A history is everything that the clients of a cluster did and observed, in Jepsen's form. There is one event when an
+// operation is invoked and one when it ends. `ok` means that it took effect, `fail` that it did not, `info` that its
+// outcome is unknown. jepsen-format.ts writes it for external checkers.
 //
-// The idea that matters: only the order of events is evidence. An operation precedes another when it returned
-// before the other was invoked; everything else is concurrent. So checkers compare `invokeIndex` and
-// `returnIndex` (positions in the history), while `time` is for pictures only. An operation whose outcome is
-// unknown may take effect at any later time or never: it returns at infinity.
+// Only the order of events is evidence. An operation precedes another if it returned before the other was invoked;
+// everything else is concurrent. So checkers compare `invokeIndex` and `returnIndex` (positions in the history), while
+// `time` is for pictures only. An operation whose outcome is unknown may take effect at any later time or never: it
+// returns at infinity.
 //
-// A refusal (a condition that did not hold) is a `fail` with error "condition": it changed nothing, and it
-// testifies that the condition was false at some moment of the call.
+// A failed condition is a `fail` with error "condition", and has the outcome "refused". It changed nothing, and proves
+// that the condition was false at some point during the call.
 import { assert } from "@azimuth/foundation/assert.ts";
 
 export type Process = number | string;
@@ -18,9 +18,9 @@ export interface HistoryEvent {
   readonly index: number;
   readonly process: Process;
   readonly type: EventType;
-  /** What was called: "read", "write", "append", ... */
+  /** The name of the operation: "read", "write", "append", ... */
   readonly f: string;
-  /** At the invocation the arguments, at the end the result. JSON. */
+  /** The arguments in an invocation, and the result in a completion, as JSON. */
   readonly value: unknown;
   /** Milliseconds by the recorder's clock; for pictures only. */
   readonly time: number;
@@ -31,7 +31,7 @@ export interface HistoryEvent {
 
 export type Outcome = "ok" | "refused" | "failed" | "unknown";
 
-/** An invocation and its end, paired. */
+/** An invocation paired with its completion. */
 export interface Operation {
   /** The index of its invocation; unique in a history. */
   readonly id: number;
@@ -39,7 +39,7 @@ export interface Operation {
   readonly key: string | undefined;
   readonly f: string;
   readonly input: unknown;
-  /** Undefined while the outcome is unknown. */
+  /** The result; undefined if the outcome is unknown. */
   readonly output: unknown;
   readonly outcome: Outcome;
   readonly invokeIndex: number;
@@ -49,15 +49,15 @@ export interface Operation {
   readonly returnTime: number;
 }
 
-/** The error of a `fail` that testifies that a condition did not hold. */
+/** The error of a `fail` event whose condition did not hold. */
 export const conditionError = "condition";
 
-/** Operations that change nothing: with an unknown outcome they say nothing. */
+/** The operations that change nothing. With an unknown outcome they give no information. */
 const readNames: ReadonlySet<string> = new Set(["read", "range"]);
 
 /**
- * Operations in the order of their invocations. A process that invokes again before its operation ended leaves
- * that one unknown. Reads with an unknown outcome are dropped.
+ * Returns the operations in the order of their invocations. If a process invokes again before its operation has ended,
+ * that operation's outcome is unknown. Reads with an unknown outcome are dropped.
  */
 export function pairOperations(events: readonly HistoryEvent[]): Operation[] {
   const operations: Operation[] = [];
@@ -102,7 +102,7 @@ function end(operation: Operation, event: HistoryEvent, position: number): Opera
   return { ...operation, output: event.value, outcome, returnIndex: position, returnTime: event.time };
 }
 
-/** Operations by their key; those without one under "". */
+/** Groups operations by key. Those without one are under "". */
 export function groupByKey(operations: Iterable<Operation>): Map<string, Operation[]> {
   const byKey = new Map<string, Operation[]>();
   for (const operation of operations) {
@@ -114,7 +114,7 @@ export function groupByKey(operations: Iterable<Operation>): Map<string, Operati
   return byKey;
 }
 
-/** True when real time puts `first` before `second`. */
+/** Whether `first` precedes `second` in real time. */
 export function precedes(first: Operation, second: Operation): boolean {
   return first.returnIndex < second.invokeIndex;
 }

@@ -1,12 +1,12 @@
-// Writes and reads a history as JSON lines, in the form that Jepsen's tools expect (`jq -s .` makes the one array of
-// them that some want):
+// Writes and reads a history as JSON lines, in the form that Jepsen's tools expect (some need one array, which `jq -s
+// .` makes):
 //
 //   {"index":0,"type":"invoke","process":0,"f":"write","value":["x",7],"time":1500000,"key":"x","client":"writer"}
 //
-// Processes are integers, one for each name; a name that follows an unknown outcome is another process. Times are
-// nanoseconds, whole ones. Where an operation concerns a key, its value is the pair of both, as jepsen.independent
-// has it; transactions (f "txn") have theirs inside: ["append", key, element], ["r", key, list]. `client` (the
-// process by its name) and `key` are ours: Jepsen ignores them, and with them the way back loses nothing.
+// Processes are integers, one for each name; after an unknown outcome a client continues as another process. Times are
+// whole nanoseconds. The value of an operation on a key is the pair of key and value, as in jepsen.independent;
+// transactions (f "txn") have their keys inside: ["append", key, element], ["r", key, list]. `client` (the name of the
+// process) and `key` are extensions: Jepsen ignores them, and they make the round trip lossless.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { EventType, HistoryEvent, Process } from "./history.ts";
 
@@ -16,7 +16,7 @@ interface Line extends HistoryEvent {
 
 const nanosecondsPerMillisecond = 1e6;
 
-/** One JSON object per line, ending in a newline; what {@link parseHistory} reads. */
+/** Returns one JSON object per line, each ending in a newline. {@link parseHistory} is the inverse. */
 export function formatHistory(events: readonly HistoryEvent[]): string {
   const numberOf = new Map<Process, number>();
   return events.map((event) => `${JSON.stringify(toLine(event, numberOf))}\n`).join("");
@@ -37,7 +37,7 @@ function toLine(event: HistoryEvent, numberOf: Map<Process, number>): Line {
   };
 }
 
-/** Reads JSON lines, ours or others'; empty lines are skipped. Throws on anything that is no event. */
+/** Parses JSON lines from this or another tool, and skips empty lines. Throws for a line that is not an event. */
 export function parseHistory(text: string): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   for (const [number, line] of text.split("\n").entries()) {

@@ -1,11 +1,10 @@
-// The linearizability checker: looks for an order of the operations on each object that respects real time and
-// that a single copy of the object could have answered. Objects are judged one by one: a history is
-// linearizable exactly when each object's is (Herlihy and Wing 1990), and the cost grows with the concurrency
-// on one object only. Give every object a few clients, not fifty.
+// The linearizability checker: searches for an order of the operations on each object that respects real time and
+// matches a single copy of the object. Objects are checked one by one: a history is linearizable exactly when each
+// object's is (Herlihy and Wing 1990), and the cost grows only with the concurrency on one object. Give every object a
+// few clients, not fifty.
 //
-// A counter-example is made as small as possible. It ends at the return that no order explains, and operations
-// that the violation does not need are left out. Where that is not known, it begins at the last moment when
-// the state was certain.
+// A counterexample is minimised. It ends at the return that no order explains, and omits operations that the violation
+// does not need. If the model cannot identify those, it begins at the last point where the state was certain.
 import { groupByKey, precedes, type Operation } from "./history.ts";
 import { aroundTwoValues, minimise } from "./linearizability/minimise.ts";
 import { search, type DeadEnd } from "./linearizability/search.ts";
@@ -13,14 +12,14 @@ import type { Model } from "./models/model.ts";
 import { nameOperation, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 
 export interface LinearizableOptions {
-  /** Model steps per object before the checker gives up; default 30 million, some seconds. */
+  /** The model steps per object before the checker gives up. The default, 30 million, takes some seconds. */
   readonly stepsMax?: number;
 }
 
 const stepsMaxDefault = 30_000_000;
 const shrinkingTriesMax = 600;
 
-/** Operations as paired, in one list or by key. Failed ones are ignored: they never happened. */
+/** Checks operations, given as one list or by key. Failed ones are ignored, because they never took effect. */
 export function checkLinearizable<State>(
   operations: Iterable<Operation> | ReadonlyMap<string, readonly Operation[]>,
   model: Model<State>,
@@ -48,7 +47,7 @@ export function checkLinearizable<State>(
 function convict<State>(
   key: string, operations: readonly Operation[], model: Model<State>, dead: DeadEnd<State>, stepsMax: number,
 ): Anomaly {
-  // One state was possible at the checkpoint, so what came before has no other say. A model that names values
+  // Only one state was possible at the checkpoint, so earlier operations do not matter. A model that names values
   // shrinks well without it, and then shows where the state came from.
   const checkpoint = model.values === undefined ? dead.checkpoint : undefined;
   const kept = untilReturnOf(dead.operation, operations)
@@ -76,7 +75,7 @@ function convict<State>(
   };
 }
 
-/** The history as it stood when `culprit` returned: what was open then has an unknown outcome. */
+/** Returns the history up to the return of `culprit`. Operations that were open then get an unknown outcome. */
 function untilReturnOf(culprit: Operation, operations: readonly Operation[]): Operation[] {
   return operations
     .filter((operation) => operation.invokeIndex <= culprit.returnIndex)

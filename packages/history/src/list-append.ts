@@ -1,10 +1,9 @@
-// Checks whether transactions on lists are serializable, and strictly serializable, as Elle does. From the lists
-// that were read it infers which transaction came before which. Then it looks for what no serial order explains:
-// single reads that are wrong, and cycles of dependencies, named by the edges that they need. Near linear in the
-// length of the history.
+// Checks whether transactions on lists are serializable, and strictly serializable, as Elle does. From the lists that
+// were read it infers the dependencies between transactions. Then it searches for what no serial order explains: single
+// reads that are wrong, and dependency cycles, classified by their edges. It takes nearly linear time.
 //
-// A serial order exists exactly when there is no anomaly without a suffix; one that respects each client's order
-// needs none with -process, one that respects real time none with -realtime or lost appends.
+// A serial order exists exactly when there is no anomaly without a suffix. One that respects each client's order also
+// needs none with -process, and one that respects real time none with -realtime and no lost appends.
 import type { Operation } from "./history.ts";
 import { findCycles, type Cycle } from "./list-append/cycles.ts";
 import { buildGraph, type Edge, type Graph } from "./list-append/dependencies.ts";
@@ -15,11 +14,11 @@ import { verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 export type ConsistencyModel = "serializable" | "strict-serializable";
 
 export interface ListAppendVerdict extends Verdict {
-  /** What the history contradicts, whichever was asked for. */
+  /** All models that the history violates, whichever was requested. */
   readonly contradicts: readonly ConsistencyModel[];
 }
 
-/** Operations "txn", "append" and "read"; see list-append/transactions.ts. Unknown reads may be left out. */
+/** Checks the operations "txn", "append" and "read" (list-append/transactions.ts). Unknown reads may be left out. */
 export function checkListAppend(
   operations: Iterable<Operation>, options: { readonly model?: ConsistencyModel } = {},
 ): ListAppendVerdict {
@@ -41,7 +40,7 @@ function needsRealTime(kind: string): boolean {
   return kind.endsWith("-process") || kind.endsWith("-realtime") || kind === "lost-append";
 }
 
-/** "T1 < T2, because ...; T2 < T1, because ...: a contradiction." */
+/** Explains a cycle as "T1 < T2, because ...; T2 < T1, because ...: a contradiction." */
 function describeCycle(cycle: Cycle, graph: Graph): Anomaly {
   const nameOf = (node: number): string => nameTransaction(transactionAt(graph, node));
   const clauses = cycle.edges.map((edge) => `${nameOf(edge.from)} < ${nameOf(edge.to)}, because ${edge.why()}`);

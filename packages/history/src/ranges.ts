@@ -1,11 +1,11 @@
-// Checks range reads of a collection that changes. While a range is read page by page, elements come and go. This
-// must hold all the same: an element that was there throughout is returned exactly once, one that was never there
-// is not returned, and the order is kept. Each element is judged by itself, from certain facts only.
+// Checks range reads of a changing collection. Elements are inserted and removed while a range is read page by page. An
+// element that was present throughout must be returned exactly once, one that was never present must not be returned,
+// and the order must be kept. Each element is checked separately, from certain facts only.
 //
 //   insert, remove   input: the element (string or number); ok, failed or unknown; key: the collection
 //   range            input { from?, to?, descending?, eventual? } (bounds included), output: the elements in order
 //
-// An eventually consistent range promises less: every element that it returns was inserted by a call that began
+// An eventually consistent range guarantees less: every element that it returns was inserted by a call that began
 // before the read ended.
 import { groupByKey, precedes, type Operation } from "./history.ts";
 import { nameOperation, nameProcess, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
@@ -90,7 +90,7 @@ function judge(range: Operation, changesByElement: ReadonlyMap<Element, Changes>
   return anomalies;
 }
 
-/** An insert that had returned before the range began, when no removal can have undone it before the range ended. */
+/** Returns an insert that completed before the range began, if no removal can have undone it before the range ended. */
 function presenceThroughout(range: Operation, { inserts, removes }: Changes): Operation | undefined {
   return inserts.find((insert) => {
     if (insert.outcome !== "ok" || !precedes(insert, range)) return false;
@@ -98,13 +98,13 @@ function presenceThroughout(range: Operation, { inserts, removes }: Changes): Op
   });
 }
 
-/** Why an element cannot have been there, and the operations that prove it. */
+/** The reason why an element cannot have been present, and the operations that prove it. */
 interface Absence {
   readonly why: string;
   readonly operations: readonly Operation[];
 }
 
-/** The element cannot have been there at any moment until the range ended. */
+/** Proves that the element was not inserted before the range ended, if possible. */
 function neverBefore(range: Operation, changes: Changes | undefined): Absence | undefined {
   const inserts = changes?.inserts ?? [];
   if (inserts.some((insert) => !precedes(range, insert))) return undefined;
@@ -112,7 +112,7 @@ function neverBefore(range: Operation, changes: Changes | undefined): Absence | 
   return { why, operations: inserts.slice(0, 1) };
 }
 
-/** The element cannot have been there at any moment of the range, as it had been removed. */
+/** Proves that the element was removed before the range began and not inserted again, if possible. */
 function removedBefore(range: Operation, changes: Changes | undefined): Absence | undefined {
   const before = (changes?.inserts ?? []).filter((insert) => !precedes(range, insert));
   const removal = changes?.removes.find((remove) => {
@@ -127,7 +127,7 @@ function isWithin(element: Element, { from, to }: RangeInput): boolean {
   return (from === undefined || compare(element, from) >= 0) && (to === undefined || compare(element, to) <= 0);
 }
 
-/** Numbers by value, strings in the order of their UTF-8 bytes, as DynamoDB does. */
+/** Compares numbers by value and strings by their UTF-8 bytes, as DynamoDB does. */
 function compare(one: Element, other: Element): number {
   if (typeof one === "number" && typeof other === "number") return one - other;
   const [first, second] = [String(one), String(other)];

@@ -1,22 +1,22 @@
-// Records what clients do while they do it. All clients of one recorder share its thread, so the order of its
+// Records the operations of clients as they happen. All clients of one recorder share its thread, so the order of its
 // events is the real order, even where the clock shows equal times.
 //
-// A client whose call timed out goes on under a new process name (the old operation may still take effect), and
-// `invoke` takes care of that: the recorder numbers the processes, so that a client always has a free one.
+// A client whose call timed out continues under a new process name, because the old operation may still take effect.
+// `invoke` assigns these names.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { conditionError, pairOperations, type HistoryEvent, type Operation, type Process } from "./history.ts";
 
 /** An operation that has been invoked and not yet ended. */
 export interface OpenOperation {
-  /** Of its invocation: the operation's id. */
+  /** The index of the invocation, which is the operation's id. */
   readonly index: number;
-  /** It took effect, and this is what it returned. */
+  /** Records that the operation took effect, with its result. */
   ok(value?: unknown): void;
-  /** It did not take effect, whatever the reason: it never reached the database, or was invalid. */
+  /** Records that the operation did not take effect, for example because it was invalid or never arrived. */
   fail(error?: string): void;
-  /** Its condition did not hold; `value` is what was found instead, where the database told. */
+  /** Records that the condition failed. `value` is the current item, if the database returned it. */
   refused(value?: unknown): void;
-  /** It is unknown whether the operation took effect, or will. */
+  /** Records that the outcome is unknown. */
   info(error?: string): void;
 }
 
@@ -24,10 +24,10 @@ export class HistoryRecorder {
   readonly events: HistoryEvent[] = [];
   readonly #now: () => number;
   readonly #observe: ((event: HistoryEvent) => void) | undefined;
-  /** How many times each client has lost an operation to an unknown outcome. */
+  /** The number of unknown outcomes of each client. */
   readonly #livesByClient = new Map<Process, number>();
 
-  /** `now` in milliseconds; `observe` sees each event as it is recorded. */
+  /** `now` returns milliseconds; `observe` receives each event as it is recorded. */
   constructor(now: () => number, observe?: (event: HistoryEvent) => void) {
     this.#now = now;
     this.#observe = observe;
@@ -63,7 +63,7 @@ export class HistoryRecorder {
     };
   }
 
-  /** Everything recorded so far, paired. */
+  /** Returns all operations recorded so far. */
   operations(): Operation[] {
     return pairOperations(this.events);
   }

@@ -8,12 +8,12 @@ import { labelOperation, nameProcess, type Anomaly } from "./verdict.ts";
 export interface Box {
   readonly operation: Operation;
   readonly row: number;
-  /** In characters from the left edge of the time line; `right` includes the open end of unknown outcomes. */
+  /** The edges in characters from the left of the timeline; `right` includes the open end of unknown outcomes. */
   readonly left: number;
   readonly right: number;
   readonly label: string;
   readonly isCulprit: boolean;
-  /** It is unknown when the operation ended. */
+  /** Whether the operation's outcome is unknown, so that it has no end. */
   readonly isOpen: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface Timeline {
 
 /** Longer labels are cut. */
 const labelMax = 48;
-/** Pictures of more operations are no help; the last ones matter most. */
+/** The most operations in a picture. The last ones are kept, because they matter most. */
 const boxesMax = 40;
 
 export function layOut(anomaly: Anomaly): Timeline {
@@ -50,7 +50,7 @@ export function layOut(anomaly: Anomaly): Timeline {
   return { rows, boxes, width };
 }
 
-/** When an operation began and ended, in milliseconds. */
+/** Formats when an operation began and ended, in milliseconds. */
 export function timesOf({ invokeTime, returnTime }: Operation): string {
   const shown = (time: number): string => String(Number(time.toFixed(3)));
   return Number.isFinite(returnTime) ? `${shown(invokeTime)} to ${shown(returnTime)}` : `${shown(invokeTime)} on`;
@@ -63,7 +63,7 @@ function labelOf(operation: Operation, anomaly: Anomaly): string {
   return label.length > labelMax ? `${label.slice(0, labelMax - 1)}…` : label;
 }
 
-/** A column for every moment, in order, each far enough from the start of the operations that end there. */
+/** Assigns a column to every event, in order, far enough from the operation's start for its label to fit. */
 function place(operations: readonly Operation[], widthOf: (operation: Operation) => number): Map<number, number> {
   const moments = new Set<number>();
   for (const { invokeIndex, returnIndex } of operations) {
@@ -85,12 +85,12 @@ function place(operations: readonly Operation[], widthOf: (operation: Operation)
     if (operation.returnIndex !== Infinity) continue;
     open = Math.max(open, (positions.get(operation.invokeIndex) as number) + widthOf(operation));
   }
-  // An operation without an end needs room to the right: the end of the last column, moved if need be.
+  // An operation without an end needs space for its label, so the last column moves right if necessary.
   if (open > column) positions.set(Infinity, open);
   return positions;
 }
 
-/** Words in lines of at most `width` characters. */
+/** Wraps text into lines of at most `width` characters. */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = "";

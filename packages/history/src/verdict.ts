@@ -1,29 +1,28 @@
-// The verdict that every checker of this package returns, and the words in which it names operations. `violated`
-// comes with anomalies, each with the few operations that prove it and the sentence that says why no order explains
-// them. `unknown` means that the checker gave up (a step budget, values that are not unique), so the history is
-// neither proved right nor wrong.
+// The verdict that every checker of this package returns, and the formatting of operations. `violated` comes with
+// anomalies, each with a minimal counterexample and an explanation. `unknown` means that the checker gave up (at its
+// step limit, or on values that are not unique), so the history is proved neither valid nor invalid.
 import type { Operation, Process } from "./history.ts";
 
-/** Why one operation must come before another. */
+/** An ordering constraint between two operations. */
 export interface Because {
   readonly from: Operation;
   readonly to: Operation;
-  /** Short, for the arrow in a picture: "ww x", "real time". */
+  /** A short label for the arrow in a picture: "ww x", "real time". */
   readonly label: string;
 }
 
 export interface Anomaly {
-  /** "stale-read", "G-single-realtime", ... */
+  /** The type of the anomaly: "stale-read", "G-single-realtime", ... */
   readonly kind: string;
   readonly key?: string;
-  /** Complete sentences. */
+  /** An explanation in complete sentences. */
   readonly explanation: string;
   /** A counter-example, as small as the checker could make it. */
   readonly operations: readonly Operation[];
   /** The operation that nothing explains, where there is one. */
   readonly culprit?: Operation;
   readonly because?: readonly Because[];
-  /** What the explanation calls an operation, by its id, where it uses short names. */
+  /** The short names that the explanation uses for operations, by their ids. */
   readonly names?: Readonly<Record<number, string>>;
 }
 
@@ -33,10 +32,10 @@ export interface Verdict {
   readonly explanation: string;
 }
 
-/** More anomalies than these explain nothing further. */
+/** The most anomalies in a verdict. Further ones add no information. */
 export const anomaliesMax = 20;
 
-/** `violated` when there is an anomaly, else `unknown` when something was left undecided, else `ok`. */
+/** Returns `violated` if there is an anomaly, else `unknown` if something was left undecided, else `ok`. */
 export function verdictOf(anomalies: readonly Anomaly[], checked: string, undecided?: string): Verdict {
   const first = anomalies[0];
   if (first !== undefined) {
@@ -48,7 +47,7 @@ export function verdictOf(anomalies: readonly Anomaly[], checked: string, undeci
   return { verdict: "ok", anomalies: [], explanation: `${checked} explained` };
 }
 
-/** "write 3 by client 2", with what it returned where that says something. */
+/** Names an operation as "write 3 by client 2", with its result if that is informative. */
 export function nameOperation(operation: Operation): string {
   return `${labelOperation(operation)} by ${nameProcess(operation.process)}`;
 }
@@ -57,7 +56,7 @@ export function nameProcess(process: Process): string {
   return typeof process === "number" ? `process ${process}` : process;
 }
 
-/** As short as fits a box: "write 3", "read → 3", "cas 1 → 2 refused", "write 4 ?". */
+/** Returns a label that fits a box: "write 3", "read → 3", "cas 1 → 2 rejected", "write 4 ?". */
 export function labelOperation(operation: Operation): string {
   const input = labelInput(operation);
   switch (operation.outcome) {

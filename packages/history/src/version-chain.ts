@@ -1,13 +1,13 @@
-// Checks conditional updates from version n to n + 1, each with a unique token: DynamoDB's own optimistic locking.
-// The successful ones must form one chain, however many clients there are. The check takes O(n log n).
+// Checks conditional updates from version n to n + 1, each with a unique token, as in optimistic locking. The
+// successful ones must form one chain, however many clients there are. The check takes O(n log n).
 //
 //   advance  input { from, token }       ok: the version is from + 1, with the token; refused: it was not `from`
-//   read     output { version, token }   or null for an item that is not there (version 0)
+//   read     output { version, token }   or null for an absent item (version 0)
 //
-// A refusal may carry what was found, in a read's form. Version v becomes current at one moment, later than that of
-// v - 1. That moment lies after the invocation of every operation that saw an earlier version, and before the
-// return of every one that saw v or a later version. Only if `earliest` (the maximum of the former) lies after
-// `latest` (the minimum of the latter), is there a contradiction, and those two operations prove it.
+// A rejected update may return the current item, in the form of a read. Version v becomes current at one point in time,
+// later than that of v - 1. That point is after the invocation of every operation that saw an earlier version, and
+// before the return of every one that saw v or a later version. There is a contradiction only if `earliest` (the
+// maximum of the former) is after `latest` (the minimum of the latter), and those two operations prove it.
 import { groupByKey, type Operation } from "./history.ts";
 import { nameOperation, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 
@@ -106,7 +106,7 @@ function addSightings(chain: Chain, operations: readonly Operation[]): Anomaly[]
   return anomalies;
 }
 
-/** Whether the version can carry that token; if so, its advance is the version's writer. */
+/** Checks that the version can have this token. If so, the token's update is the version's writer. */
 function sighting(chain: Chain, version: Version, operation: Operation, token: string): Anomaly | undefined {
   const advance = chain.advanceByToken.get(token);
   const saw = `${nameOperation(operation)} saw version ${version.number}`;
@@ -159,7 +159,7 @@ function fillGaps(chain: Chain): Anomaly[] {
   return anomalies;
 }
 
-/** For every version from 1 to the last, the bounds of the moment it became current: the operations that set them. */
+/** The two operations that bound the time at which a version became current. */
 interface Bounds {
   readonly number: number;
   earliest: Operation | undefined;
@@ -204,7 +204,7 @@ function contradictions(chain: Chain): Anomaly[] {
   return anomalies;
 }
 
-/** `first` knew of `number` or a later version and had returned when `second`, which belongs before, was invoked. */
+/** `first` saw `number` or a later version, and returned before `second`, which must precede it, was invoked. */
 function contradiction(chain: Chain, number: number, first: Operation, second: Operation): Anomaly {
   const isStale = second.f !== "advance" || second.outcome !== "ok" && second.outcome !== "unknown";
   const kind = isStale ? "stale-read" : first.f === "read" ? "future-read" : "real-time";
@@ -221,7 +221,7 @@ function contradiction(chain: Chain, number: number, first: Operation, second: O
   };
 }
 
-/** Refusals during the whole of which the version certainly was what the condition asked for. */
+/** Finds rejected updates whose expected version was certainly current during the whole call. */
 function refusals(chain: Chain): Anomaly[] {
   const anomalies: Anomaly[] = [];
   const bounds = boundsOf(chain);

@@ -11,10 +11,10 @@ import { nameOperation, verdictOf, type Anomaly, type Verdict } from "./verdict.
 
 interface Cluster {
   readonly value: string;
-  /** Undefined for the value that was there at the start: nothing. */
+  /** The write of the value; undefined for the initial, empty value. */
   readonly write: Operation | undefined;
   reads: number;
-  /** -Infinity for the start. */
+  /** The earliest return in the cluster; -Infinity for the initial value. */
   firstReturn: number;
   firstToReturn: Operation | undefined;
   lastInvoke: number;
@@ -44,7 +44,7 @@ export function checkUniqueRegister(operations: Iterable<Operation>): Verdict {
   return verdictOf(anomalies, checked, repeated.length === 0 ? undefined : unfit);
 }
 
-/** False when two writes, or a write and the start, have the same value. */
+/** Returns false if two writes, or a write and the initial state, have the same value. */
 function addWrites(operations: readonly Operation[], clusters: Map<string, Cluster>): boolean {
   clusters.set(nothing, newCluster(nothing, undefined));
   for (const operation of operations) {
@@ -102,7 +102,7 @@ function extend(cluster: Cluster, read: Operation): void {
   }
 }
 
-/** A write that did not happen constrains nothing, nor does one that perhaps did and that no operation read. */
+/** A failed write constrains nothing, nor does an unread write with an unknown outcome. */
 function counts(cluster: Cluster): boolean {
   return cluster.reads > 0 || cluster.write?.outcome === "ok";
 }
@@ -112,7 +112,7 @@ function conflicts(clusters: readonly Cluster[]): Anomaly[] {
   const counting = clusters.filter(counts);
   const forward = counting.filter((one) => one.firstReturn < one.lastInvoke);
   forward.sort((one, other) => one.firstReturn - other.firstReturn);
-  /** Of the forward zones so far, the one that reaches furthest. */
+  /** For each prefix of the forward zones, the one that ends last. */
   const reaching: Cluster[] = [];
   for (const [at, zone] of forward.entries()) {
     const furthest = reaching[at - 1];
@@ -127,7 +127,7 @@ function conflicts(clusters: readonly Cluster[]): Anomaly[] {
   return anomalies;
 }
 
-/** How many of the zones, in order of their first return, have it before `index`. */
+/** Counts the zones whose first return is before `index`. They must be sorted by it. */
 function countBefore(zones: readonly Cluster[], index: number): number {
   let low = 0;
   let high = zones.length;
@@ -152,7 +152,7 @@ function conflict(one: Cluster, other: Cluster): Anomaly {
   };
 }
 
-/** That each comes before the other can often be seen in more than one way: the one with the fewest operations. */
+/** Returns the proof with the fewest operations that each cluster must precede the other. */
 function smallestProof(one: Cluster, other: Cluster): Proof {
   const proofs = ordersOf(one, other).flatMap((first) => ordersOf(other, one).map((second): Proof => {
     const shown = [one.write, other.write, first.from, first.to, second.from, second.to];
@@ -163,7 +163,7 @@ function smallestProof(one: Cluster, other: Cluster): Proof {
   return proofs.reduce((best, proof) => (proof.operations.length < best.operations.length ? proof : best));
 }
 
-/** All that shows one cluster to come before another. */
+/** Returns all pairs of operations that order `earlier` before `later`. */
 function ordersOf(earlier: Cluster, later: Cluster): readonly Order[] {
   const known = ({ write, firstToReturn, lastInvoked }: Cluster): readonly Operation[] =>
     [write, firstToReturn, lastInvoked].filter((operation) => operation !== undefined);
@@ -182,7 +182,7 @@ interface Proof {
 interface Order {
   readonly earlier: Cluster;
   readonly later: Cluster;
-  /** Undefined where the earlier value is the start's. */
+  /** Undefined if the earlier value is the initial one. */
   readonly from: Operation | undefined;
   readonly to: Operation;
 }

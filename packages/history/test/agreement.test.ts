@@ -1,6 +1,5 @@
-// Tests the checkers against each other: the search, the zones and brute force over all orders, on thousands of
-// small random histories, half of them with lies in them. It also tests planted violations, and the checkers'
-// speed.
+// Tests the checkers against each other: the search, the zones and brute force over all orders, on thousands of small
+// random histories, half of them with corrupted results. It also tests planted violations, and the checkers' speed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";

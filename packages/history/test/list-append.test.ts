@@ -19,7 +19,7 @@ function t(process: string, interval: readonly [number, number], text: string, o
   return op(process, interval, "txn", asked, steps, outcome);
 }
 
-/** All at the same time, on processes of their own: no real-time or process order. */
+/** Makes the transactions concurrent, each on its own process, so that there is no real-time or process order. */
 function together(...texts: string[]): Operation[] {
   return texts.map((text, at) => t(`p${at}`, [at, 100 + at], text));
 }
@@ -250,7 +250,7 @@ test("against brute force over all serial orders, no small history is judged dif
   assert.ok(seen.ok > 500 && seen.violated > 300, JSON.stringify(seen));
 });
 
-/** Sometimes cuts what a read returned. */
+/** Sometimes truncates the result of a read. */
 function lie(one: Operation, random: Random): Operation {
   const output = (one.output as Step[]).map((step): Step => {
     return step[0] === "r" && random.chance(0.3) ? ["r", step[1], (step[2] ?? []).slice(0, -1)] : step;
@@ -272,7 +272,7 @@ function hasSerialOrder(left: readonly Operation[], lists: ReadonlyMap<string, r
   });
 }
 
-/** Orders of appends that no transaction read can only be guessed; the checker then says less than brute force. */
+/** The order of unread appends can only be guessed, so the checker then finds less than brute force. */
 function allAppendsRead(history: readonly Operation[]): boolean {
   const steps = history.flatMap((one) => one.output as Step[]);
   return steps.every(([f, key, value]) => {

@@ -1,12 +1,12 @@
-// Random small register histories for comparing checkers: operations with random intervals on a few processes, and
-// results that are mostly what a real register would say at a random moment of the call, sometimes anything.
+// Small random register histories for comparing checkers: operations with random intervals on a few processes, and
+// results that are mostly those of a real register at a random point of the call, and sometimes arbitrary.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Operation } from "../src/history.ts";
 
 export interface RegisterLoad {
   readonly operations: number;
   readonly processes: number;
-  /** Probability of a result drawn at random from everything written. */
+  /** The probability that a result is replaced by a random written value. */
   readonly lies: number;
   readonly unknown: number;
   readonly cas: boolean;

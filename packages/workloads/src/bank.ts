@@ -1,8 +1,8 @@
 // The workload `bank`: transfers of money between accounts, each made in two conditional steps on single items. The
-// debit takes the amount from one account, if it has the money, and notes the transfer's number. The credit adds the
-// amount to the other account and notes the number too, unless it is noted already. A client may die between the
-// steps, so at the end every debit without its credit is completed. Then no money may be lost or made, no account may
-// ever have been overdrawn, and each account must hold exactly what its notes say.
+// debit takes the amount from one account, if it has the money, and records the transfer's id there. The credit adds
+// the amount to the other account and records the id too, unless it is already recorded. A client may die between the
+// steps, so at the end every debit without its credit is completed. Then no money may be lost or created, no account
+// may ever have been overdrawn, and each balance must match the account's recorded transfers.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import { conditionFailed, type Client } from "./client.ts";
 import {
@@ -12,7 +12,7 @@ import {
 const table = "accounts";
 const accounts = 6;
 const initial = 100;
-/** After this many transfers the bank only reads, because an account's notes grow with each. */
+/** After this many transfers the bank only reads, because an account's item grows with each. */
 const transfersMax = 600;
 
 interface Account {
@@ -26,12 +26,12 @@ interface Transfer {
   readonly from: string;
   readonly to: string;
   readonly amount: number;
-  /** The client saw the debit acknowledged, or refused. */
+  /** True if the debit was acknowledged, false if it was not applied, and undefined if unknown. */
   debited: boolean | undefined;
   debit: OpenOperation | undefined;
 }
 
-/** What a read found. */
+/** The result of a read. */
 interface Seen {
   readonly account: Account | undefined;
   readonly open: OpenOperation;
@@ -73,7 +73,7 @@ export function createBankWorkload(): Workload {
     record(context, debit, debited, () => value);
     if (debited.kind === "ok") transfer.debited = true;
     if (debited.kind === "refused" || debited.kind === "unreachable") transfer.debited = false;
-    // Now and then a client forgets the second half.
+    // Occasionally a client abandons the transfer after the debit.
     if (debited.kind !== "ok" || random.chance(0.1)) return;
     const credit = history.invoke(client.name, "credit", value, to);
     const credited = await step(client, to, transfer, "credit");
@@ -90,7 +90,7 @@ export function createBankWorkload(): Workload {
     if (result.kind === "ok") audit(context, account, { account: itemOf<Account>(result.body), open });
   }
 
-  /** What one account says of itself must agree at any moment. */
+  /** Checks that an account's balance matches its recorded transfers, which must hold at all times. */
   function audit(context: WorkloadContext, name: string, { account, open }: Seen): number {
     const amountOf = (id: string): number => transfers[Number(id.slice(1))]?.amount ?? Number.NaN;
     const sum = (ids: readonly string[] = []): number => ids.reduce((total, id) => total + amountOf(id), 0);

@@ -1,27 +1,27 @@
-// The client interface that workloads use. The simulator implements it, and an SDK can be wrapped in it. A
-// client repeats failed requests, as SDKs do, and says when it cannot know whether a write has happened.
+// The client interface that workloads use. The simulator implements it, and an SDK can be wrapped in it. A client
+// retries failed requests, as SDKs do, and reports when the outcome of a write is unknown.
 
 export type CallResult =
   | {
       readonly kind: "ok";
       readonly body: Record<string, unknown>;
-      /** The one replica that answered, by a name that no other life of its process has; undefined when in doubt. */
+      /** The replica that responded, by a name that changes when its process restarts; undefined if uncertain. */
       readonly replica: string | undefined;
     }
-  /** DynamoDB refused; nothing was done. */
+  /** DynamoDB rejected the request; nothing was applied. */
   | {
       readonly kind: "refused";
       readonly type: string;
       readonly message: string;
-      /** What a condition was refused on, where that was asked for. */
+      /** The item on which a condition failed, if the request asked for it. */
       readonly item: unknown;
     }
-  /** The request reached no router, or none that could do anything; nothing was done. */
+  /** The request reached no router that could serve it; nothing was applied. */
   | { readonly kind: "unreachable" }
-  /** No answer, or HTTP 500: a write may or may not have happened. */
+  /** No response, or HTTP 500: a write may or may not have been applied. */
   | { readonly kind: "unknown"; readonly reason: string };
 
-/** How an SDK names a call and counts its attempts, from 1. */
+/** Returns the headers by which one SDK identifies a call and its attempt, which counts from 1. */
 export type Dialect = (invocation: string, attempt: number) => Record<string, string>;
 
 export interface Client {
@@ -32,5 +32,5 @@ export interface Client {
 
 export const conditionFailed = "ConditionalCheckFailedException";
 
-/** A PartiQL INSERT onto an existing item is refused under another name than a failed condition. */
+/** The errors of a failed condition. A PartiQL INSERT of an existing item has its own. */
 export const conditionRefusals: ReadonlySet<string> = new Set([conditionFailed, "DuplicateItemException"]);

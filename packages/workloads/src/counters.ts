@@ -1,7 +1,6 @@
-// The workload `counters`: all clients add 1 to shared counters with ADD, and read them. At any moment a
-// counter is at least the number of increments that were acknowledged before a read began, and at most the
-// number of those that were attempted before it ended; at the end the same holds. So it notices a write that
-// is lost or done twice, however often it was sent.
+// The workload `counters`: all clients add 1 to shared counters with ADD, and read them. A read must return at least
+// the number of increments that were acknowledged before it began, and at most the number that were attempted before it
+// ended. The same holds at the end. This detects a write that is lost or applied twice, however often it was retried.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { Client } from "./client.ts";
 import { createTable, itemOf, record, recordUntilKnown, type Workload, type WorkloadContext } from "./workload.ts";
@@ -13,7 +12,7 @@ interface Count {
   /** Increments that may have happened. */
   attempted: number;
   acknowledged: number;
-  /** The acknowledged increment that was told the highest sum. */
+  /** The acknowledged increment that returned the highest sum. */
   highest: { readonly sum: number; readonly open: OpenOperation } | undefined;
 }
 

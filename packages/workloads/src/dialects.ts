@@ -1,10 +1,10 @@
-// The workload `dialects`: programs in several languages, each with a collection of items that no other
-// client writes to. Their SDKs name calls and count attempts differently, send batches again until nothing is
-// handed back, and read page by page. A program therefore knows exactly what is in its collection, even while
-// requests fail, partitions split and leaders change.
+// The workload `dialects`: clients imitate the SDKs of several languages, each with a collection of items that no other
+// client writes to. The SDKs identify calls and count attempts differently, retry unprocessed items of batches, and
+// read page by page. A client therefore knows exactly what is in its collection, even while requests fail, partitions
+// split and leaders change.
 //
-// An attempt of unknown outcome may be carried out later. Its item is written again with the same content
-// until that is known to be done, and is then left as it is.
+// An attempt with an unknown outcome may be applied later. Its item is rewritten with the same content until that is
+// acknowledged, and is never changed afterwards.
 import type { CallResult, Dialect, Client } from "./client.ts";
 import { callUntilKnown, createTable, type Workload, type WorkloadContext } from "./workload.ts";
 
@@ -12,7 +12,7 @@ const table = "dialects";
 const elements = 40;
 const batchMax = 12;
 
-/** services/request-router/test/sdk-requests.ts says where each was read. */
+/** The retry headers of the SDKs. services/request-router/test/sdk-requests.ts has the source of each. */
 const dialects: readonly Dialect[] = [
   (id, attempt) => ({
     "amz-sdk-invocation-id": id, "amz-sdk-request": `${attempt > 1 ? "ttl=20261218T155747Z; " : ""}attempt=${attempt}`,
@@ -27,9 +27,9 @@ const dialects: readonly Dialect[] = [
 ];
 
 interface Element {
-  /** Undefined: there is none. */
+  /** The element's version; undefined if it is absent. */
   readonly version: number | undefined;
-  /** An attempt to write it may still be on its way. */
+  /** Whether the element must not change again, because an attempt to write it may still be in flight. */
   readonly isFinal: boolean;
 }
 
@@ -39,11 +39,11 @@ interface Item {
   readonly version: { readonly N: string };
 }
 
-/** What a program knows of its collection. */
+/** A client's knowledge of its collection. */
 class Owner {
   readonly name: string;
   readonly elements = new Map<number, Element>();
-  /** Times that something was added to its counter for certain, and at most. */
+  /** The lower and upper bound on the increments of the client's counter. */
   added = { least: 0, most: 0 };
 
   constructor(name: string) {
@@ -115,7 +115,7 @@ export function createDialectsWorkload(): Workload {
   };
 }
 
-/** Reads the whole collection in the manner of this language, and checks that it is what the program wrote. */
+/** Reads the whole collection by the given method, and checks that it is what the client wrote. */
 async function compare(
   context: WorkloadContext, client: Client, owner: Owner, manner: Manner,
 ): Promise<void> {
@@ -132,7 +132,7 @@ type Manner = (context: WorkloadContext, client: Client, owner: Owner) => Promis
 
 const manners: readonly Manner[] = [queries, statements, scans, batches];
 
-/** One page after another; one that is not answered is asked for again. */
+/** Reads all pages, and retries each until it succeeds. */
 async function pages(
   context: WorkloadContext, client: Client, target: string, input: object,
   nextOf: (body: Body) => object | undefined,

@@ -1,8 +1,8 @@
-// The workload `eventual-reads`: reads of any replica, which may be out of date but must keep their promises.
-// A value that is read was really written, and not only after the read had ended. A replica, as long as its
-// process lives, never shows an older state of an item than it has shown before. Conditional updates make
-// each key's versions grow. Answers name the replica they come from; answers to writes and strongly
-// consistent reads do so too, and show what the leader has applied.
+// The workload `eventual-reads`: reads from any replica, which may be stale but still have guarantees. A value that is
+// read was really written, by a write that began before the read ended. A replica never returns an older state of an
+// item than it has returned before, as long as its process lives. Conditional updates make each key's versions grow.
+// Responses name the replica that served them; so do those to writes and strongly consistent reads, which show what the
+// leader has applied.
 import { checkEventualReads } from "@azimuth/history/eventual-reads.ts";
 import type { Client } from "./client.ts";
 import { createTable, itemOf, record, type Workload, type WorkloadContext } from "./workload.ts";

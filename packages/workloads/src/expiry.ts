@@ -1,8 +1,7 @@
-// The workload `expiry`: time to live under faults and wrong clocks. Each client has its own items, so it
-// knows what they must be. It writes them with a time to expire (past, soon, late, never, or an invalid one),
-// prolongs them, and reads them. An item may be gone only once the clock of some process can have passed its
-// time, and must then stay away. An item that was prolonged in time must stay. At the end every expired item
-// must be gone, from the indexes too.
+// The workload `expiry`: time to live under faults and clock skew. Each client has its own items, so it knows their
+// state. It writes them with an expiry time (past, soon, late, never, or invalid), extends them, and reads them. An
+// item may be deleted only once the clock of some process can have passed its time, and must not reappear. An item that
+// was extended in time must stay. At the end every expired item must be deleted, from the indexes too.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import { conditionFailed, type CallResult, type Client } from "./client.ts";
 import { lines, scanAll, type Attributes } from "./scan-all.ts";
@@ -15,9 +14,9 @@ const globalIndex = "byGroup";
 const slots = 4;
 const groups = 3;
 const daySeconds = 24 * 60 * 60;
-/** Between what expires at once and what does in a day, of which machines that slept have left some hours. */
+/** Separates items that expire soon from those that expire in a day, of which hours remain after simulated sleeps. */
 const soonSeconds = 600;
-/** An age at which an expiry time no longer counts: DynamoDB takes times of more than five years ago for a mistake. */
+/** An age at which an expiry time is ignored: DynamoDB ignores times more than five years in the past. */
 const mistakeSeconds = 6 * 365 * daySeconds;
 /** Virtual time from the end of the faults within which every expired item must be gone. */
 const goneLimitMs = 30_000;
@@ -26,15 +25,15 @@ type Attribute = Attributes[string];
 
 interface Item {
   readonly attributes: Attributes;
-  /** Seconds since 1970 after which it may go; Infinity: never. */
+  /** The expiry time in seconds since 1970; Infinity if the item never expires. */
   readonly expires: number;
-  /** Virtual time of its last write, or before. */
+  /** A lower bound on the virtual time of the item's last write. */
   readonly since: number;
-  /** Its last write. */
+  /** The item's last write. */
   readonly write: OpenOperation;
 }
 
-/** One item that a client has, as far as it knows; after an unknown outcome it takes another key. */
+/** A client's knowledge of one of its items. After an unknown outcome it moves to another key. */
 class Slot {
   readonly #name: string;
   #generation = 0;
@@ -119,7 +118,7 @@ async function setUp(context: WorkloadContext): Promise<void> {
   await untilActive(context, table);
 }
 
-/** Calls until it has happened; `alreadyDone` is how a repetition is refused. */
+/** Retries until the call has taken effect. `alreadyDone` is the error of a retry after a success. */
 async function until(context: WorkloadContext, call: () => Promise<CallResult>, alreadyDone: string): Promise<void> {
   let repeated = false;
   for (;;) {
@@ -130,7 +129,7 @@ async function until(context: WorkloadContext, call: () => Promise<CallResult>, 
   }
 }
 
-/** A value for the attribute, undefined for none, and the second after which the item may go. */
+/** Returns a random value for the TTL attribute (undefined for none), and the second at which the item expires. */
 function drawTime({ random, time }: WorkloadContext): { readonly value: Attribute | undefined; expires: number } {
   const now = Math.floor(time.wallNow() / 1000);
   const at = (seconds: number) => ({ value: { N: String(seconds) }, expires: seconds });
@@ -169,7 +168,7 @@ async function put(context: WorkloadContext, client: Client, slot: Slot): Promis
   else if (result.kind === "unknown") slot.abandon();
 }
 
-/** Changes the time of an item that must be there. */
+/** Changes the expiry time of an item, on condition that it exists. */
 async function change(context: WorkloadContext, client: Client, slot: Slot): Promise<void> {
   const before = slot.item as Item;
   const { value, expires } = drawTime(context);
@@ -207,7 +206,7 @@ async function look(context: WorkloadContext, client: Client, slot: Slot): Promi
   if (seen !== written) context.violated(`${slot.name} is ${seen} and not ${written}`, item.write, open);
 }
 
-/** The item was seen not to be there. */
+/** Records that the item was found absent, and checks that it could have expired. */
 function isGone(context: WorkloadContext, slot: Slot, seen: OpenOperation): void {
   const { item } = slot;
   slot.item = undefined;

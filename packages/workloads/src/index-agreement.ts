@@ -1,8 +1,8 @@
-// The workload `index-agreement`: clients put, change and delete items of a table with a local and a global
-// secondary index and one of vectors; midway one of them adds another global index to the live table. Once all is
-// quiet, every index must have exactly the entries that follow from the items: none lost, none left behind. The local
-// index has to agree at once, the global ones soon. Meanwhile clients query the indexes, and each entry they
-// get must be the complete result of some write to its item.
+// The workload `index-agreement`: clients put, update and delete items of a table with a local, a global and a vector
+// index; midway one of them adds another global index to the live table. After the writes have stopped, every index
+// must have exactly the entries that follow from the items. The local index must agree immediately, the global ones
+// eventually. Meanwhile clients query the indexes, and each entry must be the complete result of some write to its
+// item.
 import { checkEventualReads } from "@azimuth/history/eventual-reads.ts";
 import type { Operation } from "@azimuth/history/history.ts";
 import type { Client } from "./client.ts";
@@ -86,7 +86,7 @@ async function addIndex(client: Client): Promise<void> {
   });
 }
 
-/** Every write decides over group and colour, so that an entry with its version must have both of them. */
+/** Every write sets or removes both group and colour, so an entry's version determines both. */
 async function write(context: WorkloadContext, client: Client, version: number): Promise<void> {
   const { random } = context;
   const number = random.integer(items);
@@ -142,14 +142,14 @@ async function query(context: WorkloadContext, client: Client): Promise<void> {
   })));
 }
 
-/** What a query showed of one item. */
+/** One item in the result of a query. */
 interface Entry {
   readonly key: string;
   readonly version: number;
   readonly value: { readonly group: string | null; readonly colour: string | null };
 }
 
-/** A query as a read of each item that it showed; of the others it says nothing. */
+/** Converts a query into a read of each item that it returned. It says nothing about the others. */
 function readsOf(operation: Operation): readonly Operation[] {
   if (operation.f !== "query") return [operation];
   if (operation.outcome !== "ok") return [];

@@ -1,6 +1,6 @@
-// Draws the random requests of the workload `items` (items.ts), in every form in which DynamoDB lets a client read or
-// write an item. Each comes with the operation's name in the model of an item, and with the way to read its answer. A
-// batch has several parts, each a separate operation.
+// Generates the random requests of the workload `items` (items.ts), in every form in which DynamoDB lets a client read
+// or write an item. Each comes with its operation in the item model, and with a function that interprets its response.
+// A batch has several parts, each a separate operation.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { ItemCondition, ItemInput, ItemState, ItemValue } from "@azimuth/history/models/item.ts";
 import {
@@ -25,19 +25,19 @@ export interface ItemCall {
   readonly target: string;
   readonly request: object;
   readonly parts: readonly Part[];
-  /** From an answer that is no error. */
+  /** Returns the result of each part from a successful response. */
   endsOf(body: Record<string, unknown>): readonly PartEnd[];
-  /** The request asks a refusal to show the item. */
+  /** Whether the request asks for the item if its condition fails. */
   readonly isToldWhy: boolean;
 }
 
 export interface Draw {
   readonly random: Random;
-  /** Distinct; batches have a part for each, other calls are about the first. */
+  /** Distinct keys. A batch has a part for each; other calls use the first. */
   readonly keys: readonly string[];
-  /** The item as some client saw it lately, from which conditions are made that hold about half of the time. */
+  /** Returns a recently observed state of the item, for conditions that hold about half of the time. */
   seen(key: string): ItemState | undefined;
-  /** A text that no other write has. */
+  /** Returns a string that no other write has. */
   token(): string;
 }
 
@@ -48,7 +48,7 @@ const texts = ["a", "b"];
 const attributes = [...numbers, ...texts];
 const someTexts = ["x", "y"];
 
-/** Text of an attribute that no item ever has. */
+/** A value that no item ever has. */
 const neverWritten = "never written";
 
 export const writeCalls: Readonly<Record<string, DrawCall>> = {
@@ -68,7 +68,7 @@ export const readCalls: Readonly<Record<string, DrawCall>> = {
   BatchSelectStatement: (draw) => statements(draw.keys.map((key) => drawSelect(draw, key))),
 };
 
-/** A write whose condition never holds. Its refusal shows the item, and so the state on which the leader decides. */
+/** Generates a write whose condition never holds. Its error returns the item, and so the state that the leader used. */
 export function drawRefused(draw: Draw): ItemCall {
   const condition = { equals: { a: neverWritten } };
   const target = draw.random.pick(["PutItem", "UpdateItem", "DeleteItem"]);
@@ -132,7 +132,7 @@ function drawNames({ random }: Draw): readonly string[] | undefined {
   return random.chance(0.4) ? random.shuffle(attributes).slice(0, random.between(1, 2)) : undefined;
 }
 
-/** A PutItem, UpdateItem or DeleteItem. */
+/** Builds a PutItem, UpdateItem or DeleteItem. */
 function single({ random }: Draw, target: string, chosen: Part, isToldWhy = random.chance(0.5)): ItemCall {
   const { key, f, input } = chosen;
   const words = new Placeholders();
@@ -153,7 +153,7 @@ function single({ random }: Draw, target: string, chosen: Part, isToldWhy = rand
   return { target, request, parts: [chosen], endsOf, isToldWhy };
 }
 
-/** What ReturnValues, or RETURNING, had the answer tell. */
+/** Converts the attributes that ReturnValues or RETURNING returned into the model's output. */
 function toldBy(returns: string, told: Attributes | undefined, key: string): object {
   switch (returns) {
     case "ALL_OLD":
@@ -170,8 +170,8 @@ function toldBy(returns: string, told: Attributes | undefined, key: string): obj
 }
 
 /**
- * A part that is handed back as unprocessed may have been carried out all the same, because the answer tells only the
- * outcome of the router's last attempt.
+ * An unprocessed part may still have been applied, because the response reports only the outcome of the router's last
+ * attempt.
  */
 function drawBatchWrite(draw: Draw): ItemCall {
   const { random, keys } = draw;
@@ -199,7 +199,7 @@ function readPart(key: string, only: readonly string[] | undefined): Part {
   return { key, f: "read", input: only === undefined ? null : { only } };
 }
 
-/** An item that was read whole or in part. */
+/** Converts an item that was read, whole or projected, into the model's form. */
 function shown(item: Attributes | undefined, key: string, only: readonly string[] | undefined): ItemState {
   if (only === undefined) return wholeItem(item, key);
   return item === undefined ? null : plainValues(item);
@@ -237,7 +237,7 @@ function drawQuery(draw: Draw): ItemCall {
   return { target: "Query", request, parts, endsOf, isToldWhy: false };
 }
 
-/** Of a read by key; what no item ever is if there are several. */
+/** Returns the single result of a read by key. Several results give a value that the model rejects. */
 function onlyOne<Result>(items: readonly Attributes[], read: (item: Attributes | undefined) => Result): unknown {
   return items.length > 1 ? { items: items.length } : read(items[0]);
 }

@@ -1,4 +1,4 @@
-// Writes the requests of the workload `items` as expressions and as PartiQL, and reads items from the answers.
+// Writes the requests of the workload `items` as expressions and as PartiQL, and reads items from the responses.
 import type { ItemCondition, ItemInput, ItemState, ItemValue } from "@azimuth/history/models/item.ts";
 
 type Value = string | number;
@@ -17,7 +17,7 @@ function encode(value: Value): object {
   return typeof value === "number" ? { N: String(value) } : { S: value };
 }
 
-/** Without its key. If that is another than was asked for, the item is one that the model never has. */
+/** Returns the item without its key. A wrong key stays in, so that the model rejects the item. */
 export function wholeItem(item: Attributes | undefined, key: string): ItemState {
   if (item === undefined) return null;
   const { id, ...rest } = item;
@@ -29,7 +29,7 @@ export function plainValues(attributes: Attributes): ItemValue {
     [name, value.N === undefined ? (value.S ?? JSON.stringify(value)) : Number(value.N)]));
 }
 
-/** Names and values of one request's expressions. */
+/** The names and values of one request's expressions. */
 export class Placeholders {
   readonly #names: Record<string, string> = {};
   readonly #values: Record<string, object> = {};
@@ -60,7 +60,7 @@ export function conditionText({ exists, equals, below }: ItemCondition, words: P
   return [...existence, ...compare(equals, "="), ...compare(below, "<")].join(" AND ");
 }
 
-/** `inSets`: additions are written as assignments. */
+/** With `inSets`, additions are written as SET actions. */
 export function updateText(input: ItemInput, words: Placeholders, inSets: boolean): string {
   const { add = {}, set = {}, remove = [] } = input;
   const additions = Object.entries(add);
@@ -79,7 +79,7 @@ export function projectionText(names: readonly string[], words: Placeholders): s
   return names.map((name) => words.name(name)).join(", ");
 }
 
-/** A PartiQL statement, its values written out or as parameters. */
+/** A PartiQL statement, with its values as literals or as parameters. */
 export class StatementText {
   readonly #hasParameters: boolean;
   readonly #parameters: object[] = [];

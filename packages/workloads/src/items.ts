@@ -1,11 +1,11 @@
-// The workload `items`: everything that DynamoDB can do to an item. It has puts, updates and deletes, with
-// and without conditions, alone, in batches and as PartiQL statements, with everything that they can return,
-// and strong reads in all forms. What the answers and refusals say must fit one order of all operations on
-// the item, according to a model of an item that is independent of this code. That shows that no write is
-// lost or done twice, and that no answer is wrong, not even one repeated from a record.
+// The workload `items`: everything that DynamoDB can do to an item. It has puts, updates and deletes, with and without
+// conditions, singly, in batches and as PartiQL statements, with all their return values, and strongly consistent reads
+// in all forms. The responses and errors must be linearizable with respect to a model of an item that is independent of
+// this code. That shows that no write is lost or applied twice, and that no response is wrong, not even one replayed
+// from an idempotency record.
 //
-// The search for that order costs most where many clients wait at once and where outcomes stay unknown. So there are
-// few items at a time, and an item is replaced by a new one after enough writes or unknown outcomes.
+// The search for a linearization costs most where many clients wait concurrently and where outcomes stay unknown. So
+// there are few items at a time, and an item is replaced by a new one after enough writes or unknown outcomes.
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
 import { itemModel, type ItemOutput, type ItemState } from "@azimuth/history/models/item.ts";
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
@@ -22,13 +22,13 @@ const writesPerItem = 80;
 const unknownsPerItem = 4;
 const stepsMax = 3_000_000;
 /**
- * Share of reads among a writer's requests. The other half of the clients, the watchers, change nothing: they send
- * reads and writes that are refused. They go on while writers wait for the successor of a leader that was replaced.
+ * The share of reads among a writer's requests. The other half of the clients, the watchers, change nothing: they send
+ * reads and writes whose condition fails. They continue while writers wait for a failover.
  */
 const readsOfWriters = 0.25;
 const readsOfWatchers = 0.4;
 const watchersPauseMs = 120;
-/** Share of a client's requests that go to the item assigned to it. */
+/** The share of a client's requests that go to the item assigned to it. */
 const faithfulness = 0.8;
 
 interface Place {
@@ -43,7 +43,7 @@ export function createItemsWorkload(): Workload {
   const seen = new Map<string, ItemState>();
   let tokens = 0;
 
-  /** Distinct keys, the own one first more often than not. */
+  /** Returns distinct keys. The client's own key usually comes first. */
   function chooseKeys({ random }: WorkloadContext, own: number): readonly string[] {
     for (let number = 0; number < itemsAtATime; number++) {
       const place = places[number];
@@ -63,7 +63,7 @@ export function createItemsWorkload(): Workload {
     };
   }
 
-  /** True when all of it was answered. */
+  /** Sends a call and records its parts. Returns true if the outcome of all parts is known. */
   async function carryOut(context: WorkloadContext, client: Client, call: ItemCall): Promise<boolean> {
     const { parts } = call;
     const open = parts.map(({ f, input, key }, number) =>
@@ -94,7 +94,7 @@ export function createItemsWorkload(): Workload {
     async run(context, client, number) {
       const { random } = context;
       const isWatcher = number % 2 === 1;
-      // A watcher looks at what is written from another zone: it may be on the other side of a partition.
+      // A watcher reads an item that is written from another zone, which may be across a network partition.
       const own = Math.ceil(number / 2) % itemsAtATime;
       const reads = Object.values(readCalls);
       const writes = Object.values(writeCalls);
@@ -120,7 +120,7 @@ export function createItemsWorkload(): Workload {
   };
 }
 
-/** How each part ended; parts without an end did not happen. */
+/** Returns the result of each part. Parts without a result were not applied. */
 function endsOf(context: WorkloadContext, call: ItemCall, result: CallResult): readonly PartEnd[] {
   switch (result.kind) {
     case "ok":

@@ -1,6 +1,6 @@
-// The workload `list-append`: clients append to lists and read them. packages/history (list-append.ts) judges in the
-// manner of Elle, Jepsen's checker. Every appended value is unique, so one strong read of a list tells the order of
-// all appends to it, and every other read must be a prefix. A list that has become long is not used any more.
+// The workload `list-append`: clients append to lists and read them. packages/history (list-append.ts) checks the
+// history like Elle, Jepsen's checker. Every appended value is unique, so one strongly consistent read of a list gives
+// the order of all appends to it, and every other read must be a prefix. A list that has become long is retired.
 import { checkListAppend } from "@azimuth/history/list-append.ts";
 import type { Client } from "./client.ts";
 import { createTable, itemOf, record, type Workload, type WorkloadContext } from "./workload.ts";

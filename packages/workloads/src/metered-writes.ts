@@ -1,9 +1,9 @@
-// The workload `metered-writes`: more writes than a table may take, with its limits enforced, while its billing mode
-// and its units change. Every write is an item of its own and costs one unit.
+// The workload `metered-writes`: more writes than a table's enforced capacity allows, while its billing mode and its
+// units change. Every write is a separate item and costs one unit.
 //
-// - What was acknowledged is there in the end, and what was refused for want of capacity is not.
-// - On the healed cluster all routers together let through what the table has, whatever they were granted, owed or took
-//   with them when they died: hardly more, and nearly all of it.
+// - An acknowledged write is present at the end, and a throttled one is not.
+// - On the healed cluster all routers together admit the table's capacity, hardly more and nearly all of it, whatever
+//   they had leased, overdrawn or lost in a crash.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { CallResult, Client } from "./client.ts";
 import { scanAll } from "./scan-all.ts";
@@ -12,20 +12,19 @@ import { callUntilKnown, createTable, untilActive, type Workload, type WorkloadC
 const table = "metered";
 const unitsMax = 4;
 const changeShare = 0.04;
-/** Other refusals of a change are violations. These say that it comes too soon or too often, or is no change. */
+/** The errors of a change that comes too soon or too often, or changes nothing. Any other is a violation. */
 const refusalsOfChanges = new Set(["ResourceInUseException", "LimitExceededException", "ValidationException"]);
 
-/** On the healed cluster, of an on-demand table: that saves up no more than a second's capacity. */
+/** The capacity during the measurement. The table is on demand then, and so bursts by one second's worth at most. */
 const measuredUnits = 2;
 const settleMs = 5000;
 const measuredMs = 40_000;
 /**
- * What the routers together may be off by (docs/guides/capacity.md), and what was saved up or is under way on top of
- * it.
+ * The tolerated excess of all routers together (docs/guides/capacity.md), plus burst capacity and requests in flight.
  */
 const shareOver = 1.05;
 const secondsOver = 3;
-/** Writes that were refused are tried again after a while, so a part of the capacity may find no taker. */
+/** The least share of the capacity that must be used. Throttled writes back off, so some of it may stay unused. */
 const shareTaken = 0.7;
 
 const readUnits = 1000;
@@ -65,7 +64,7 @@ export function createMeteredWritesWorkload(): Workload {
     violated(`the table's capacity could not be changed: ${result.type}: ${result.message}`);
   }
 
-  /** Whether so much is let through as the table has; counted by what was acknowledged. */
+  /** Checks that the rate of acknowledged writes matches the table's capacity. */
   async function measure(context: WorkloadContext): Promise<void> {
     const { time, clients, violated } = context;
     const from = time.now() + settleMs;
@@ -107,7 +106,7 @@ export function createMeteredWritesWorkload(): Workload {
         if (result === "ok" && !found.has(id)) context.violated(`${id} was acknowledged and is not there`, open);
         if (result === "unreachable" && found.has(id)) context.violated(`${id} was refused and is there`, open);
       }
-      // What comes after this workload writes everywhere at once.
+      // Lifts the limit, because the checks that follow write to all partitions concurrently.
       await callUntilKnown(context, "UpdateTable", { TableName: table, ...onDemand(-1) });
       await untilActive(context, table);
     },

@@ -1,7 +1,7 @@
-// The workload `ranges`: clients put elements into an item collection and take them out, while others read it
-// page by page with Query, forwards and backwards. An element that was there all the time must be returned
-// exactly once, one that was never there not at all, and the order must be kept. Eventually consistent reads
-// promise less, but must agree once all is quiet. packages/history judges.
+// The workload `ranges`: clients insert and remove elements of an item collection, while others read it page by page
+// with Query, forwards and backwards. An element that was present throughout must be returned exactly once, one that
+// was never present not at all, and the order must be kept. Eventually consistent reads guarantee less, but must
+// converge after the writes have stopped. packages/history checks the history.
 import { checkRanges } from "@azimuth/history/ranges.ts";
 import type { Client } from "./client.ts";
 import { untilSame } from "./until-same.ts";
@@ -33,7 +33,7 @@ export function createRangesWorkload(): Workload {
     }
   }
 
-  /** The elements that were found; undefined if there was no answer. */
+  /** Returns the elements found, or undefined if a request failed. */
   async function readRange(
     context: WorkloadContext, client: Client, collection: string, whole: boolean, eventual: boolean,
   ): Promise<readonly number[] | undefined> {

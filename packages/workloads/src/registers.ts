@@ -1,6 +1,6 @@
-// The workload `registers`: items are written, read strongly and changed on condition of their present value; every
-// write has a unique value. Each item has only few clients at a time and a bounded number of operations, so that the
-// linearizability checker, whose cost grows with the concurrency, always comes to a verdict.
+// The workload `registers`: items receive writes, strongly consistent reads and compare-and-set updates; every write
+// has a unique value. Each item has few clients at a time and a bounded number of operations, so that the
+// linearizability checker, whose cost grows with the concurrency, always reaches a verdict.
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
 import { registerModel } from "@azimuth/history/models/register.ts";
 import { checkUniqueRegister } from "@azimuth/history/zones.ts";
@@ -11,8 +11,8 @@ const keysAtATime = 3;
 /** After this many operations of writers a register is replaced by a new one. */
 const operationsPerKey = 80;
 /**
- * Shares of reads. Every other client only reads, at short intervals, because a writer that waits for the successor
- * of a replaced leader sees nothing.
+ * The shares of reads. Every second client only reads, at short intervals, because a writer that waits for a failover
+ * observes nothing.
  */
 const readsOfReaders = 1;
 const readsOfWriters = 0.25;
@@ -24,7 +24,7 @@ interface Register {
 
 const valueOf = (body: Record<string, unknown>): unknown => itemOf<Register>(body)?.v?.N ?? null;
 
-/** `conditional`: with updates on condition, judged by a search; else plain puts and reads, judged by zones. */
+/** With `conditional` there are compare-and-set updates, checked by a search; otherwise zones.ts checks the history. */
 export function createRegistersWorkload(conditional: boolean): Workload {
   const name = conditional ? "registers" : "plain-registers";
   let operations = 0;

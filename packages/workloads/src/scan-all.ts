@@ -1,5 +1,5 @@
 // Reads all items of a table or an index, for the checks at the end of a workload. `lines` turns them into sorted text,
-// so that a table and its index can be compared. A call is repeated until it succeeds, so it is for healed clusters.
+// so that a table and its index can be compared. Each call is retried until it succeeds, so use it on healed clusters.
 import { callUntilKnown, type WorkloadContext } from "./workload.ts";
 
 export type Attributes = Readonly<Record<string, { readonly S?: string; readonly N?: string }>>;
@@ -16,7 +16,7 @@ export async function scanAll(context: WorkloadContext, request: object): Promis
   return found;
 }
 
-/** One line for each item, the same for the same attributes, in order. */
+/** Returns one canonical line for each item, sorted. */
 export function lines(found: readonly Attributes[]): readonly string[] {
   const inOrder = (item: Attributes) => Object.entries(item).sort(([left], [right]) => (left < right ? -1 : 1));
   return found.map((item) => JSON.stringify(inOrder(item))).sort();

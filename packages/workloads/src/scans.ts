@@ -1,7 +1,7 @@
-// The workload `scans`: clients put and delete items all over a table while others scan it page by page,
-// alone or in parallel segments, and while its partitions split. An item that was there all the time must be
-// returned exactly once, even if partitions split or changed their leaders in between. Eventually consistent
-// scans promise less, but must agree once all is quiet. packages/history judges.
+// The workload `scans`: clients put and delete items all over a table while others scan it page by page, whole or in
+// segments, and while its partitions split. An item that was present throughout must be returned exactly once, even
+// across splits and failovers. Eventually consistent scans guarantee less, but must converge after the writes have
+// stopped. packages/history checks the history.
 import { checkRanges } from "@azimuth/history/ranges.ts";
 import type { Client } from "./client.ts";
 import { untilSame } from "./until-same.ts";
@@ -31,7 +31,7 @@ export function createScansWorkload(): Workload {
     }
   }
 
-  /** The items that were found; undefined if there was no answer. */
+  /** Returns the items found, or undefined if a request failed. */
   async function scan(
     context: WorkloadContext, client: Client, eventual: boolean,
   ): Promise<readonly number[] | undefined> {
@@ -56,7 +56,7 @@ export function createScansWorkload(): Workload {
         startKey = page.LastEvaluatedKey;
       } while (startKey !== undefined);
     }
-    // A scan's order means nothing; the checker wants one.
+    // A scan has no defined order, but the checker requires one.
     const inOrder = found.toSorted((left, right) => left - right);
     open.ok(inOrder);
     return inOrder;

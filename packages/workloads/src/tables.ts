@@ -1,11 +1,10 @@
-// The workload `tables`: tables that are created and deleted under load. Each client has its own table name.
-// It creates the table, waits until it is usable, checks that it is empty whatever an earlier table of that
-// name held, fills it, checks that everything is there, deletes it, and begins again. The tables of other
-// workloads must not be affected.
+// The workload `tables`: tables that are created and deleted under load. Each client has its own table name. It creates
+// the table, waits until it is usable, checks that it is empty whatever an earlier table of that name held, fills it,
+// checks that everything is there, deletes it, and begins again. The tables of other workloads must not be affected.
 //
-// A request of unknown outcome may take effect at any later time, so after one the client takes another name.
-// A retry must be recognised: no client may be told that the table exists which it has just made, or that the
-// one is gone which it has just deleted.
+// A request with an unknown outcome may take effect at any later time, so after one the client takes another name.
+// Retries must be idempotent: a client's own CreateTable must not fail because the table exists, nor its own
+// DeleteTable because it does not.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { CallResult, Client } from "./client.ts";
 import { type Workload, type WorkloadContext } from "./workload.ts";
@@ -15,7 +14,7 @@ const waitPollMs = 60;
 
 interface Called {
   readonly open: OpenOperation;
-  /** Undefined when it is not known to have been done. */
+  /** The response; undefined unless the call is known to have succeeded. */
   readonly body: Record<string, unknown> | undefined;
 }
 
@@ -30,7 +29,7 @@ export function createTablesWorkload(): Workload {
   /** Names that some request may still create or delete. */
   const tainted = new Set<string>();
 
-  /** True when it was done; that it is refused is a violation, for only this client uses the name. */
+  /** Returns true on success. A rejection is a violation, because only this client uses the name. */
   async function change(
     { history, violated }: WorkloadContext,
     client: Client,
@@ -134,7 +133,7 @@ export function createTablesWorkload(): Workload {
   };
 }
 
-/** A refusal is a violation, which the caller notes. */
+/** Records the result. A rejection is a violation, which the caller reports. */
 function note(open: OpenOperation, result: CallResult, valueOf: (body: Record<string, unknown>) => unknown): void {
   switch (result.kind) {
     case "ok":

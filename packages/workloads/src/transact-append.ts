@@ -1,7 +1,7 @@
 // The workload `transact-append`: transactions append to lists and read several at a time. packages/history
-// (list-append.ts) checks for strict serializability, in the manner of Elle, Jepsen's checker. One order of all
-// transactions that also respects real time must explain every read, of one list or of several at one moment. Single
-// appends and single strong reads take part as transactions of one step.
+// (list-append.ts) checks for strict serializability, like Elle, Jepsen's checker. One order of all transactions that
+// also respects real time must explain every read, of one list or of several. Single appends and single strongly
+// consistent reads take part as transactions of one step.
 import { checkListAppend } from "@azimuth/history/list-append.ts";
 import type { CallResult, Client } from "./client.ts";
 import { createTable, itemOf, type Workload, type WorkloadContext } from "./workload.ts";
@@ -88,7 +88,7 @@ export function createTransactAppendWorkload(): Workload {
   };
 }
 
-/** Neighbouring lists lie in different tables. */
+/** Returns the table and key of a list. Neighbouring lists are stored in different tables. */
 function at(key: string): { TableName: string; Key: { id: { S: string } } } {
   return { TableName: tables[Number(key.at(-1)) % tables.length] as string, Key: { id: { S: key } } };
 }
@@ -105,7 +105,7 @@ function elementsOf(item: ListItem | undefined): readonly number[] {
   return (item?.elements?.L ?? []).map((element) => Number(element.N));
 }
 
-/** A transaction may be refused because another holds an item; then nothing was done. */
+/** Records the result. A transaction conflict is an expected error, after which nothing was applied. */
 function end(
   context: WorkloadContext,
   open: Open,

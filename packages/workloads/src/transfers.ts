@@ -1,7 +1,6 @@
-// The workload `transfers`: a bank whose transfers are transactions over two tables. Each consists of the
-// debit, if the account has the money, the credit, and a receipt. At any moment all accounts together, read
-// in one transaction, must hold what they held at first, and no account may be overdrawn. A receipt must be
-// there exactly when its transfer was done.
+// The workload `transfers`: a bank whose transfers are transactions over several tables. Each consists of the debit, if
+// the account has the money, the credit, and a receipt. Whenever all accounts are read in one transaction, their total
+// must be the initial one, and no account may be overdrawn. A receipt must exist exactly if its transfer was applied.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { CallResult, Client } from "./client.ts";
 import {
@@ -23,7 +22,7 @@ interface Answer {
 
 interface Transfer {
   readonly open: OpenOperation;
-  /** True: acknowledged; false: refused; undefined: unknown. */
+  /** True if the transfer was acknowledged, false if it was not applied, and undefined if unknown. */
   readonly done: boolean | undefined;
 }
 
@@ -111,7 +110,7 @@ export function createTransfersWorkload(): Workload {
   };
 }
 
-/** Ends an operation of the history; true when it was done, false when it was refused. */
+/** Records the result. Returns true if the call was applied, false if it was not, and undefined if unknown. */
 function note(
   context: WorkloadContext,
   open: OpenOperation,

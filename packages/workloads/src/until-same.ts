@@ -1,6 +1,6 @@
-// Checks the word "eventually" in eventually consistent reads: on a healed cluster without writes they must
-// be answered, and soon return the same as strongly consistent reads. A write of unknown outcome may still
-// take effect meanwhile, so both kinds of read are repeated until they agree.
+// Checks that eventually consistent reads converge: on a healed cluster without writes they must succeed, and soon
+// return the same as strongly consistent reads. A write with an unknown outcome may still take effect meanwhile, so
+// both kinds of read are repeated until they agree.
 import type { WorkloadContext } from "./workload.ts";
 
 /** Virtual time from the end of the faults within which replicas must have caught up. */
@@ -9,7 +9,7 @@ const periodMs = 200;
 
 type Read = () => Promise<readonly number[] | undefined>;
 
-/** A read is undefined if there was no answer. */
+/** Each read returns undefined if it failed. */
 export async function untilSame(context: WorkloadContext, what: string, strong: Read, eventual: Read): Promise<void> {
   const deadline = context.time.now() + limitMs;
   for (;;) {

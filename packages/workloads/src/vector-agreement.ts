@@ -1,6 +1,6 @@
-// What the workload `index-agreement` does with vectors: its items have one that follows from their version, a vector
-// index of the table holds them, and once all is quiet a search for all of them must find exactly the items that have a
-// vector, each with the score of its own.
+// The vector part of the workload `index-agreement`. An item's vector is derived from its version, and a vector index
+// of the table holds them. After the writes have stopped, a search for all of them must find exactly the items that
+// have a vector, each with the score of its own vector.
 import type { Client } from "./client.ts";
 import type { Attributes } from "./scan-all.ts";
 import { lines } from "./scan-all.ts";
@@ -16,7 +16,7 @@ export const vectorIndex = {
   Projection: { ProjectionType: "ALL" },
 };
 
-/** Of an item of this version; some have none. */
+/** Returns the vector attribute for an item of this version. Some versions have none. */
 export function placeOf(version: number): { readonly place?: object } {
   return version % everyFourth === 0 ? {} : { place: { L: [{ N: String(version) }, { N: "1" }] } };
 }
@@ -30,7 +30,7 @@ interface Found {
 
 const search = { IndexName: name, SearchVector: [{ N: "1" }, { N: "0" }] };
 
-/** Under faults an answer may be old, but it has the nearest first, each with the score of its own vector. */
+/** Under faults a result may be stale, but it must have the nearest first, each with the score of its own vector. */
 export async function searchMeanwhile(context: WorkloadContext, client: Client, table: string): Promise<void> {
   const request = { ...search, TableName: table, TopK: 2, ProjectionExpression: attribute };
   const result = await client.call("SearchVectors", request);

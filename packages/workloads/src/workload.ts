@@ -1,22 +1,22 @@
 // The interface of a workload, and the calls that most workloads need. A workload sets up its table, loads it with
-// clients until told to stop, and judges what the clients saw. All that they see goes into a history in Jepsen's
-// format, and most workloads judge it with a checker of packages/history. The simulator runs them.
+// clients until it is stopped, and checks what the clients observed. Their operations go into a history in Jepsen's
+// format, which most workloads pass to a checker of packages/history. The simulator runs them.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { HistoryRecorder, OpenOperation } from "@azimuth/history/recorder.ts";
 import type { Verdict } from "@azimuth/history/verdict.ts";
 import { conditionFailed, type CallResult, type Client } from "./client.ts";
 
-/** The time that a workload goes by, in milliseconds; the simulator's is virtual. */
+/** A workload's clock, in milliseconds. The simulator's is virtual. */
 export interface WorkloadTime {
   now(): number;
   sleep(milliseconds: number): Promise<void>;
-  /** Since 1970, by a clock that is right. */
+  /** Returns the true time since 1970. */
   wallNow(): number;
-  /** The latest time that any process's wall clock can have shown since `since`. */
+  /** Returns the latest time that any process's wall clock can have shown since `since`. */
   latestWallSince(since: number): number;
-  /** How far the wall clock of any running node is behind. */
+  /** Returns how far the slowest wall clock of a running node is behind. */
   clocksBehindMs(): number;
-  /** The most that one ever was. */
+  /** Returns the largest such lag so far. */
   clocksBehindMsMax(): number;
 }
 
@@ -25,35 +25,37 @@ export interface WorkloadContext {
   readonly random: Random;
   readonly clients: readonly Client[];
   readonly history: HistoryRecorder;
-  /** True once clients are to finish what they are at and stop. */
+  /** Returns true once clients must finish their current call and stop. */
   readonly isStopped: () => boolean;
   /**
-   * Makes a function that event source mappings can name. What it throws is its failure. Absent: functions cannot be
-   * called here.
+   * Registers a function that event source mappings can invoke. An exception of the handler fails the invocation.
+   * Absent where functions cannot be invoked.
    */
   readonly serveFunction?: (name: string, handler: (event: unknown) => unknown) => void;
   /** A client's pause between two calls. */
   think(): Promise<void>;
-  /** Notes something that must not be, and the few operations of the history that show it, for a picture. */
+  /** Reports a violation, with the few operations of the history that show it, for a picture. */
   violated(what: string, ...shownBy: readonly (OpenOperation | undefined)[]): void;
-  /** Notes what a checker found. */
+  /** Reports the verdict of a checker. */
   judged(verdict: Verdict): void;
-  /** The items of a table, by its TableId, as its archive has them at a moment; absent where archives are not read. */
+  /**
+   * Returns the items of a table, by its TableId, from its archive as of a timestamp; absent where that is impossible.
+   */
   itemsAt?(table: string, moment: number): Promise<readonly object[]>;
 }
 
 export interface Workload {
   readonly name: string;
   setUp(context: WorkloadContext): Promise<void>;
-  /** One client's life; ends soon after `isStopped`. */
+  /** Runs one client, and resolves soon after `isStopped`. */
   run(context: WorkloadContext, client: Client, number: number): Promise<void>;
-  /** Judges, on a healed cluster. */
+  /** Checks the results, on a healed cluster. */
   check(context: WorkloadContext): Promise<void>;
 }
 
 /**
- * Creates a table with a partition key `id` (S) and perhaps a sort key `at` (N); waits until it is usable.
- * `settings` add to the request, or replace what it says.
+ * Creates a table with a partition key `id` (S) and optionally a sort key `at` (N), and waits until it is active.
+ * `settings` add to the request or override it.
  */
 export async function createTable(
   context: WorkloadContext, name: string, withSortKey: boolean, settings: object = {},
@@ -80,7 +82,7 @@ export async function createTable(
   await untilActive(context, name);
 }
 
-/** Gives the description that says so. */
+/** Waits until the table is active, and returns its description. */
 export async function untilActive(context: WorkloadContext, name: string): Promise<Readonly<Record<string, unknown>>> {
   const client = context.clients[0] as Client;
   for (;;) {
@@ -91,7 +93,7 @@ export async function untilActive(context: WorkloadContext, name: string): Promi
   }
 }
 
-/** Calls until the answer is known; for checks on a healed cluster. */
+/** Retries a call until it succeeds, for checks on a healed cluster. */
 export async function callUntilKnown(
   context: WorkloadContext,
   target: string,
@@ -106,14 +108,14 @@ export async function callUntilKnown(
 }
 
 interface RecordedCall {
-  /** What the history calls it. */
+  /** The operation's name in the history. */
   readonly f: string;
   readonly key: string;
   readonly target: string;
   readonly input: object;
 }
 
-/** The same as an operation of the history, so that a picture can show it. */
+/** Like `callUntilKnown`, but records each attempt in the history, so that a picture can show it. */
 export async function recordUntilKnown(
   context: WorkloadContext,
   { f, key, target, input }: RecordedCall,
@@ -129,7 +131,7 @@ export async function recordUntilKnown(
   }
 }
 
-/** Writes the end of an operation into the history; a refusal other than of a condition is a violation. */
+/** Records the result of an operation in the history. A rejection other than a failed condition is a violation. */
 export function record(
   context: WorkloadContext,
   open: OpenOperation,

@@ -1,5 +1,5 @@
-// Tests how the workload `index-agreement` judges queries, with a fake client that answers without a cluster:
-// an entry must be the result of one write to the item.
+// Tests how the workload `index-agreement` checks queries, with a fake client and no cluster: an entry must be the
+// result of one write to the item.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -12,7 +12,7 @@ import type { WorkloadContext } from "@azimuth/workloads/workload.ts";
 
 type Item = Readonly<Record<string, object>>;
 
-/** Judges queries that show the item put last, as `distort` makes it. */
+/** Checks queries that return the item put last, changed by `distort`. */
 async function judge(distort: (item: Item) => Item): Promise<Verdict> {
   let put: Item | undefined;
   let calls = 0;

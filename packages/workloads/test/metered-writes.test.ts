@@ -1,6 +1,5 @@
-// Tests how the workload `metered-writes` judges, with a fake table that lets through so many writes a second: it
-// convicts one that lets through twice what it has, one that refuses too much, one that loses what it acknowledged and
-// one that does what it has refused.
+// Tests the checks of the workload `metered-writes` with a fake rate-limited table. They must detect a table that
+// admits twice its capacity, throttles too much, loses an acknowledged write or applies a throttled one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -12,7 +11,7 @@ import type { WorkloadContext } from "@azimuth/workloads/workload.ts";
 const callMs = 10;
 
 interface Lies {
-  /** Of what the table has. */
+  /** The admitted rate, as a multiple of the table's capacity. */
   readonly admits?: number;
   readonly forgets?: boolean;
   readonly doesRefused?: boolean;

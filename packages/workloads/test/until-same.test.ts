@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { untilSame } from "@azimuth/workloads/until-same.ts";
 import type { WorkloadContext } from "@azimuth/workloads/workload.ts";
 
-/** What is noted when eventual reads give these answers in turn, the last for ever, and strong ones 1 2. */
+/** Returns the violations if strong reads return 1 2, and eventual reads these results in turn, repeating the last. */
 async function judge(answers: readonly (readonly number[] | undefined)[]): Promise<readonly string[]> {
   let now = 0;
   const violations: string[] = [];

@@ -10,7 +10,7 @@
 // operation) and always compared in full on a hit.
 import type { Operation } from "../history.ts";
 
-/** Bits by slot, 31 to a word; missing words are zero. */
+/** A bit set indexed by slot, with 31 bits in a word; missing words are zero. */
 export type Bits = readonly number[];
 
 const bitsPerWord = 31;
@@ -21,11 +21,11 @@ export interface Configuration<State> {
   readonly stateId: number;
   readonly done: Bits;
   readonly cost: Bits;
-  /** Of state and `done`. */
+  /** The hash of the state and `done`. */
   readonly hash: number;
-  /** What has been linearized, newest first. */
+  /** The operations linearized so far, newest first. */
   readonly path: Step | undefined;
-  /** Another one, at least as good, has taken its place. */
+  /** Whether a configuration that dominates this one has replaced it. */
   superseded: boolean;
 }
 
@@ -62,7 +62,7 @@ function isSubset(small: Bits, large: Bits): boolean {
   return true;
 }
 
-/** A well-mixed number for a slot or state; the same in every run. */
+/** Returns a well-mixed, deterministic hash of a slot or state. */
 export function zobrist(number: number): number {
   let hash = Math.imul(number + 0x9e3779b9, 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 15), 0xc2b2ae35);
@@ -70,17 +70,19 @@ export function zobrist(number: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** States hash apart from slots. */
+/** Hashes a state, so that it differs from the slot with the same number. */
 export function zobristOfState(stateId: number): number {
   return zobrist(stateId ^ 0x5bd1e995);
 }
 
 export class ConfigurationSet<State> {
   readonly #byHash = new Map<number, Configuration<State>[]>();
-  /** In the order of insertion; may hold superseded ones. */
+  /** All configurations in insertion order, including superseded ones. */
   readonly all: Configuration<State>[] = [];
 
-  /** False when one at least as good is there already. Marks those that the new one is better than as superseded. */
+  /**
+   * Returns false if the set has one that is at least as good. Marks those that the new one dominates as superseded.
+   */
   add(added: Configuration<State>): boolean {
     const bucket = this.#byHash.get(added.hash);
     if (bucket === undefined) {

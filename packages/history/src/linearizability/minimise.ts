@@ -1,12 +1,11 @@
-// Shrinks a history that is not linearizable to a few operations that still are not. The danger is to create a
-// violation while shrinking: without its write, a good read looks wrong. So only such parts are dropped as could
-// be dropped from a linearizable history without making it bad: single pure operations, and, where the model
-// names values, all operations that make a value together with all that need it (and, in turn, those that need
-// what the dropped ones made). What then remains violated was violated before.
+// Shrinks a history that is not linearizable to a few operations that still are not. Shrinking must not create a
+// violation: without its write, a valid read looks wrong. So it only drops what could be dropped from any linearizable
+// history: single pure operations and, if the model names values, all operations that produce a value together with all
+// that depend on it, transitively. A violation that remains was therefore in the original.
 import type { Operation } from "../history.ts";
 import { everyValue, type Model } from "../models/model.ts";
 
-/** Values beside the culprit's that are tried before shrinking goes on the slow way. */
+/** How many values `aroundTwoValues` tries before shrinking falls back to the slow method. */
 const otherValuesMax = 4000;
 
 /** `isViolated` must be sound: true only for a proven violation. It is called at most `triesMax` times. */
@@ -37,8 +36,8 @@ export function minimise<State>(
 }
 
 /**
- * Most violations lie between two values: those that the culprit has to do with, and one other. Looks for one so
- * that the operations on these alone, with the makers of all that they need, are still violated. Every try is small.
+ * Most violations involve two values: the culprit's and one other. Searches for another value such that the operations
+ * on these alone, with the producers of all values that they need, still are a violation. Every try is small.
  */
 export function aroundTwoValues<State>(
   operations: readonly Operation[],
@@ -57,7 +56,7 @@ export function aroundTwoValues<State>(
     const kept = new Set<Operation>();
     const queue = [...valuesOf(culprit), other].flatMap((value) => operationsByValue.get(value) ?? []);
     for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
-      // A refusal may rely on any value, so it can be left out but not be kept alone.
+      // A failed condition may depend on any value, so it can be dropped but not kept alone.
       if (kept.has(next) || model.values(next).needs.includes(everyValue)) continue;
       kept.add(next);
       for (const value of model.values(next).needs) queue.push(...(makersByValue.get(value) ?? []));
@@ -71,7 +70,7 @@ export function aroundTwoValues<State>(
 interface ValueIndex {
   readonly makersByValue: ReadonlyMap<string, readonly Operation[]>;
   readonly needersByValue: ReadonlyMap<string, readonly Operation[]>;
-  /** Makers and needers. */
+  /** The operations that produce or need each value. */
   readonly operationsByValue: ReadonlyMap<string, readonly Operation[]>;
 }
 
@@ -88,7 +87,7 @@ function indexValues<State>(operations: readonly Operation[], model: Model<State
   return { makersByValue, needersByValue, operationsByValue };
 }
 
-/** The operations to drop: `wanted` and all that must go with them, except those that the model does not let go. */
+/** Returns the operations to drop: `wanted` and their dependents, except those that the model does not allow. */
 function closureOf<State>(
   wanted: readonly Operation[], kept: readonly Operation[], model: Model<State>,
 ): ReadonlySet<Operation> {

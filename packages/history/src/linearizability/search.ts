@@ -1,13 +1,13 @@
-// The search for an order that explains one object's history (Wing and Gong 1993, with Lowe's just-in-time
-// linearization, 2017). The history is walked event by event with the set of all configurations possible so far:
-// nothing is linearized before some operation's return demands it, and then every sequence of open operations that
-// ends in that one is tried. At a quiescent point only possible states remain, so a long history costs no more per
-// operation than a short one.
+// Searches for a linearization of one object's history (Wing and Gong 1993, with Lowe's just-in-time linearization,
+// 2017). It walks the history event by event with the set of all configurations possible so far: nothing is linearized
+// before some operation's return demands it, and then every sequence of open operations that ends in that one is tried.
+// At a quiescent point only possible states remain, so a long history costs no more per operation than a short one.
 //
-// Reads and refusals are placed as soon as their state comes up (they change nothing, so waiting gains nothing).
+// Reads and failed conditions change nothing, so they are placed as soon as their state occurs.
 //
-// Good histories rarely need all possibilities. So the set is first kept narrow: a run that reaches the end is a
-// proof; one that dies after something was cut is repeated wider. Only a run that cut nothing proves a violation.
+// Valid histories rarely need all possibilities, so this begins as a beam search: a run that reaches the end is a
+// proof, and one that fails after pruning is repeated with a wider beam. Only a run that pruned nothing proves a
+// violation.
 import type { Operation } from "../history.ts";
 import { illegal, type Model } from "../models/model.ts";
 import {
@@ -19,17 +19,17 @@ export type SearchResult<State> =
   | { readonly kind: "unknown"; readonly steps: number }
   | { readonly kind: "violated"; readonly steps: number; readonly dead: DeadEnd<State> };
 
-/** Where no order could go on. */
+/** The point at which no linearization could continue. */
 export interface DeadEnd<State> {
   /** The operation whose return nothing explains. */
   readonly operation: Operation;
-  /** The longest orders found, their state at the end, and the operation still unexplained. */
+  /** The longest order found, and the state at its end. */
   readonly order: readonly Operation[];
   readonly state: State;
   readonly checkpoint: Checkpoint<State> | undefined;
 }
 
-/** The newest moment at which only one state was possible and nothing was open but what may never take effect. */
+/** The latest point at which only one state was possible, and all open operations had unknown outcomes. */
 export interface Checkpoint<State> {
   readonly index: number;
   readonly state: State;
@@ -44,7 +44,7 @@ export interface SearchOptions<State> {
 
 const widths = [24, 400, Infinity];
 
-/** Failed operations must have been left out; operations are of one object, in any order. */
+/** `operations` belong to one object, may be in any order, and must not include failed ones. */
 export function search<State>(
   operations: readonly Operation[],
   model: Model<State>,
@@ -74,7 +74,7 @@ interface Event {
   readonly operation: Operation;
 }
 
-/** Intervals are closed: at equal indexes calls come before returns. */
+/** Returns the sorted events. Intervals are closed: at equal indexes calls come before returns. */
 function eventsOf(operations: readonly Operation[]): Event[] {
   const events: Event[] = [];
   for (const operation of operations) {
@@ -85,7 +85,7 @@ function eventsOf(operations: readonly Operation[]): Event[] {
   return events.sort((one, other) => one.index - other.index || Number(other.isCall) - Number(one.isCall));
 }
 
-/** An operation between its call and its return, and the bit that stands for it. */
+/** An operation between its call and its return, with its slot in the bit sets. */
 interface Open {
   readonly operation: Operation;
   readonly role: "must" | "may" | "pure";
@@ -98,7 +98,7 @@ class Run<State> {
   readonly #stepsMax: number;
   readonly #stateIds = new Map<string, number>();
   readonly #openById = new Map<number, Open>();
-  /** Open ones that may change the state, and pure ones. */
+  /** The open operations that may change the state, and the pure ones. */
   #changing: Open[] = [];
   #pure: Open[] = [];
   readonly #freeSlots: number[] = [];
@@ -165,7 +165,7 @@ class Run<State> {
     return undefined;
   }
 
-  /** All configurations in which `goal` has taken effect, reached from this level by linearizing open operations. */
+  /** Returns all configurations in which `goal` has taken effect, by linearizing open operations from this level. */
   #reach(goal: Open): Configuration<State>[] {
     const seen = new ConfigurationSet<State>();
     for (const at of this.#level) seen.add(at);

@@ -20,9 +20,9 @@ export interface Cycle {
 
 interface Kind {
   readonly name: string;
-  /** The cycle begins with an edge of this kind, ... */
+  /** The kind of the cycle's first edge. */
   readonly start: EdgeKind;
-  /** ... and returns over edges of these. */
+  /** The kinds of edge that may lead back to the start. */
   readonly back: readonly EdgeKind[];
   /** rw edges must not follow each other. */
   readonly isNonadjacent?: boolean;
@@ -38,7 +38,7 @@ const kinds: readonly Kind[] = [
 
 const extras: readonly (EdgeKind | undefined)[] = [undefined, "process", "realtime"];
 
-/** Edges from which a search is started, per kind and component: enough to find a short cycle. */
+/** The most start edges tried for each kind and component; enough to find a short cycle. */
 const startsMax = 300;
 
 export function findCycles(graph: Graph): Cycle[] {
@@ -47,7 +47,7 @@ export function findCycles(graph: Graph): Cycle[] {
     for (const kind of kinds) {
       const allowed = new Set<EdgeKind>([...kind.back, kind.start, ...(extra === undefined ? [] : [extra])]);
       for (const component of components(graph, allowed)) {
-        // Milder cycles through the same transactions say nothing new.
+        // Milder cycles through the same transactions add no information.
         if (cycles.some((cycle) => cycle.edges.every((edge) => component.has(edge.from)))) continue;
         const cycle = shortestCycle(graph, component, kind, allowed, extra);
         if (cycle !== undefined) cycles.push(...withShorter(graph, cycle));
@@ -57,14 +57,14 @@ export function findCycles(graph: Graph): Cycle[] {
   return cycles;
 }
 
-/** A long way over clients' orders may be a short one in real time, which is easier to understand: it goes first. */
+/** A long cycle over process order may be short over real time. The short one is clearer, and comes first. */
 function withShorter(graph: Graph, cycle: Cycle): Cycle[] {
   if (!cycle.kind.endsWith("-process")) return [cycle];
   const edges = takeShortcuts(graph, cycle.edges);
   return edges.length < cycle.edges.length ? [{ kind: nameCycle(edges), edges }, cycle] : [cycle];
 }
 
-/** The name of a cycle by what it needs; two neighbours include the last edge and the first. */
+/** Classifies a cycle by its edges. The last edge and the first count as adjacent. */
 export function nameCycle(edges: readonly Edge[]): string {
   const count = (kind: EdgeKind): number => edges.filter((edge) => edge.kind === kind).length;
   const adjacent = edges.some((edge, at) => edge.kind === "rw" && edges[(at + 1) % edges.length]?.kind === "rw");
@@ -98,7 +98,7 @@ function shortestCycle(
   return { kind: wanted, edges: nameCycle(shorter) === wanted ? shorter : best };
 }
 
-/** The graph has few of the edges of real time; after the first edge of a cycle, any may replace a longer way. */
+/** Shortens a cycle with real-time edges, most of which the graph omits. The first edge stays. */
 function takeShortcuts(graph: Graph, edges: readonly Edge[]): readonly Edge[] {
   const [start, ...path] = edges as [Edge, ...Edge[]];
   const result = [start];
@@ -122,7 +122,7 @@ function isSimple(edges: readonly Edge[]): boolean {
   return new Set(edges.map((edge) => edge.from)).size === edges.length;
 }
 
-/** From the end of `start` back to its beginning. Nodes count apart by whether they were reached over rw. */
+/** Returns a path from the end of `start` to its beginning. A node reached over rw counts as a separate node. */
 function shortestPath(
   graph: Graph, component: ReadonlySet<number>, start: Edge, back: ReadonlySet<EdgeKind>, isNonadjacent: boolean,
 ): Edge[] | undefined {
@@ -135,7 +135,7 @@ function shortestPath(
     const afterRw = isNonadjacent && id % 2 === 1;
     for (const edge of graph.edges[id >> 1] ?? []) {
       if (!back.has(edge.kind) || !component.has(edge.to) || (afterRw && edge.kind === "rw")) continue;
-      // The cycle closes with its first edge, an rw: so the last may not be one.
+      // The cycle continues with its first edge, an rw, so the last edge must not be one.
       const closes = edge.to === start.from && !(isNonadjacent && edge.kind === "rw");
       if (closes) return pathTo(id, edge, reachedBy);
       const reached = idOf(edge.to, edge.kind === "rw");
@@ -155,7 +155,7 @@ function pathTo(
   return path.reverse();
 }
 
-/** Strongly connected components of more than one node, over edges of the allowed kinds. */
+/** Returns the strongly connected components of more than one node, over edges of the allowed kinds. */
 function components(graph: Graph, allowed: ReadonlySet<EdgeKind>): Set<number>[] {
   const size = graph.edges.length;
   const order = new Int32Array(size).fill(-1);

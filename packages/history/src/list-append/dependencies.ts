@@ -107,7 +107,7 @@ function addReadEdges(
   }
 }
 
-/** The transactions that surely took effect: they were acknowledged, or another one read what they appended. */
+/** Returns the transactions that certainly took effect: they were acknowledged, or their appends were read. */
 function observedOrAcknowledged(
   transactions: readonly Transaction[], appends: AppendIndex, orderByKey: ReadonlyMap<string, VersionOrder>,
 ): Transaction[] {

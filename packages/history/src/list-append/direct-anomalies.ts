@@ -1,6 +1,5 @@
 // Finds the anomalies of list-append histories that need no cycle, because a single read, or two reads of one list,
-// prove them. Also finds each list's version order, which is its longest read: any other read must be a beginning of
-// it.
+// prove them. Also finds each list's version order, which is its longest read: any other read must be a prefix of it.
 import type { Anomaly } from "../verdict.ts";
 import {
   nameTransaction, type Append, type AppendIndex, type ListElement, type Transaction,
@@ -64,10 +63,12 @@ function isPrefix(short: readonly ListElement[], long: readonly ListElement[]): 
   return short.length <= long.length && short.every((element, at) => element === long[at]);
 }
 
-/** A transaction against itself: it sees its own appends, after what it had read, and none that it has yet to make. */
+/**
+ * Checks internal consistency: a transaction reads its own earlier appends, after what it had read, and no later ones.
+ */
 function internalAnomalies(transaction: Transaction): Anomaly[] {
   const anomalies: Anomaly[] = [];
-  /** What a read must end with, and whether that is all of it. */
+  /** For each list, the suffix that a read must have, and whether that is the whole list. */
   const expectedByKey = new Map<string, { readonly elements: ListElement[]; readonly isWhole: boolean }>();
   const name = nameTransaction(transaction);
   for (const [at, step] of transaction.steps.entries()) {
@@ -103,10 +104,7 @@ function endsWith(
   return expected.elements.every((element, at) => list[from + at] === element);
 }
 
-/**
- * Checks one read against the transactions that appended its elements: duplicates, elements from nowhere, G1a and
- * G1b.
- */
+/** Checks one read against the transactions that appended its elements: duplicates, unwritten elements, G1a and G1b. */
 function readAnomalies(
   reader: Transaction, key: string, list: readonly ListElement[], appends: AppendIndex,
 ): Anomaly[] {
@@ -142,7 +140,7 @@ function withAppender(reader: Transaction, append: Append | undefined): Transact
   return append === undefined ? [reader] : [reader, append.transaction];
 }
 
-/** Dirty updates and lost appends, which show in a list's version order. */
+/** Finds dirty updates and lost appends in a list's version order. */
 function orderAnomalies(
   key: string, order: VersionOrder, transactions: readonly Transaction[], appends: AppendIndex,
 ): Anomaly[] {

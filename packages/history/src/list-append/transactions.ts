@@ -16,11 +16,11 @@ export type MicroOperation =
   | { readonly kind: "read"; readonly key: string; readonly list: readonly ListElement[] };
 
 export interface Transaction {
-  /** Position among the transactions: the node in the graph. */
+  /** The transaction's index, which is its node in the graph. */
   readonly node: number;
   readonly operation: Operation;
   readonly outcome: "ok" | "unknown" | "failed";
-  /** Reads only where their results are known. */
+  /** The steps. Reads are included only if their results are known. */
   readonly steps: readonly MicroOperation[];
 }
 
@@ -30,7 +30,7 @@ export interface Append {
   readonly isFinal: boolean;
 }
 
-/** Appends by list and element; `repeated` names one that two transactions appended, which makes the history unfit. */
+/** Appends by list and element. `repeated` names an element that was appended twice, which prevents the check. */
 export interface AppendIndex {
   readonly byKey: ReadonlyMap<string, ReadonlyMap<ListElement, Append>>;
   readonly repeated: string | undefined;

@@ -1,15 +1,15 @@
-// A model of a table's item, written from DynamoDB's documentation and independent of the code that it judges: put,
-// update (add to numbers, set, remove), delete and read, each perhaps on a condition. Attributes are strings and
-// numbers; an absent item is null; the key is no attribute.
+// A model of a table's item, written from DynamoDB's documentation and independent of the code that it checks: put,
+// update (add to numbers, set, remove), delete and read, each with an optional condition. Attributes are strings and
+// numbers; an absent item is null; the key is not an attribute.
 //
-//   put    input { item, condition? }                   output { old } where old values were asked for
-//   update input { add?, set?, remove?, condition? }    output { old, new, touchedOld, touchedNew }, as asked for
+//   put    input { item, condition? }                   output { old } if old values were requested
+//   update input { add?, set?, remove?, condition? }    output { old, new, touchedOld, touchedNew }, as requested
 //   delete input { condition? }                         output { old }
 //   read   input { only?, condition? } or none          output the item, or what `only` names of it; null when it is
 //                                                       absent or the condition, a filter, does not hold
 //
-// A condition is { exists, equals, below, orAbsent }, all that is given together; a refusal may carry { found: item }
-// as its output.
+// A condition is { exists, equals, below, orAbsent }, and all given parts must hold. A write whose condition failed may
+// have { found: item } as its output.
 import { illegal, type Model } from "./model.ts";
 
 export type ItemValue = Readonly<Record<string, string | number>>;
@@ -18,9 +18,9 @@ export type ItemState = ItemValue | null;
 export interface ItemCondition {
   readonly exists?: boolean;
   readonly equals?: ItemValue;
-  /** Numbers that are there and less. */
+  /** Each of these attributes must be a number below the given one. */
   readonly below?: Readonly<Record<string, number>>;
-  /** Holds for an absent item, whatever else is asked. */
+  /** The condition also holds for an absent item, whatever its other parts are. */
   readonly orAbsent?: true;
 }
 
@@ -33,7 +33,7 @@ export interface ItemInput {
   readonly only?: readonly string[];
 }
 
-/** What a write told of the item; `touched` are the attributes that the update names. */
+/** The values that a write returned. `touched` refers to the attributes that the update names. */
 export interface ItemOutput {
   readonly old?: ItemState;
   readonly new?: ItemState;
@@ -78,7 +78,7 @@ function apply(state: ItemState, f: string, input: ItemInput): ItemState {
   }
 }
 
-/** An update of an absent item creates it, unless there is nothing to put into it. */
+/** An update of an absent item creates it, unless it only removes attributes. */
 function onlyRemoves({ add, set, remove }: ItemInput): boolean {
   return add === undefined && set === undefined && remove !== undefined;
 }
@@ -120,7 +120,7 @@ function sameItem(one: ItemState, other: ItemState): boolean {
   return encode(one) === encode(other);
 }
 
-/** Attributes in the order of their names. */
+/** Serialises an item with its attributes sorted by name. */
 function encode(state: ItemState): string {
   if (state === null || state === undefined) return "null";
   return JSON.stringify(Object.entries(state).sort(([one], [other]) => (one < other ? -1 : 1)));

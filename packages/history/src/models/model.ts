@@ -1,15 +1,14 @@
-// The form of a model: a sequential specification, which says what a single, unreplicated object would answer. The
-// linearizability checker asks the model whether an operation, with the outcome that its client saw, could come
-// next.
+// A model is a sequential specification: it defines how a single, unreplicated object responds. The linearizability
+// checker asks the model whether an operation, with the outcome that its client observed, could come next.
 //
-// `isPure` operations never change the state when legal; the checker may place them as soon as they are legal.
-// With an unknown outcome `step` gives the state if the operation did take effect (illegal when it could not
-// have); the checker itself considers that it never did.
+// `isPure` operations never change the state when legal; the checker may place them as soon as they are legal. For an
+// unknown outcome, `step` returns the state if the operation did take effect (illegal if it could not have); the
+// checker itself considers that it never did.
 import type { Operation } from "../history.ts";
 
 export const illegal: unique symbol = Symbol("illegal");
 
-/** What a refusal relies on: that the object held something else. */
+/** The dependency of a failed condition: the object may have held any other value. */
 export const everyValue = "*";
 
 export interface Model<State> {
@@ -17,15 +16,15 @@ export interface Model<State> {
   readonly initial: State;
   step(state: State, operation: Operation): State | typeof illegal;
   isPure(operation: Operation): boolean;
-  /** Equal for equal states. */
+  /** Returns the same text for equal states. */
   encode(state: State): string;
-  /** For sentences: "the register holds 3". */
+  /** Describes a state for explanations, for example "the register holds 3". */
   describe(state: State): string;
-  /** Whether an operation with an unknown outcome could explain anything in this history; when absent, it could. */
+  /** Whether an operation with an unknown outcome could explain anything in this history; true by default. */
   mayMatter?(unknown: Operation, history: readonly Operation[]): boolean;
   /**
-   * The values that an operation makes and those that it relies on. Given these, a counter-example is shrunk by
-   * dropping a value's makers together with all operations that rely on it, which cannot make a good history bad.
+   * Returns the values that an operation produces and those that it depends on. A counterexample is then shrunk by
+   * dropping a value's producers together with its dependents, which cannot make a valid history invalid.
    */
   values?(operation: Operation): { readonly makes: readonly string[]; readonly needs: readonly string[] };
 }

@@ -40,7 +40,7 @@ export const registerModel: Model<string> = {
   },
 };
 
-/** Values that some operation could only have seen after they were written; all of them when one was refused. */
+/** Returns the values that some operation observed. After a failed compare-and-set, any value may have been. */
 function observedValues(history: readonly Operation[]): { has(value: string): boolean } {
   const known = observedByHistory.get(history);
   if (known !== undefined) return known;

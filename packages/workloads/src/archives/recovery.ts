@@ -1,7 +1,7 @@
-// The workload `recovery`: clients write items of a table with point-in-time recovery, alone and in transactions, while
-// now and then one restores it. In the end the table's archive is read as of many moments, and the restored tables are
-// compared with it: each shows what a strong read could have shown then, transactions whole or not at all, and indexes
-// that agree with their table.
+// The workload `recovery`: clients write items of a table with point-in-time recovery, singly and in transactions,
+// while one of them occasionally restores it. At the end the table's archive is read as of many timestamps, and the
+// restored tables are compared with it. Each must show what a strongly consistent read could have shown then, with
+// atomic transactions, and indexes that agree with their table.
 import type { Client } from "../client.ts";
 import { lines, scanAll, type Attributes } from "../scan-all.ts";
 import { untilSame } from "../until-same.ts";
@@ -16,16 +16,15 @@ const restoresMax = 2;
 
 interface State {
   readonly written: WrittenVersions;
-  /** Names of tables that were restored under load. */
-  /** The moment of each table that was restored to the latest time; undefined if the response was lost. */
+  /** The restore time of each table that was restored to the latest time; undefined if the response was lost. */
   readonly restored: Map<string, number | undefined>;
-  /** Of the table, by which its archive goes. */
+  /** The table's id, which identifies its archive. */
   uuid: string;
   from: number;
   versions: number;
 }
 
-/** `pastRestores`: so many tables are restored in the end, each to a random second of the history. */
+/** `pastRestores` tables are restored at the end, each to a random second of the history. */
 export function createRecoveryWorkload(pastRestores = 2): Workload {
   const state: State = { written: new WrittenVersions(), restored: new Map(), uuid: "", from: 0, versions: 0 };
   return {
@@ -56,7 +55,7 @@ export function createRecoveryWorkload(pastRestores = 2): Workload {
   };
 }
 
-/** From when on the table can be restored, in milliseconds since 1970. */
+/** Returns the table's earliest restorable time, in milliseconds since 1970. */
 async function earliest(context: WorkloadContext): Promise<number> {
   for (;;) {
     const answer = await callUntilKnown(context, "DescribeContinuousBackups", { TableName: table });
@@ -97,7 +96,9 @@ function partOf(id: string, version: Version): { readonly Put?: object; readonly
   return { Put: { TableName: table, Item } };
 }
 
-/** Returns whether the moment is known. Only the response tells it, because an ACTIVE table has no RestoreSummary. */
+/**
+ * Returns whether the restore time is known. Only the response has it, because an ACTIVE table has no RestoreSummary.
+ */
 async function restore(client: Client, { restored }: State, refused?: (why: string) => void): Promise<boolean> {
   const TargetTableName = `${table}-${restored.size + 1}`;
   restored.set(TargetTableName, undefined);
@@ -111,18 +112,18 @@ async function restore(client: Client, { restored }: State, refused?: (why: stri
   return true;
 }
 
-/** An earlier attempt has created the table. */
+/** Whether the error means that an earlier attempt has created the table. */
 function isNameTaken(type: string): boolean {
   return type === "TableAlreadyExistsException" || type === "TableInUseException";
 }
 
 async function judge(context: WorkloadContext, state: State, pastRestores: number): Promise<void> {
   const { time, random } = context;
-  // Clocks show whole milliseconds: the one that has begun.
+  // Clocks round down to whole milliseconds.
   const error: ClockError = {
     aheadMs: time.latestWallSince(0) - time.wallNow(), behindMs: time.clocksBehindMsMax() + 1,
   };
-  // It makes the archive complete up to its own moment, in case no other restore was carried out.
+  // This restore completes the archive up to its own time, in case no other restore was executed.
   const refused = (why: string): void => context.violated(`a restore was refused: ${why}`);
   while (!await restore(context.clients[0]!, state, refused)) await time.sleep(100);
   let until = 0;

@@ -1,20 +1,21 @@
-// Remembers when versions of items were written, and tells which of them a strong read at a moment could have shown.
-// Each key has one writer, which waits for each answer before its next write. A write takes effect between its call
-// and its answer; one without an answer at any time after its call. Writes that were refused are not told.
+// Records when versions of items were written, and computes which of them a strongly consistent read at a given time
+// could have returned. Each key has one writer, which waits for each response before its next write. A write takes
+// effect between its call and its response; one without a response at any time after its call. Rejected writes are
+// ignored.
 //
-// Wall clocks may be wrong, so a moment is known to the cluster only as exactly as they are.
+// Wall clocks may be wrong, so the cluster knows a point in time only within their error.
 
-/** Undefined: there is no item. */
+/** An item's version; undefined if the item is absent. */
 export type Version = number | undefined;
 
 interface Write {
   readonly version: Version;
   readonly calledAt: number;
-  /** Infinity: it has no answer. */
+  /** The time of the response; Infinity if there was none. */
   answeredAt: number;
 }
 
-/** How far clocks were ahead and behind at most. */
+/** The largest offsets of any clock, ahead and behind. */
 export interface ClockError {
   readonly aheadMs: number;
   readonly behindMs: number;
@@ -23,7 +24,9 @@ export interface ClockError {
 export class WrittenVersions {
   readonly #writesByKey = new Map<string, Write[]>();
 
-  /** Times are milliseconds since 1970. The result is to be called with the time of the answer, if there is one. */
+  /**
+   * Records a write. Call the result with the time of the response, if one comes. Times are milliseconds since 1970.
+   */
   begin(key: string, version: Version, calledAt: number): (answeredAt: number | "refused") => void {
     const writes = this.#writesByKey.get(key) ?? [];
     this.#writesByKey.set(key, writes);
@@ -35,7 +38,7 @@ export class WrittenVersions {
     };
   }
 
-  /** What a strong read at `moment` could have shown of an item. */
+  /** Returns the versions that a strongly consistent read at `moment` could have returned. */
   possibleAt(key: string, moment: number, { aheadMs, behindMs }: ClockError): readonly Version[] {
     const begun = (this.#writesByKey.get(key) ?? []).filter(({ calledAt }) => calledAt - behindMs <= moment);
     const last = begun.findLastIndex(({ answeredAt }) => answeredAt + aheadMs <= moment);
@@ -43,7 +46,7 @@ export class WrittenVersions {
     return [...new Set([...(last < 0 ? [undefined] : []), ...possible.map(({ version }) => version)])];
   }
 
-  /** What is wrong with a table as of `moment`, by its items' versions. */
+  /** Returns a message for each item whose version is impossible at `moment`. */
   problemsAt(moment: number, found: ReadonlyMap<string, Version>, error: ClockError): readonly string[] {
     const keys = new Set([...this.#writesByKey.keys(), ...found.keys()]);
     return [...keys].flatMap((key) => {

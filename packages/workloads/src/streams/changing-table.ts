@@ -1,4 +1,4 @@
-// What the workloads on change streams share: writes of every kind to a few items, alone and in transactions, and the
+// The parts that the stream workloads share: writes of every kind to a few items, singly and in transactions, and the
 // comparison of the table with a copy that was built from its stream.
 import type { Client } from "../client.ts";
 import { scanAll } from "../scan-all.ts";
@@ -6,10 +6,10 @@ import { attributesText } from "./table-copy.ts";
 import { record, type WorkloadContext } from "../workload.ts";
 
 const items = 20;
-/** Virtual time from the end of the faults within which the copy must be whole. */
+/** The virtual time from the end of the faults within which the copy must be complete. */
 const limitMs = 60_000;
 
-/** One write of a table with the keys `id` and `at`, which leaves its item as it is every now and then. */
+/** Makes one random write to a table with the keys `id` and `at`. Some writes leave their item unchanged. */
 export async function writeChange(
   context: WorkloadContext, client: Client, table: string, version: number,
 ): Promise<void> {
@@ -17,7 +17,7 @@ export async function writeChange(
   const open = context.history.invoke(client.name, "write", version, String(number));
   const { target, input } = drawWrite(context, table, number, version);
   const result = await client.call(target, input);
-  // A transaction has the item: the write is told so.
+  // A conflict with a transaction is an expected error.
   if (result.kind === "refused" && conflicts.has(result.type)) open.fail(result.type);
   else if (result.kind === "refused" && result.type === "TransactionInProgressException") open.info(result.type);
   else record(context, open, result, () => null);
@@ -30,7 +30,7 @@ function drawWrite(
 ): { target: string; input: object } {
   const keyOf = (item: number) => ({ id: { S: `id-${item}` }, at: { N: String(item % 3) } });
   const Key = keyOf(number);
-  // Few values: many writes leave the item as it is.
+  // There are few values, so that many writes leave the item unchanged.
   const value = { N: String(random.chance(0.5) ? version : random.integer(2)) };
   // The longer items have their old images stored as patches.
   const Item = { ...Key, value, note: { S: "-".repeat(number % 2 * 40) } };
@@ -50,9 +50,9 @@ function drawWrite(
 }
 
 export interface Copy {
-  /** True when nothing was new. */
+  /** Reads new records. Returns true if there were none. */
   look(): Promise<boolean>;
-  /** The texts of the items, sorted. */
+  /** Returns the texts of the items, sorted. */
   items(): readonly string[];
 }
 

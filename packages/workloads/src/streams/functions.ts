@@ -1,6 +1,6 @@
-// The workload `functions`: clients write to a table as in the workload `streams`, and an event source mapping has a
-// function called with the changes. The function fails now and then, or reports records that it could not handle, and
-// the mapping's settings change. What the function builds from its events must be the table in the end, exactly.
+// The workload `functions`: clients write to a table as in the workload `streams`, and an event source mapping invokes
+// a function with the changes. The function occasionally fails or reports failed records, and the mapping's settings
+// change. At the end, the copy that the function builds from its events must equal the table.
 import type { Client } from "../client.ts";
 import { untilCopied, writeChange } from "./changing-table.ts";
 import { TableCopy, type CopiedRecord } from "./table-copy.ts";
@@ -56,7 +56,7 @@ function handle({ random, isStopped }: WorkloadContext, copy: TableCopy, { Recor
   return { batchItemFailures: [{ itemIdentifier: records[handled]?.dynamodb.SequenceNumber }] };
 }
 
-/** Its number. An attempt without an answer may have made it. */
+/** Returns the mapping's UUID. An attempt whose response was lost may have created it. */
 async function createMapping(context: WorkloadContext, input: object): Promise<string> {
   const settings = { FunctionResponseTypes: ["ReportBatchItemFailures"], ...drawSettings(context) };
   for (;;) {

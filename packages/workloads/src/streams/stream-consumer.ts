@@ -1,15 +1,15 @@
-// Follows a table's change stream as the Kinesis client library does, and rebuilds the table from it: finds the shards,
-// reads a shard only when its parent has been read to its end, and remembers the last sequence number of each, from
-// which it goes on when a call fails.
+// Follows a table's change stream as the Kinesis client library does, and rebuilds the table from it. It discovers the
+// shards, reads a shard only after its parent's end, and checkpoints the last sequence number of each, from which it
+// resumes when a call fails.
 import type { Client } from "../client.ts";
 import { TableCopy, type CopiedRecord } from "./table-copy.ts";
 
 interface FollowedShard {
   readonly id: string;
   readonly parent: string | undefined;
-  /** Of the last record read; undefined: none yet. */
+  /** The sequence number of the last record read; undefined before the first. */
   checkpoint?: string | undefined;
-  /** Undefined: to be fetched for the checkpoint. */
+  /** The shard iterator; undefined if one must be fetched for the checkpoint. */
   iterator?: string | undefined;
   isRead: boolean;
 }
@@ -17,13 +17,13 @@ interface FollowedShard {
 interface Options {
   readonly client: Pick<Client, "call">;
   readonly streamArn: string;
-  /** Records asked for at a time. */
+  /** Returns the Limit of the next GetRecords. */
   readonly limit: () => number;
-  /** Told what does not fit. */
+  /** Receives each inconsistency. */
   readonly violated: (what: string) => void;
 }
 
-/** Of a stream with both images. */
+/** A consumer of a stream with the view type NEW_AND_OLD_IMAGES. */
 export class StreamConsumer {
   readonly #options: Options;
   readonly #shards = new Map<string, FollowedShard>();
@@ -42,7 +42,7 @@ export class StreamConsumer {
     return this.#shards.size;
   }
 
-  /** The items as the stream tells them, sorted. */
+  /** Returns the items that the stream has built, sorted. */
   items(): readonly string[] {
     return this.#copy.items();
   }
@@ -52,7 +52,7 @@ export class StreamConsumer {
     for (const shard of this.#shards.values()) shard.iterator = undefined;
   }
 
-  /** Looks for new shards and reads a page of each whose turn it is; true when all went well and nothing was new. */
+  /** Discovers new shards and reads a page of each readable one. Returns true if nothing failed and nothing was new. */
   async look(): Promise<boolean> {
     const isKnown = await this.#findShards();
     let isQuiet = isKnown;
@@ -61,7 +61,7 @@ export class StreamConsumer {
       if (shard.isRead || !isNext) continue;
       const had = this.records;
       const isAnswered = await this.#readPage(shard);
-      // What follows a shard that was closed has yet to be read.
+      // The children of a shard that has just ended have yet to be read.
       if (!isAnswered || this.records > had || shard.isRead) isQuiet = false;
     }
     return isQuiet;
@@ -106,7 +106,7 @@ export class StreamConsumer {
     return true;
   }
 
-  /** Undefined when there was no answer; a refusal is a violation. */
+  /** Returns undefined if the call failed. A rejection is a violation. */
   async #ask(target: string, input: object): Promise<Record<string, unknown> | undefined> {
     const result = await this.#options.client.call(target, input);
     if (result.kind === "ok") return result.body;

@@ -1,6 +1,6 @@
-// The workload `streams`: clients put, change and delete items, alone and in transactions, often without changing
+// The workload `streams`: clients put, update and delete items, singly and in transactions, often without changing
 // anything, while one of them follows the table's change stream and rebuilds the table from it (stream-consumer.ts). On
-// the healed cluster both must be the same, exactly.
+// the healed cluster the copy must equal the table.
 import type { Client } from "../client.ts";
 import { untilCopied, writeChange } from "./changing-table.ts";
 import { StreamConsumer } from "./stream-consumer.ts";

@@ -1,8 +1,8 @@
-// A copy of a table, built from the records of its change stream. The copy must fit every record that comes: the old
-// image of a change is the item as it was left by the change before. So the next record of the same item shows that one
-// is missing, doubled or out of order, or else a comparison with the table does at the end.
+// A copy of a table, built from the records of its change stream. The old image of each record must equal the item as
+// the previous record left it. So a missing, duplicated or reordered record is detected by the next record of the same
+// item, or else by the final comparison with the table.
 
-/** Of a stream with both images. */
+/** A record of a stream with the view type NEW_AND_OLD_IMAGES. */
 export interface CopiedRecord {
   readonly eventName: "INSERT" | "MODIFY" | "REMOVE";
   readonly dynamodb: {
@@ -14,7 +14,7 @@ export interface CopiedRecord {
 }
 
 export class TableCopy {
-  /** The texts of the items that are there, and of every item the last sequence number, by their keys. */
+  /** By key: the text of each existing item, and the last sequence number of every item. */
   readonly #items = new Map<string, string>();
   readonly #sequences = new Map<string, string>();
   readonly #mayRepeat: boolean;
@@ -22,7 +22,7 @@ export class TableCopy {
   records = 0;
   repeated = 0;
 
-  /** `mayRepeat`: records may come again, as they do after a failure. `violated` is told what does not fit. */
+  /** With `mayRepeat`, records may be delivered again, as after a failure. `violated` receives each inconsistency. */
   constructor(mayRepeat: boolean, violated: (what: string) => void) {
     this.#mayRepeat = mayRepeat;
     this.#violated = violated;
@@ -51,13 +51,13 @@ export class TableCopy {
     this.#sequences.set(key, sequence);
   }
 
-  /** Sorted. */
+  /** Returns the texts of the items, sorted. */
   items(): readonly string[] {
     return [...this.#items.values()].sort();
   }
 }
 
-/** The same text for the same attributes. */
+/** Returns the same text for the same attributes. */
 export function attributesText(item: object): string {
   return JSON.stringify(Object.entries(item).sort(([left], [right]) => (left < right ? -1 : 1)));
 }

@@ -125,7 +125,7 @@ export class Load {
       isStopped: () => this.#isStopped,
       think: () => wait(random.next() * 2 * thinkMeanMs),
       violated: (what) => void this.#violations.push(`${name}: ${what}`),
-      judged: (verdict) => {
+      reportVerdict: (verdict) => {
         if (verdict.verdict !== "ok") this.#violations.push(`${name}: ${explainVerdictAsText(verdict)}`);
       },
     };

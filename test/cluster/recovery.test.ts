@@ -88,7 +88,7 @@ test("restored tables are what strong reads have shown, while zones are killed a
     isStopped: () => isStopped,
     think: () => wait(random.next() * thinkMsMax),
     violated: (what) => void wrong.push(what),
-    judged: () => assert.fail("this workload is judged by itself"),
+    reportVerdict: () => assert.fail("this workload is judged by itself"),
     itemsAt: (table, moment) => archivedItems(store, table, moment),
   };
   const workload = createRecoveryWorkload(restores);

@@ -186,7 +186,7 @@ test("what consumers build while zones are killed and partitions split is the ta
   let [isStopped, isDone] = [false, false];
   let load: readonly Promise<void>[] = [];
   const read = async (): Promise<void> => {
-    while (!isStopped) await consumer.look();
+    while (!isStopped) await consumer.poll();
   };
   const following = [
     (async () => {
@@ -208,7 +208,7 @@ test("what consumers build while zones are killed and partitions split is the ta
       await cluster.caughtUp(limitMs);
       isStopped = true;
       await Promise.all(load);
-      while (!(await consumer.look()));
+      while (!(await consumer.poll()));
       const table = await scan(TableName);
       assert.deepEqual(consumer.items(), table);
       const isTable = (items: readonly string[]): boolean => items.join() === table.join();

@@ -64,7 +64,7 @@ async function judge(seed: string, copy: Copy): Promise<Told> {
     isStopped: () => calls > callsPerRun,
     think: pause,
     violated: (what) => void violations.push(what),
-    judged: (told) => (verdict = told),
+    reportVerdict: (told) => (verdict = told),
   };
   const workload = createItemsWorkload();
   await workload.setUp(context);
@@ -113,7 +113,7 @@ test("a refusal that has nothing to do with a condition is a violation", async (
   let times = 0;
   const { violations } = await judge("throttled", ({ target, run }) =>
     target === "BatchGetItem" && ++times === 2 ? throttled : run());
-  assert.match(violations[0] ?? "", /BatchGetItem refused with ThrottlingException/);
+  assert.match(violations[0] ?? "", /BatchGetItem rejected with ThrottlingException/);
 });
 
 const refused: CallResult = {

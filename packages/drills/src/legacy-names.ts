@@ -1,5 +1,5 @@
 // Maps between the current public names of drills and the names that earlier versions used. Drill files may use either,
-// and JSON output contains both, so that existing files and programs keep working. No other file knows the old names.
+// and JSON output contains both, so that existing files and programs keep working.
 import type { Drill } from "./drill.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import type { Finding, FindingType } from "./findings/finding.ts";
@@ -18,6 +18,11 @@ export const builtInDrillAliases: Aliases = new Map([["lost-answers", "lost-resp
 const renamedType = { old: "own refusal", current: "retry failed its own condition" } as const;
 
 export type LegacyFindingKind = Exclude<FindingType, typeof renamedType.current> | typeof renamedType.old;
+
+/** Returns the injected effect of a response fault or a recorded request. Both are serialised with this old name. */
+export function injectedEffect({ disturbance }: { readonly disturbance: string | null }): string | null {
+  return disturbance;
+}
 
 export function currentFindingType(name: string): string {
   return name === renamedType.old ? renamedType.current : name;

@@ -91,8 +91,8 @@ export class TrafficReader {
       }
       if (replies.length > 0) this.#heard = heard;
       if (replies.some(({ requests }) => requests.length > 0)) continue;
-      const answered = new Set(replies.map(({ router }) => router));
-      this.silent = [...this.#runs.keys()].filter((router) => !answered.has(router));
+      const responded = new Set(replies.map(({ router }) => router));
+      this.silent = [...this.#runs.keys()].filter((router) => !responded.has(router));
       return;
     }
   }

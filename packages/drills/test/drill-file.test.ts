@@ -57,7 +57,7 @@ const wrongFiles: readonly (readonly [text: string, line: number, message: RegEx
 ];
 
 for (const [text, line, message] of wrongFiles) {
-  test(`a wrong file is told in one sentence with its line: ${JSON.stringify(text)}`, () => {
+  test(`an invalid file gets one message with its line: ${JSON.stringify(text)}`, () => {
     const read = readDrillFile(text);
     assert.equal(read.kind, "error");
     if (read.kind !== "error") return;

@@ -24,7 +24,7 @@ const one = { ExpressionAttributeValues: { ":one": { N: "1" } } };
 const add = { ...key(), UpdateExpression: "ADD n :one", ...one };
 const failed = { status: 400, error: "ConditionalCheckFailedException" };
 
-test("a write that adds, repeated after a lost answer, is applied twice", () => {
+test("a write that adds, repeated after a lost response, is applied twice", () => {
   assertFinding(traffic(lostThenRepeated(0, "UpdateItem", add)), "applied twice", /UpdateItem on Things \(id a\) counted twice/);
   const sum = { ...key(), UpdateExpression: "SET #n = #n + :one", ExpressionAttributeNames: { "#n": "n" }, ...one };
   assertFinding(traffic(lostThenRepeated(0, "UpdateItem", sum)), "applied twice", /counted twice/);
@@ -34,7 +34,7 @@ test("a write that adds, repeated after a lost answer, is applied twice", () => 
   assertFinding(traffic(elsewhere), "applied twice", /counted twice/);
 });
 
-test("a write that says what is to be, a transaction with a token, or a first attempt that failed is no mistake", () => {
+test("an idempotent write, a transaction with a token, or a first attempt that failed is no finding", () => {
   const set = { ...key(), UpdateExpression: "SET n = :one", ...one };
   const transaction = { TransactItems: [{ Update: add }], ClientRequestToken: "t" };
   const repeated = lostThenRepeated(0, "UpdateItem", add);
@@ -59,9 +59,9 @@ test("a repeated ADD to a set overwrites nothing", () => {
 });
 
 test("the application's own retry of a transaction is applied twice if it has a new token", () => {
-  const transfer = (at: number, cents: number, token: string, told = {}) => request(at, "TransactWriteItems", {
+  const transfer = (at: number, cents: number, token: string, overrides = {}) => request(at, "TransactWriteItems", {
     TransactItems: [{ Update: { ...add, ExpressionAttributeValues: { ":one": { N: String(cents) } } } }], ClientRequestToken: token,
-  }, told);
+  }, overrides);
   const lost = transfer(0, 17, "a", { status: 0, disturbance: "lost" });
   assertFinding(traffic(lost, transfer(50, 17, "b")), "applied twice", /same request .* with a new ClientRequestToken. Both were applied/);
   acquitted(traffic(lost, transfer(50, 17, "a")), traffic(lost, transfer(50, 18, "b")));
@@ -101,9 +101,9 @@ test("a retry that fails its own condition is a warning, whatever the applicatio
   const create = { ...put(1), ConditionExpression: "attribute_not_exists(id)" };
   assertWarning(traffic(lostThenRepeated(0, "PutItem", create, failed)), "retry failed its own condition",
     /the call itself .* cannot know/);
-  const told = { ...create, ReturnValuesOnConditionCheckFailure: "ALL_OLD" };
+  const overrides = { ...create, ReturnValuesOnConditionCheckFailure: "ALL_OLD" };
   const look = request(200, "GetItem", { ...key(), ConsistentRead: true }, { output: { Item: item(1) } });
-  assertWarning(traffic(lostThenRepeated(0, "PutItem", told, failed)), "retry failed its own condition", /check that it recognises/);
+  assertWarning(traffic(lostThenRepeated(0, "PutItem", overrides, failed)), "retry failed its own condition", /check that it recognises/);
   assertWarning(traffic(lostThenRepeated(0, "PutItem", create, failed), look), "retry failed its own condition",
     /check that it recognises/);
   acquitted(traffic(request(0, "PutItem", create), request(50, "PutItem", create, failed)));
@@ -121,8 +121,8 @@ test("a retry that fails its own condition is certain if the write that usually 
 });
 
 test("an eventual read that misses the client's own write is a stale read", () => {
-  const read = (n: number, more: object = {}, told = {}) =>
-    request(50, "GetItem", { ...key(), ...more }, { output: { Item: item(n) }, ...told });
+  const read = (n: number, more: object = {}, overrides = {}) =>
+    request(50, "GetItem", { ...key(), ...more }, { output: { Item: item(n) }, ...overrides });
   const [first, second] = [request(0, "PutItem", put(1)), request(20, "PutItem", put(2))];
   assertWarning(traffic(first, second, read(1)), "stale read", /GetItem on Things did not show .* 25 ms later/);
   acquitted(
@@ -191,8 +191,8 @@ test("replicas that look like one client lose each other's updates, and a cache 
 
 test("a page that announces more must be continued, unless it has as many items as its Limit", () => {
   const LastEvaluatedKey = { id: { S: "m" } };
-  const scan = (at: number, more: object, output: object, told = {}) =>
-    request(at, "Scan", { TableName: "Things", ...more }, { output, ...told });
+  const scan = (at: number, more: object, output: object, overrides = {}) =>
+    request(at, "Scan", { TableName: "Things", ...more }, { output, ...overrides });
   const later = request(9_000, "GetItem", key("z"));
   const first = scan(0, {}, { Count: 2, LastEvaluatedKey });
   assertWarning(traffic(first, later), "ignored page", /never asked for the next page/);
@@ -215,7 +215,7 @@ test("parts of a batch that were returned must be sent again", () => {
   acquitted(traffic(batch, again, later), traffic(batch));
 });
 
-test("repeating at once while the service refuses is a mistake, and pausing longer each time is none", () => {
+test("retrying without backoff is a warning, and exponential backoff is not", () => {
   const throttled = { status: 400, error: "ThrottlingException" };
   const tries = (pauseOf: (number: number) => number) => {
     let at = 0;

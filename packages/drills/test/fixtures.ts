@@ -16,11 +16,11 @@ export const tables = defineTables([{
   }],
 }]);
 
-type Told = Partial<Omit<RequestRecord, "input" | "output">> & { readonly input?: object; readonly output?: object };
+type Overrides = Partial<Omit<RequestRecord, "input" | "output">> & { readonly input?: object; readonly output?: object };
 
 /** `at` is in milliseconds after the start. */
-export function request(at: number, operation: string, input: object, told: Told = {}): RequestRecord {
-  const { output = {}, input: _input, ...rest } = told;
+export function request(at: number, operation: string, input: object, overrides: Overrides = {}): RequestRecord {
+  const { output = {}, input: _input, ...rest } = overrides;
   const { Key, Item } = input as { readonly Key?: object; readonly Item?: { readonly id: object } };
   const key = Key ?? (Item && { id: Item.id });
   return {
@@ -32,7 +32,7 @@ export function request(at: number, operation: string, input: object, told: Told
 }
 
 /** Returns a first attempt that was applied but whose response was lost, and its retry. */
-export function lostThenRepeated(at: number, operation: string, input: object, second: Told = {}): readonly RequestRecord[] {
+export function lostThenRepeated(at: number, operation: string, input: object, second: Overrides = {}): readonly RequestRecord[] {
   const invocation = `call-${at}`;
   return [
     request(at, operation, input, { status: 0, disturbance: "lost", invocation }),

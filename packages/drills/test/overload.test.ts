@@ -13,7 +13,7 @@ const overload = (overridesOf: (number: number) => Overrides) => describeOverloa
 );
 const throttled = { status: 400, error: "ThrottlingException" };
 
-test("a machine is too busy when many requests are turned away for want of turns", () => {
+test("a machine is overloaded when the routers shed many requests", () => {
   assert.match(overload((number) => (number >= 18 ? throttled : {})) ?? "", /shed 2 of 20 requests/);
   assert.equal(overload((number) => (number === 19 ? throttled : {})), undefined);
 });
@@ -24,7 +24,7 @@ test("throttling that a fault or a table's limit brings is no sign of a busy mac
   assert.equal(overload(() => ({ status: 400, error: "ProvisionedThroughputExceededException" })), undefined);
 });
 
-test("a machine is too busy when calls fail or crawl before the first fault, not after it", () => {
+test("a machine is overloaded when calls fail or are slow before the first fault, not after it", () => {
   const failed = { status: 500, error: "InternalServerError" };
   assert.match(overload((number) => (number === 3 ? failed : {})) ?? "", /1 of 10 calls failed before the first fault/);
   assert.equal(overload((number) => (number >= 10 ? failed : {})), undefined);

@@ -23,7 +23,7 @@ test("slow calls that follow the fault are its aftermath, also with good ones be
   assert.equal(recoveryMs((at) => [3_900, 4_800, 5_700].includes(at)), 2_000);
 });
 
-test("a moment of slowness long after the fault is not, even at the end of the drill", () => {
+test("brief slowness long after the fault is not, even at the end of the drill", () => {
   assert.equal(recoveryMs((at) => [4_500, 11_200, 11_300].includes(at)), 800);
   assert.equal(recoveryMs((at) => at === 13_600), 0);
 });
@@ -34,35 +34,35 @@ test("a failed call counts whenever it comes, and so does slowness that lasts", 
   assert.equal(recoveryMs((at) => at >= 12_000), null);
 });
 
-test("rare calls that are all slow are one spell", () => {
+test("rare calls that are all slow are one degradation", () => {
   assert.equal(recoveryMs((at) => at >= 6_000 && at <= 10_000, { periodMs: 2_000 }), 6_300);
 });
 
 /** `periodAt` gives the time to the next call, or Infinity when the application has died. */
-function sightOf(periodAt: (at: number) => number, tableAt: (at: number) => string = () => "Things") {
+function statsOf(periodAt: (at: number) => number, tableAt: (at: number) => string = () => "Things") {
   const requests = [];
   for (let at = 0; at < 14_000; at += periodAt(at)) requests.push(request(at, "GetItem", key(), { tables: [tableAt(at)] }));
   return computeCallStats(callsOf(requests), times);
 }
 
 test("an application that goes silent has not recovered, and the time of its last call is known", () => {
-  const { recoveryMs: ms, trafficLosses: [loss] } = sightOf((at) => (at < 2_300 ? 100 : Infinity));
+  const { recoveryMs: ms, trafficLosses: [loss] } = statsOf((at) => (at < 2_300 ? 100 : Infinity));
   assert.deepEqual([ms, loss?.kind, loss?.table, loss?.lastHeard], [null, "stopped", null, start + 2_305]);
 });
 
 test("traffic that collapses has not recovered, but traffic that halves has", () => {
-  const collapsed = sightOf((at) => (at < 2_500 ? 50 : 500));
+  const collapsed = statsOf((at) => (at < 2_500 ? 50 : 500));
   assert.deepEqual([collapsed.recoveryMs, collapsed.trafficLosses.map(({ kind }) => kind)], [null, ["collapsed"]]);
-  assert.equal(sightOf((at) => (at < 2_500 ? 50 : 100)).recoveryMs, 0);
+  assert.equal(statsOf((at) => (at < 2_500 ? 50 : 100)).recoveryMs, 0);
 });
 
 test("a worker that dies is noticed by its table, but a table that is only used at the start is not", () => {
-  const worker = sightOf(() => 50, (at) => (at < 3_000 && at % 200 === 0 ? "Jobs" : "Things"));
+  const worker = statsOf(() => 50, (at) => (at < 3_000 && at % 200 === 0 ? "Jobs" : "Things"));
   assert.deepEqual(worker.trafficLosses.map(({ kind, table }) => [kind, table]), [["stopped", "Jobs"]]);
-  assert.deepEqual(sightOf(() => 50, (at) => (at < 600 ? "Settings" : "Things")).trafficLosses, []);
+  assert.deepEqual(statsOf(() => 50, (at) => (at < 600 ? "Settings" : "Things")).trafficLosses, []);
 });
 
 test("traffic that returns late recovers late, and an application that calls rarely is not silent", () => {
-  assert.equal(sightOf((at) => (at === 3_000 ? 5_000 : 100)).recoveryMs, 4_000);
-  assert.deepEqual(sightOf(() => 3_900).trafficLosses, []);
+  assert.equal(statsOf((at) => (at === 3_000 ? 5_000 : 100)).recoveryMs, 4_000);
+  assert.deepEqual(statsOf(() => 3_900).trafficLosses, []);
 });

@@ -103,7 +103,7 @@ function cluster({
   return { clock, asked, actions, others, run };
 }
 
-test("a drill strikes at its times, heals when the last fault has ended, and watches on", async () => {
+test("a drill injects faults on schedule, heals when the last fault has ended, and watches on", async () => {
   const { actions, run } = cluster();
   const verdict = await run(drillOf({ atMs: 500, fault: kill("az-1", 2_000) }, { atMs: 0, fault: kill("az-2", 1_000) }));
   assert.deepEqual(actions.map((action) => action.replace(/^\d+ /, "")), ["kill az-2", "kill az-1", "heal", "heal"]);
@@ -122,7 +122,7 @@ test("a step without a time begins when the one before it has ended", async () =
   assert.ok(second - first >= 500 && second - first < 700, actions.join());
 });
 
-test("a drill that is ended early heals at once and has no verdict", async () => {
+test("a drill that is stopped early heals immediately and has no verdict", async () => {
   const { clock, actions, run } = cluster();
   const verdict = await run(drillOf({ atMs: 0, fault: kill("az-1", 60_000) }), { stopAt: 2_000 });
   assert.match(actions.at(-1) ?? "", /^20\d\d heal$/);
@@ -130,7 +130,7 @@ test("a drill that is ended early heals at once and has no verdict", async () =>
   assert.deepEqual([verdict.outcome, verdict.why], ["none", "The drill was stopped early."]);
 });
 
-test("a step that strikes nothing ends the drill without a verdict, and its fault is not announced", async () => {
+test("a step that cannot be injected ends the drill without a verdict, and its fault is not announced", async () => {
   const injectionError = "There is no node, router or zone az-9; there are az-1.";
   const { clock, actions, run } = cluster({ injectionError });
   const verdict = await run(drillOf({ atMs: 0, fault: kill("az-9", 60_000) }, { atMs: 5_000, fault: kill("az-1", 1_000) }));
@@ -141,7 +141,7 @@ test("a step that strikes nothing ends the drill without a verdict, and its faul
   assert.ok(clock.now() < 5_000);
 });
 
-test("a cluster that refuses a fault is told from one that does a part of it", async () => {
+test("a rejected fault is distinguished from a partly injected one", async () => {
   const inject = (body: object) => {
     const fetchJson: FetchJson = async (url) =>
       ({ kind: "reply", status: 200, body: url.endsWith("/faults") ? body : { nodes: [], routers: [] } });
@@ -153,14 +153,14 @@ test("a cluster that refuses a fault is told from one that does a part of it", a
   assert.equal((await inject({ faults: [{ id: "x" }], problems: ["Half."] })).hasBegun, true);
 });
 
-test("calls that fail break the claim that none does", async () => {
+test("calls that fail fail the assertion that none does", async () => {
   const verdict = await cluster({ error: "InternalServerError" }).run(drillOf());
   assert.equal(verdict.outcome, "failed");
   assert.deepEqual(verdict.assertions.map(({ result, actual }) => [result, actual]), [["failed", "100%"]]);
   assert.match(verdict.notes.join(), /^The machine was overloaded, so the result is unreliable: \d+ of \d+ calls failed before the first/);
 });
 
-test("without a request there is nothing to judge", async () => {
+test("without a request there is no verdict", async () => {
   const { outcome, why } = await cluster({ isUsed: false }).run(drillOf());
   assert.equal(outcome, "none");
   assert.match(why ?? "", /No request arrived during the drill/);
@@ -176,10 +176,10 @@ test("what somebody else breaks meanwhile is in the verdict, too", async () => {
   }));
   const verdict = await run(drillOf(), { meanwhile: byHand });
   assert.deepEqual(verdict.faults.map(({ fault }) => fault), ["az-1 is cut off from the others"]);
-  assert.ok(verdict.times.faultsEnded - verdict.times.faultsBegan >= 1_900, "from the moment when it was broken");
+  assert.ok(verdict.times.faultsEnded - verdict.times.faultsBegan >= 1_900, "counted from the first fault");
 });
 
-test("the judge waits for what a router, or the service, does not tell at once", async () => {
+test("the verdict waits for a router or a table that responds late", async () => {
   const lateMs = 12_000;
   const { run } = cluster({
     isMuteAt: (ms) => ms > 2_000 && ms < lateMs, failsAt: (ms, operation) => ms < lateMs + 5_000 && operation !== "GetItem",
@@ -190,7 +190,7 @@ test("the judge waits for what a router, or the service, does not tell at once",
   assert.deepEqual(verdict.guarantees.map(({ result }) => result), ["held"]);
 });
 
-test("a verdict tells what it could not look at", async () => {
+test("a verdict notes what it could not check", async () => {
   const mute = await cluster({ isMuteAt: (ms) => ms > 2_000 }).run(drillOf());
   assert.match(mute.notes.join(), /router-1 did not respond at the end, so the last requests there are missing/);
   const unread = await cluster({ failsAt: (_ms, operation) => operation === "GetItem" }).run(drillOf());
@@ -199,7 +199,7 @@ test("a verdict tells what it could not look at", async () => {
   assert.match(unknown.notes.join(), /^The table Things could not be described \(InternalServerError: \), so its requests/);
 });
 
-test("while no router runs, the tables that are in use are out", async () => {
+test("while no router runs, the tables that are in use are unavailable", async () => {
   const { run } = cluster({ isGoneAt: (ms) => ms > 2_000 && ms < 8_000, runAt: (ms) => (ms < 8_000 ? "1" : "2") });
   const { stats, notes } = await run(drillOf({ atMs: 0, fault: kill("az-1", 10_000) }));
   const [outage] = stats.outages;
@@ -207,7 +207,7 @@ test("while no router runs, the tables that are in use are out", async () => {
   assert.match(notes.join(), /^No router ran for [67](\.\d)? s: requests sent in that time are not counted/);
 });
 
-test("a router that was started anew is asked again to keep whole requests", async () => {
+test("a router that restarted is asked again to record bodies", async () => {
   const { asked, run } = cluster({ runAt: (ms) => (ms < 2_000 ? "1" : "2") });
   const { notes } = await run(drillOf());
   assert.match(notes.join(), /^A router restarted, or its request log overflowed\./);
@@ -216,7 +216,7 @@ test("a router that was started anew is asked again to keep whole requests", asy
   assert.ok(second !== undefined && second >= 2_000 && second < 3_000 && more.length === 0, asked.join());
 });
 
-test("a router that is too busy to tell of its requests was not gone", async () => {
+test("a router that is too busy to return its log does not count as down", async () => {
   const { notes } = await cluster({ isMuteAt: (ms) => ms > 2_000 && ms < 8_000 }).run(drillOf());
   assert.deepEqual(notes, []);
 });
@@ -230,7 +230,7 @@ test("an application that dies at the first fault fails outage and recovery", as
   assert.match(verdict.assertions[1]?.actual ?? "", /traffic stopped; the last call ended at .* after the first fault began/);
 });
 
-test("a fault that touched no request, and a recovery without a fault, are untested and do not pass", async () => {
+test("a fault that affected no request, and a recovery without a fault, are untested and do not pass", async () => {
   const unused: FaultSpec = { kind: "answers", disturbance: "lost", table: "Others", forMs: 1_000 };
   const missed = await cluster().run(drillOf({ atMs: 0, fault: unused }, { atMs: 0, fault: kill("az-1", 1_000) }));
   assert.deepEqual([missed.outcome, missed.faults.map(({ touched }) => touched === 0)], ["none", [true, false]]);
@@ -239,7 +239,7 @@ test("a fault that touched no request, and a recovery without a fault, are untes
   assert.deepEqual([calm.outcome, ...calm.assertions.map(({ result }) => result)], ["none", "passed", "untested"]);
 });
 
-test("a drill gives its seed to the faults that choose by chance", () => {
+test("a drill gives its seed to probabilistic faults", () => {
   const lost: FaultSpec = { kind: "answers", disturbance: "lost", percent: 20 };
   assert.deepEqual([withSeed(lost, 7, 0), withSeed(lost, 7, 1)], [{ ...lost, seed: 7 }, { ...lost, seed: 1_000_007 }]);
   for (const fault of [{ ...lost, seed: 3 }, kill("az-1", 1)]) assert.equal(withSeed(fault, 7, 0), fault);

@@ -19,7 +19,7 @@ export interface ExploreOptions {
   readonly cwd?: string | undefined;
   /** The environment of the three commands, before the AWS variables are set; that of this process by default. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Stops the search after this time, and reports the remaining faults as untested. */
+  /** Stops the search after this time, and reports the remaining faults as untested. A cluster's start is awaited. */
   readonly budgetMs?: number | undefined;
   /** How many runs happen at the same time, each on its own cluster; 1 by default. */
   readonly jobs?: number | undefined;
@@ -124,7 +124,7 @@ export interface ExploreReport {
   readonly coverage: readonly { readonly call: ExploreCall; readonly attempts: readonly ExploreAttempt[] }[];
   /** Values that were left out of the comparison, because they differ between clean runs. */
   readonly masked: readonly string[];
-  /** How the search was adapted to the program, and what it could not judge. */
+  /** How the search was adapted to the program, and what it could not check. */
   readonly notes: readonly string[];
   /** How often the command was started. */
   readonly runs: number;

@@ -4,7 +4,7 @@
 //   sandbox/  a cluster, a proxy that names each call, and the reset between runs
 //   faults/   what the proxy can do to a call
 //   compare/  whether data and output differ from the reference runs
-//   search/   the baseline, the plan of runs, their judgement and confirmation
+//   search/   the baseline, the plan of runs, their evaluation and confirmation
 //   report/   the result as text, HTML and JUnit XML
 import { resolve } from "node:path";
 import { Ending } from "@azimuth/drills/sleep.ts";
@@ -145,7 +145,7 @@ class Exploration {
     runner.sandbox.adopt(first.sandbox);
     await search.control(runner).catch((error: unknown) => {
       throw error instanceof BaselineOutdated ? new ExploreError("The command fails or changes its outcome when " +
-        "several copies run at once, probably because they share a file or a port. Run it without --jobs.") : error;
+        "copies run concurrently, probably because they share a file or a port. Run it without --jobs.") : error;
     });
     await search.work(runner);
   }
@@ -156,13 +156,14 @@ class Exploration {
     const baseline = isDebugging ? undefined : await this.#measure(runner, mode);
     if (baseline === undefined && !isDebugging) return;
     this.#progress("search", `replaying ${id}`, { done: 0, total: 1, remainingMs: null });
-    const { finding, trial: { injection, judgement } } = await (baseline === undefined
+    const { finding, trial: { injection, evaluation } } = await (baseline === undefined
       ? replayOnce(runner, mode, plan, isInteractive) : replay(runner, baseline, plan, isInteractive));
-    const reason = "reason" in judgement ? judgement.reason : null;
-    const attempts = [{ id, faults: plan.faults.map(({ kind }) => kind), result: judgement.result, reason }];
+    const reason = "reason" in evaluation ? evaluation.reason : null;
+    const attempts = [{ id, faults: plan.faults.map(({ kind }) => kind), result: evaluation.result, reason }];
     const [call = injection.execution.calls[0]] = injection.faults.map((fault) => fault.call);
     this.#coverage = call === undefined ? [] : [{ call: describeCall(call), attempts }];
     if (finding !== undefined) this.#add(finding);
+    if (evaluation.result === "untested") throw new ExploreError(`The replay has no result: ${evaluation.reason}.`);
   }
 
   async #openRunner(): Promise<Runner> {

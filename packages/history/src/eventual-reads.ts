@@ -54,7 +54,7 @@ function unfounded(operations: readonly Operation[], reads: readonly Operation[]
       ? ["future-read", "had returned before that version's write was invoked"]
       : writes.length > 0
         ? ["read-of-failed-write", "returned a version whose write did not happen"]
-        : ["unwritten-value", "returned what nobody ever wrote"];
+        : ["unwritten-value", "returned a value that nobody ever wrote"];
     const explanation = `${nameOperation(read)} ${why}.`;
     anomalies.push({ kind, explanation, operations: [...writes, read], culprit: read });
   }

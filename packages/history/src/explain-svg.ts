@@ -36,8 +36,8 @@ export function explainAsSvg(anomaly: Anomaly): string {
   const gutter = margin + Math.max(4, ...timeline.rows.map((name) => name.length)) * characterWidth + 16;
   const width = Math.max(widthMin, gutter + timeline.width * characterWidth + margin);
   const rowsBottom = titleHeight + timeline.rows.length * rowHeight;
-  const sentences = wrap(anomaly.explanation, Math.floor((width - 2 * margin) / letterWidth));
-  const height = rowsBottom + 44 + sentences.length * lineHeight + margin / 2;
+  const explanationLines = wrap(anomaly.explanation, Math.floor((width - 2 * margin) / letterWidth));
+  const height = rowsBottom + 44 + explanationLines.length * lineHeight + margin / 2;
   const place = placer(gutter, width - margin);
   const arrows = drawArrows(anomaly, timeline, place);
   const title = anomaly.key === undefined ? anomaly.kind : `${anomaly.kind} on ${anomaly.key}`;
@@ -55,7 +55,7 @@ export function explainAsSvg(anomaly: Anomaly): string {
     ...arrows.map(({ text }) => text),
     horizontal("axis", gutter, width - margin, rowsBottom + 6),
     `<text class="label" x="${margin}" y="${rowsBottom + 10}">time</text>`,
-    ...sentences.map((line, at) => {
+    ...explanationLines.map((line, at) => {
       return `<text class="sentence" x="${margin}" y="${rowsBottom + 40 + at * lineHeight}">${escapeXml(line)}</text>`;
     }),
     "</svg>\n",

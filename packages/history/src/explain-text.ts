@@ -1,5 +1,5 @@
-// Prints a counter-example for a terminal: its name, a time line with one row per process, when each operation
-// began and ended (as a trace of the run tells it), and the sentence that says why no order explains it.
+// Prints a counterexample for a terminal: its name, a timeline with one row per process, when each operation
+// began and ended (as in a trace of the run), and the explanation.
 //
 //   not-linearizable on x
 //

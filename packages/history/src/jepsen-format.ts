@@ -43,7 +43,7 @@ export function parseHistory(text: string): HistoryEvent[] {
   for (const [number, line] of text.split("\n").entries()) {
     if (line.trim() === "") continue;
     const event = JSON.parse(line) as Line;
-    assert(typeof event === "object" && event !== null, `line ${number + 1} is no event`);
+    assert(typeof event === "object" && event !== null, `line ${number + 1} is not an event`);
     assert(isEventType(event.type), `line ${number + 1} has the unknown type ${JSON.stringify(event.type)}`);
     assert(typeof event.f === "string", `line ${number + 1} has no f`);
     assert(event.process !== undefined, `line ${number + 1} has no process`);

@@ -37,14 +37,14 @@ export function checkLinearizable<State>(
     count += happened.length;
     const result = search(happened, model, { stepsMax });
     if (result.kind === "unknown") undecided.push(key);
-    if (result.kind === "violated") anomalies.push(convict(key, happened, model, result.dead, stepsMax));
+    if (result.kind === "violated") anomalies.push(describeViolation(key, happened, model, result.dead, stepsMax));
   }
   const gaveUp = `gave up on ${undecided.length} of ${byKey.size} objects after ${stepsMax} steps: ${undecided[0]}`;
   const checked = `${count} operations on ${byKey.size} objects`;
   return verdictOf(anomalies, checked, undecided.length > 0 ? gaveUp : undefined);
 }
 
-function convict<State>(
+function describeViolation<State>(
   key: string, operations: readonly Operation[], model: Model<State>, dead: DeadEnd<State>, stepsMax: number,
 ): Anomaly {
   // Only one state was possible at the checkpoint, so earlier operations do not matter. A model that names values

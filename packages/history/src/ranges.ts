@@ -34,7 +34,7 @@ export function checkRanges(operations: Iterable<Operation>): Verdict {
     const changes = changesOf(group);
     for (const range of group) {
       if (range.f !== "range" || range.outcome !== "ok") continue;
-      for (const anomaly of judge(range, changes)) anomalies.push(key === "" ? anomaly : { ...anomaly, key });
+      for (const anomaly of checkRange(range, changes)) anomalies.push(key === "" ? anomaly : { ...anomaly, key });
     }
   }
   return verdictOf(anomalies, `${count} operations on ${byKey.size} collections`);
@@ -53,38 +53,38 @@ function changesOf(operations: readonly Operation[]): Map<Element, Changes> {
   return changesByElement;
 }
 
-function judge(range: Operation, changesByElement: ReadonlyMap<Element, Changes>): Anomaly[] {
+function checkRange(range: Operation, changesByElement: ReadonlyMap<Element, Changes>): Anomaly[] {
   const input = (range.input ?? {}) as RangeInput;
   const returned = range.output as readonly Element[];
   const found = new Set(returned);
   const anomalies: Anomaly[] = [];
-  const convict = (kind: string, what: string, others: readonly Operation[] = []): void => {
+  const reportAnomaly = (kind: string, what: string, others: readonly Operation[] = []): void => {
     const explanation = `${range.f} by ${nameProcess(range.process)} ${what}.`;
     anomalies.push({ kind, explanation, operations: [...others, range], culprit: range });
   };
   if (found.size < returned.length) {
     const twice = returned.find((element, at) => returned.indexOf(element) < at);
-    convict("returned-twice", `returned ${twice} twice`);
+    reportAnomaly("returned-twice", `returned ${twice} twice`);
   }
   const sign = input.descending === true ? -1 : 1;
   for (const [at, element] of returned.entries()) {
     const next = returned[at + 1];
     if (next === undefined || compare(element, next) * sign <= 0) continue;
-    convict("out-of-order", `returned ${element} before ${next}`);
+    reportAnomaly("out-of-order", `returned ${element} before ${next}`);
     break;
   }
   for (const element of found) {
-    if (!isWithin(element, input)) convict("out-of-range", `returned ${element}, which is outside of its bounds`);
+    if (!isWithin(element, input)) reportAnomaly("out-of-range", `returned ${element}, which is outside of its bounds`);
     const changes = changesByElement.get(element);
     const absent = neverBefore(range, changes) ??
       (input.eventual === true ? undefined : removedBefore(range, changes));
-    if (absent !== undefined) convict("phantom", `returned ${element}, ${absent.why}`, absent.operations);
+    if (absent !== undefined) reportAnomaly("phantom", `returned ${element}, ${absent.why}`, absent.operations);
   }
   for (const [element, changes] of input.eventual === true ? [] : changesByElement) {
     if (found.has(element) || !isWithin(element, input)) continue;
     const insert = presenceThroughout(range, changes);
     if (insert === undefined) continue;
-    convict("missing", `did not return ${element}, which ${nameOperation(insert)} had put there before it ` +
+    reportAnomaly("missing", `did not return ${element}, which ${nameOperation(insert)} had put there before it ` +
       "began and nobody had removed when it ended", [insert]);
   }
   return anomalies;

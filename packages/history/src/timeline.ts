@@ -1,4 +1,4 @@
-// Computes the layout that both pictures of a counter-example (explain-svg.ts, explain-text.ts) share: one row per
+// Computes the layout that both pictures of a counterexample (explain-svg.ts, explain-text.ts) share: one row per
 // process, one box per operation, columns that keep the order of all invocations and returns but not their
 // distances, so that a violation that took an hour still fits on a page. Widths are in characters; every label fits
 // its box.
@@ -65,20 +65,20 @@ function labelOf(operation: Operation, anomaly: Anomaly): string {
 
 /** Assigns a column to every event, in order, far enough from the operation's start for its label to fit. */
 function place(operations: readonly Operation[], widthOf: (operation: Operation) => number): Map<number, number> {
-  const moments = new Set<number>();
+  const eventIndexes = new Set<number>();
   for (const { invokeIndex, returnIndex } of operations) {
-    moments.add(invokeIndex);
-    if (returnIndex !== Infinity) moments.add(returnIndex);
+    eventIndexes.add(invokeIndex);
+    if (returnIndex !== Infinity) eventIndexes.add(returnIndex);
   }
   const positions = new Map<number, number>();
   let column = 0;
   let open = 0;
-  for (const moment of [...moments].sort((one, other) => one - other)) {
+  for (const eventIndex of [...eventIndexes].sort((one, other) => one - other)) {
     for (const operation of operations) {
-      if (operation.returnIndex !== moment) continue;
+      if (operation.returnIndex !== eventIndex) continue;
       column = Math.max(column, (positions.get(operation.invokeIndex) ?? 0) + widthOf(operation));
     }
-    positions.set(moment, column);
+    positions.set(eventIndex, column);
     column += 2;
   }
   for (const operation of operations) {

@@ -17,7 +17,7 @@ export interface Anomaly {
   readonly key?: string;
   /** An explanation in complete sentences. */
   readonly explanation: string;
-  /** A counter-example, as small as the checker could make it. */
+  /** A counterexample, as small as the checker could make it. */
   readonly operations: readonly Operation[];
   /** The operation that nothing explains, where there is one. */
   readonly culprit?: Operation;
@@ -61,13 +61,13 @@ export function labelOperation(operation: Operation): string {
   const input = labelInput(operation);
   switch (operation.outcome) {
     case "ok": {
-      const told = operation.output !== undefined && !sameJson(operation.output, operation.input);
+      const hasOutput = operation.output !== undefined && !sameJson(operation.output, operation.input);
       const silent = operation.output === null && operation.f !== "read";
       if (operation.f === "txn") return short(operation.output).slice(1, -1);
-      return `${operation.f}${input}${told && !silent ? ` → ${short(operation.output)}` : ""}`;
+      return `${operation.f}${input}${hasOutput && !silent ? ` → ${short(operation.output)}` : ""}`;
     }
     case "refused":
-      return `${operation.f}${input} refused`;
+      return `${operation.f}${input} rejected`;
     case "failed":
       return `${operation.f}${input} failed`;
     case "unknown":

@@ -48,10 +48,10 @@ export function checkVersionChain(operations: Iterable<Operation>): Verdict {
       continue;
     }
     const chain: Chain = { versions: new Map(), advances, advanceByToken };
-    const found = [...addWriters(chain), ...addSightings(chain, group)];
+    const found = [...addWriters(chain), ...addObservations(chain, group)];
     // Gaps and the order of versions can be checked only when each version has at most one writer.
     if (found.length === 0) found.push(...fillGaps(chain));
-    if (found.length === 0) found.push(...contradictions(chain), ...refusals(chain));
+    if (found.length === 0) found.push(...contradictions(chain), ...unexplainedRejections(chain));
     for (const anomaly of found) anomalies.push(key === "" ? anomaly : { ...anomaly, key });
   }
   const undecided = repeated.length === 0 ? undefined : `a token was used twice on ${repeated[0]}`;
@@ -92,7 +92,7 @@ function addWriters(chain: Chain): Anomaly[] {
   return anomalies;
 }
 
-function addSightings(chain: Chain, operations: readonly Operation[]): Anomaly[] {
+function addObservations(chain: Chain, operations: readonly Operation[]): Anomaly[] {
   const anomalies: Anomaly[] = [];
   for (const operation of operations) {
     const seen = seenBy(operation);
@@ -100,14 +100,14 @@ function addSightings(chain: Chain, operations: readonly Operation[]): Anomaly[]
     const version = versionOf(chain, seen.version);
     version.seenBy.push(operation);
     if (seen.version === 0 || seen.token === undefined) continue;
-    const anomaly = sighting(chain, version, operation, seen.token);
+    const anomaly = checkObservation(chain, version, operation, seen.token);
     if (anomaly !== undefined) anomalies.push(anomaly);
   }
   return anomalies;
 }
 
 /** Checks that the version can have this token. If so, the token's update is the version's writer. */
-function sighting(chain: Chain, version: Version, operation: Operation, token: string): Anomaly | undefined {
+function checkObservation(chain: Chain, version: Version, operation: Operation, token: string): Anomaly | undefined {
   const advance = chain.advanceByToken.get(token);
   const saw = `${nameOperation(operation)} saw version ${version.number}`;
   const anomaly = (kind: string, explanation: string, ...others: Operation[]): Anomaly => {
@@ -194,11 +194,11 @@ function boundsOf(chain: Chain): Bounds[] {
 
 function contradictions(chain: Chain): Anomaly[] {
   const anomalies: Anomaly[] = [];
-  const told = new Set<Operation>();
+  const reported = new Set<Operation>();
   for (const { number, earliest, latest } of boundsOf(chain)) {
     if (earliest === undefined || latest === undefined || latest.returnIndex >= earliest.invokeIndex) continue;
-    if (told.has(earliest)) continue;
-    told.add(earliest);
+    if (reported.has(earliest)) continue;
+    reported.add(earliest);
     anomalies.push(contradiction(chain, number, latest, earliest));
   }
   return anomalies;
@@ -222,7 +222,7 @@ function contradiction(chain: Chain, number: number, first: Operation, second: O
 }
 
 /** Finds rejected updates whose expected version was certainly current during the whole call. */
-function refusals(chain: Chain): Anomaly[] {
+function unexplainedRejections(chain: Chain): Anomaly[] {
   const anomalies: Anomaly[] = [];
   const bounds = boundsOf(chain);
   const firstTryFrom = new Map<number, number>();
@@ -243,7 +243,7 @@ function refusals(chain: Chain): Anomaly[] {
     const witnesses = [current?.latest, next?.earliest].filter((operation) => operation !== undefined);
     anomalies.push({
       kind: "unexplained-refusal",
-      explanation: `${nameOperation(refused)} was refused, although version ${from} was there from before it began ` +
+      explanation: `${nameOperation(refused)} was rejected, although version ${from} was there from before it began ` +
         "until after it ended.",
       operations: [...new Set([...witnesses, refused])],
       culprit: refused,

@@ -2,7 +2,7 @@
 // Korach 1997, "Testing shared memories"), for histories too long or too concurrent for a search.
 //
 // A value's write and its reads form a cluster. They are linearized together, so what counts of a cluster is the
-// first moment one of them has ended (`firstReturn`) and the last moment one of them begins (`lastInvoke`). Two
+// first time one of them has ended (`firstReturn`) and the last time one of them begins (`lastInvoke`). Two
 // clusters conflict when each has an operation that ends before one of the other begins. A history is linearizable
 // exactly when no read ends before its write begins and no two clusters conflict. Call a zone [firstReturn,
 // lastInvoke] forward, and a reversed one backward: no two forward zones overlap, no backward one lies within one.
@@ -145,7 +145,7 @@ function conflict(one: Cluster, other: Cluster): Anomaly {
   const culprit = first.invokeIndex > second.invokeIndex ? first : second;
   return {
     kind: culprit.f === "read" ? "stale-read" : "not-linearizable",
-    explanation: `${orders.map(orderSentence).join(" ")} Both cannot be: a value is there once, and one at a time.`,
+    explanation: `${orders.map(orderText).join(" ")} Both cannot hold: each value is written only once.`,
     operations,
     culprit,
     because: orders.flatMap(({ from, to }) => (from === undefined ? [] : [{ from, to, label: "real time" }])),
@@ -187,8 +187,8 @@ interface Order {
   readonly to: Operation;
 }
 
-function orderSentence({ earlier, later, from, to }: Order): string {
+function orderText({ earlier, later, from, to }: Order): string {
   if (from === undefined) return `The register was empty before ${nameOperation(to)} began.`;
-  return `${earlier.value} must come before ${later.value}, for ${nameOperation(from)} had returned when ` +
+  return `${earlier.value} must come before ${later.value}, because ${nameOperation(from)} had returned when ` +
     `${nameOperation(to)} began.`;
 }

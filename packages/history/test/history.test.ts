@@ -55,10 +55,10 @@ test("each outcome is paired as what it proves", () => {
   assert.deepEqual(operations.map(({ outcome }) => outcome), ["ok", "refused", "failed", "unknown", "unknown"]);
   assert.deepEqual(operations.map(({ returnIndex }) => returnIndex), [1, 3, 5, Infinity, Infinity]);
   assert.deepEqual(operations[1]?.output, { found: 3 });
-  assert.equal(history.events[3]?.type, "fail", "outside tools see a refusal as a failure");
+  assert.equal(history.events[3]?.type, "fail", "outside tools see a failed condition as a failure");
 });
 
-test("a client goes on under another process after an unknown outcome", () => {
+test("a client continues as another process after an unknown outcome", () => {
   const history = recorder();
   history.invoke("a", "write", 1).info();
   history.invoke("a", "write", 2).ok();
@@ -89,10 +89,10 @@ test("a process that invokes again leaves its earlier operation unknown", () => 
   assert.deepEqual(operations.map(({ outcome }) => outcome), ["unknown", "ok"]);
 });
 
-test("what is no history is refused", () => {
+test("text that is not a history is rejected", () => {
   assert.throws(() => parseHistory('{"process":1,"type":"maybe","f":"read"}'), /unknown type/);
   assert.throws(() => parseHistory('{"process":1,"type":"ok"}'), /no f/);
-  assert.throws(() => parseHistory("null"), /no event/);
+  assert.throws(() => parseHistory("null"), /not an event/);
   const end: HistoryEvent = { index: 0, process: 1, type: "ok", f: "read", value: 1, time: 0 };
   assert.throws(() => pairOperations([end]), /did not begin/);
 });

@@ -28,7 +28,7 @@ test("two reads in a row may not go back", () => {
   bothSay("ok", [...writes, ...overlapping]);
 });
 
-test("a stale read is convicted with the two writes that prove it", () => {
+test("a stale read is reported with the two writes that prove it", () => {
   const noise = Array.from({ length: 20 }, (_, at) => op("n", [100 + at * 2, 101 + at * 2], "write", `noise ${at}`));
   const stale = [
     op("a", [0, 1], "write", 1), op("b", [2, 3], "write", 2), op("c", [4, 5], "read", undefined, 1), ...noise,
@@ -54,7 +54,7 @@ test("a write of unknown outcome may take effect at any later time, once, or nev
   bothSay("violated", [lost, second, ...twice]);
 });
 
-test("values from nowhere, from the future and from failed writes are convicted", () => {
+test("values from nowhere, from the future and from failed writes are reported", () => {
   const nowhere = [op("a", [0, 1], "read", undefined, 9)];
   const future = [op("a", [0, 1], "read", undefined, 1), op("b", [2, 3], "write", 1)];
   const failed = [op("b", [0, 1], "write", 1, undefined, "failed"), op("a", [2, 3], "read", undefined, 1)];
@@ -75,7 +75,7 @@ test("zones leave histories with repeated values to the search", () => {
   assert.equal(checkLinearizable(repeated, registerModel).verdict, "ok");
 });
 
-test("compare-and-set takes effect on what it expects, and is refused only on something else", () => {
+test("compare-and-set takes effect on what it expects, and is rejected only on something else", () => {
   const write = op("a", [0, 1], "write", 1);
   const check = (...rest: Operation[]): string => checkLinearizable([write, ...rest], registerModel).verdict;
   assert.equal(check(op("b", [2, 3], "cas", [1, 2]), op("c", [4, 5], "read", undefined, 2)), "ok");
@@ -86,7 +86,7 @@ test("compare-and-set takes effect on what it expects, and is refused only on so
   assert.equal(check(...both), "violated", "both cannot win");
 });
 
-test("objects are judged one by one", () => {
+test("objects are checked one by one", () => {
   const good = [on("x", op("a", [0, 1], "write", 1)), on("x", op("a", [4, 5], "read", undefined, 1))];
   const bad = [on("y", op("b", [2, 3], "write", 1)), on("y", op("b", [6, 7], "read", undefined, null))];
   const verdict = checkLinearizable([...good, ...bad], registerModel);
@@ -133,16 +133,16 @@ test("an item holds what was put, set, removed and deleted, and conditions see i
   }
 });
 
-test("an item's writes tell what they were asked to tell, and nothing else explains them", () => {
+test("an item's writes return what they were asked to return, and nothing else explains them", () => {
   const start = op("a", [0, 1], "put", { item: { n: 1, v: "x", w: "y" } });
   const change = { add: { n: 2 }, set: { v: "z" }, remove: ["w"] };
-  const told = {
+  const returned = {
     old: { n: 1, v: "x", w: "y" },
     touchedOld: { n: 1, v: "x", w: "y" },
     new: { n: 3, v: "z" },
     touchedNew: { n: 3, v: "z" },
   };
-  for (const [name, value] of Object.entries(told)) {
+  for (const [name, value] of Object.entries(returned)) {
     const check = (output: unknown): string =>
       checkLinearizable([start, op("a", [2, 3], "update", change, { [name]: output })], itemModel).verdict;
     assert.equal(check(value), "ok", name);
@@ -180,7 +180,7 @@ test("conditions on numbers need one, and may let an absent item pass", () => {
   assert.deepEqual([remove(orAbsent, "ok"), remove(orAbsent, "ok", [])], ["violated", "ok"]);
 });
 
-test("an operation of unknown outcome is carried over the point at which a counter-example begins", () => {
+test("an operation of unknown outcome is kept across the point at which a counterexample begins", () => {
   const add = op("a", [0, Infinity], "update", { add: { n: 1 } });
   const settled = [op("b", [1, 2], "put", { item: { n: 5 } }), op("b", [3, 4], "read", undefined, { n: 5 })];
   const good = [add, ...settled, op("b", [5, 6], "read", undefined, { n: 6 })];

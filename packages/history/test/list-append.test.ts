@@ -159,7 +159,7 @@ test("lost-append: an acknowledged append that a later read does not have, nor a
   assert.equal(checkListAppend([t("a", [0, Infinity], "ax1"), t("b", [2, 4], "rx[]")]).verdict, "ok");
 });
 
-test("duplicate elements, elements from nowhere and incompatible orders are convicted", () => {
+test("duplicate elements, elements from nowhere and incompatible orders are reported", () => {
   assert.ok(kindsOf(checkListAppend(together("ax1", "rx[1 1]"))).includes("duplicate-elements"));
   assert.ok(kindsOf(checkListAppend(together("ax1", "rx[1 7]"))).includes("unwritten-element"));
   const verdict = checkListAppend(together("ax1", "ax2", "rx[1 2]", "rx[2 1]"));
@@ -185,12 +185,12 @@ test("future-read: a transaction reads what it has yet to append", () => {
   assert.deepEqual(kindsOf(checkListAppend(together("rx[1] ax1"))), ["future-read"]);
 });
 
-test("an element appended twice makes the history unfit to judge", () => {
+test("an element appended twice makes the history impossible to check", () => {
   assert.equal(checkListAppend(together("ax1", "ax1", "rx[1]")).verdict, "unknown");
 });
 
 /** Serial transactions over true lists, invoked before and returned after their turn by random amounts. */
-function drawSerial(random: Random, count: number, keys: readonly string[]): Operation[] {
+function generateSerial(random: Random, count: number, keys: readonly string[]): Operation[] {
   const lists = new Map<string, number[]>(keys.map((key) => [key, []]));
   const busyUntil: number[] = [-1, -1, -1, -1, -1, -1];
   const history: Operation[] = [];
@@ -216,11 +216,11 @@ function drawSerial(random: Random, count: number, keys: readonly string[]): Ope
   return history;
 }
 
-test("random strictly serial histories are never convicted, and swapped reads are", () => {
-  let convicted = 0;
+test("random strictly serial histories are never reported, and swapped reads are", () => {
+  let violations = 0;
   for (let seed = 0; seed < 150; seed++) {
     const random = createSeededRandom(`lists ${seed}`);
-    const history = drawSerial(random, 60, ["x", "y", "z"]);
+    const history = generateSerial(random, 60, ["x", "y", "z"]);
     const verdict = checkListAppend(history);
     assert.equal(verdict.verdict, "ok", `seed ${seed}: ${verdict.explanation}`);
     const late = history.findLast(({ output }) => JSON.stringify(output).includes('["r","x",[') && history.length > 30);
@@ -229,16 +229,16 @@ test("random strictly serial histories are never convicted, and swapped reads ar
     const emptied = (late.output as Step[]).map((step): Step => (step[0] === "r" && step[1] === "x" ? ["r", "x", []] : step));
     const planted = history.map((one) => (one === late ? { ...late, output: emptied } : one));
     assert.equal(checkListAppend(planted).verdict, "violated", `seed ${seed}`);
-    convicted++;
+    violations++;
   }
-  assert.ok(convicted > 100, `${convicted} convicted`);
+  assert.ok(violations > 100, `${violations} violations`);
 });
 
-test("against brute force over all serial orders, no small history is judged differently", () => {
+test("against brute force over all serial orders, no small history gets a different verdict", () => {
   const seen = { ok: 0, violated: 0 };
   for (let seed = 0; seed < 1500; seed++) {
     const random = createSeededRandom(`small lists ${seed}`);
-    const history = drawSerial(random, 5, ["x", "y"]).map((one) => lie(one, random));
+    const history = generateSerial(random, 5, ["x", "y"]).map((one) => lie(one, random));
     for (const model of ["serializable", "strict-serializable"] as const) {
       const verdict = checkListAppend(history, { model });
       const explained = hasSerialOrder(history, new Map(), model === "strict-serializable");
@@ -280,7 +280,7 @@ function allAppendsRead(history: readonly Operation[]): boolean {
   });
 }
 
-test("twenty thousand transactions are judged in seconds, and one planted stale read is found", { timeout: 20_000 }, () => {
+test("twenty thousand transactions are checked in seconds, and one planted stale read is found", { timeout: 20_000 }, () => {
   const random = createSeededRandom("long lists");
   const keys = Array.from("abcdefghijklmnopqrstuvwxyz");
   const lists = new Map<string, number[]>();

@@ -1,4 +1,4 @@
-// Tests of the text and the SVG picture of a counter-example.
+// Tests of the text and the SVG picture of a counterexample.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { explainAsSvg } from "../src/explain-svg.ts";
@@ -37,7 +37,7 @@ between to explain what it saw.
 `);
 });
 
-test("the layout keeps the order of all moments and lets no label out of its box", () => {
+test("the layout keeps the order of all events and lets no label out of its box", () => {
   const { boxes } = layOut(stale);
   for (const one of boxes) {
     assert.ok(one.right - one.left >= one.label.length + 2, one.label);

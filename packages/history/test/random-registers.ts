@@ -23,7 +23,7 @@ export interface Draft {
 }
 
 /** Runs a true register under a random schedule: each operation is invoked, takes effect and returns at random times. */
-export function drawRegisterHistory(random: Random, load: RegisterLoad): Operation[] {
+export function generateRegisterHistory(random: Random, load: RegisterLoad): Operation[] {
   const drafts: Draft[] = [];
   const open = new Map<number, { draft: Draft; applied: boolean }>();
   let state: unknown = null;

@@ -20,7 +20,7 @@ function read(interval: readonly [number, number], version: number, token?: stri
 const first = advance([0, 1], 0, "a");
 const second = advance([2, 3], 1, "b");
 
-test("a chain with reads, refusals and an unknown outcome that took effect is good", () => {
+test("a chain with reads, rejections and an unknown outcome that took effect is good", () => {
   const history = [
     first, second, advance([4, 5], 1, "c", "refused"), read([6, 7], 2, "b"),
     advance([8, Infinity], 2, "d"), read([9, 10], 2, "b"), read([11, 12], 3, "d"), advance([13, 14], 3, "e"),
@@ -59,7 +59,7 @@ test("a version cannot be read before its update begins", () => {
   assert.deepEqual(kindsOf(checkVersionChain([first, read([2, 3], 2, "b"), advance([4, 5], 1, "b")])), ["future-read"]);
 });
 
-test("a token from nowhere, of another version, or of a refused update is convicted", () => {
+test("a token from nowhere, of another version, or of a rejected update is reported", () => {
   assert.deepEqual(kindsOf(checkVersionChain([first, read([2, 3], 1, "z")])), ["unwritten-value"]);
   assert.deepEqual(kindsOf(checkVersionChain([first, second, read([4, 5], 2, "a")])), ["wrong-version"]);
   const refused = advance([2, 3], 1, "b", "refused");
@@ -71,7 +71,7 @@ test("a version needs all versions before it", () => {
   assert.equal(checkVersionChain([first, advance([2, Infinity], 1, "b"), advance([4, 5], 2, "c")]).verdict, "ok");
 });
 
-test("a refusal needs a moment at which the version was another", () => {
+test("a rejection needs a point in time at which the version was different", () => {
   const refused = (interval: readonly [number, number]): Operation => advance(interval, 1, "c", "refused");
   assert.deepEqual(kindsOf(checkVersionChain([first, refused([2, 3]), advance([4, 5], 1, "b")])), ["unexplained-refusal"]);
   assert.deepEqual(kindsOf(checkVersionChain([first, refused([2, 3])])), ["unexplained-refusal"]);
@@ -81,16 +81,16 @@ test("a refusal needs a moment at which the version was another", () => {
   assert.equal(checkVersionChain([first, perhaps, refused([4, 5])]).verdict, "ok", "the unknown one may explain it");
 });
 
-test("what a refusal says it found counts as a read", () => {
-  const told = op("w", [4, 5], "advance", { from: 0, token: "c" }, { version: 1, token: "a" }, "refused");
-  assert.deepEqual(kindsOf(checkVersionChain([first, second, told])), ["stale-read"]);
+test("the item that a rejection returns counts as a read", () => {
+  const returned = op("w", [4, 5], "advance", { from: 0, token: "c" }, { version: 1, token: "a" }, "refused");
+  assert.deepEqual(kindsOf(checkVersionChain([first, second, returned])), ["stale-read"]);
 });
 
-test("it never convicts what the search acquits, and finds what the search finds without refusals", () => {
+test("it never reports what the search accepts, and finds what the search finds without rejections", () => {
   const seen = { ok: 0, violated: 0 };
   for (let seed = 0; seed < 2000; seed++) {
     const random = createSeededRandom(`chain ${seed}`);
-    const history = drawChain(random.between(4, 9), random.chance(0.5), random);
+    const history = generateChain(random.between(4, 9), random.chance(0.5), random);
     const bySearch = checkLinearizable(history.map(asItemOperation), itemModel).verdict;
     const { verdict, explanation } = checkVersionChain(history);
     if (verdict === "violated") assert.equal(bySearch, "violated", `seed ${seed}: ${explanation}`);
@@ -102,7 +102,7 @@ test("it never convicts what the search acquits, and finds what the search finds
 });
 
 /** Clients that read and advance a true item; with `lies`, some results are moved by one version. */
-function drawChain(count: number, lies: boolean, random: ReturnType<typeof createSeededRandom>): Operation[] {
+function generateChain(count: number, lies: boolean, random: ReturnType<typeof createSeededRandom>): Operation[] {
   const history: Operation[] = [];
   const tokens: string[] = ["none"];
   let clock = 0;
@@ -113,8 +113,8 @@ function drawChain(count: number, lies: boolean, random: ReturnType<typeof creat
     const version = tokens.length - 1;
     const off = lies && random.chance(0.3) ? random.pick([-1, 1]) : 0;
     if (random.chance(0.4)) {
-      const told = Math.min(Math.max(version + off, 0), version);
-      history.push(read([interval[0], interval[1]], told, tokens[told]));
+      const returned = Math.min(Math.max(version + off, 0), version);
+      history.push(read([interval[0], interval[1]], returned, tokens[returned]));
       continue;
     }
     const from = Math.max(0, version + off);

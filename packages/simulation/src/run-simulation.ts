@@ -202,7 +202,7 @@ class Run {
     this.#note(`VIOLATED ${what}`);
   }
 
-  #judged(name: string, history: HistoryRecorder, verdict: Verdict): void {
+  #reportVerdict(name: string, history: HistoryRecorder, verdict: Verdict): void {
     if (verdict.verdict === "unknown") this.#undecided.push(`${name}: ${verdict.explanation}`);
     if (verdict.verdict !== "violated") return;
     for (const anomaly of verdict.anomalies) this.#keep(name, history, anomaly);
@@ -272,7 +272,7 @@ class Run {
       serveFunction: (name, handler) => world.functions.serve(name, handler),
       think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#drawn.thinkMeanMs),
       violated: (what, ...shownBy) => this.#found(workload.name, history, what, shownBy),
-      judged: (verdict) => this.#judged(workload.name, history, verdict),
+      reportVerdict: (verdict) => this.#reportVerdict(workload.name, history, verdict),
       itemsAt: (table, moment) => archivedItems(world.archive, table, moment),
     };
   }

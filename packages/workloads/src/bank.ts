@@ -79,7 +79,7 @@ export function createBankWorkload(): Workload {
     const credited = await step(client, to, transfer, "credit");
     record(context, credit, credited, () => value);
     if (credited.kind !== "refused") return;
-    context.violated(`the first credit of ${transfer.id} was refused as a repetition`, debit, credit);
+    context.violated(`the first credit of ${transfer.id} was rejected as a repetition`, debit, credit);
   }
 
   async function read(context: WorkloadContext, client: Client, account: string): Promise<void> {
@@ -97,7 +97,7 @@ export function createBankWorkload(): Workload {
     const balance = Number(account?.balance?.N);
     const expected = initial - sum(account?.out?.SS) + sum(account?.in?.SS);
     const isRight = balance === expected && balance >= 0;
-    if (!isRight) context.violated(`${name} holds ${balance}, its notes say ${expected}`, open);
+    if (!isRight) context.violated(`${name} holds ${balance}, its recorded transfers give ${expected}`, open);
     return balance;
   }
 
@@ -148,7 +148,7 @@ export function createBankWorkload(): Workload {
       const debited = new Set([...before.values()].flatMap(({ account }) => account?.out?.SS ?? []));
       for (const { id, from, debit, debited: known } of transfers) {
         if (known === undefined || known === debited.has(id)) continue;
-        const what = `the debit of ${id} was ${known ? "acknowledged and is lost" : "refused and was done"}`;
+        const what = `the debit of ${id} was ${known ? "acknowledged and is lost" : "rejected but was applied"}`;
         context.violated(what, debit, before.get(from)?.open);
       }
       // A debit whose outcome is unknown may take effect as late as now.

@@ -33,4 +33,4 @@ export interface Client {
 export const conditionFailed = "ConditionalCheckFailedException";
 
 /** The errors of a failed condition. A PartiQL INSERT of an existing item has its own. */
-export const conditionRefusals: ReadonlySet<string> = new Set([conditionFailed, "DuplicateItemException"]);
+export const conditionErrors: ReadonlySet<string> = new Set([conditionFailed, "DuplicateItemException"]);

@@ -96,13 +96,13 @@ export function createDialectsWorkload(): Workload {
         const choice = context.random.next();
         if (choice < 0.3) await writeBatch(context, client, owner);
         else if (choice < 0.6) await addOne(client, owner);
-        else await compare(context, client, owner, context.random.pick(manners));
+        else await compare(context, client, owner, context.random.pick(readMethods));
         await context.think();
       }
     },
     async check(context) {
       for (const [client, owner] of owners) {
-        for (const manner of manners) await compare(context, client, owner, manner);
+        for (const method of readMethods) await compare(context, client, owner, method);
         const { Item } = await callUntilKnown(context, "GetItem", {
           TableName: table, Key: keyOf(`${owner.name}'s counter`, 0), ConsistentRead: true,
         }) as { readonly Item?: Item };
@@ -117,20 +117,20 @@ export function createDialectsWorkload(): Workload {
 
 /** Reads the whole collection by the given method, and checks that it is what the client wrote. */
 async function compare(
-  context: WorkloadContext, client: Client, owner: Owner, manner: Manner,
+  context: WorkloadContext, client: Client, owner: Owner, method: ReadMethod,
 ): Promise<void> {
-  const open = context.history.invoke(client.name, manner.name, null, owner.name);
-  const items = (await manner(context, client, owner)).filter(({ id }) => id.S === owner.name);
+  const open = context.history.invoke(client.name, method.name, null, owner.name);
+  const items = (await method(context, client, owner)).filter(({ id }) => id.S === owner.name);
   const inOrder = items.toSorted((one, other) => Number(one.at.N) - Number(other.at.N));
   const found = inOrder.map(({ at, version }) => `${at.N}:${version.N}`);
   open.ok(found);
   const [has, wanted] = [found, owner.lines].map((lines) => lines.join(" ") || "nothing");
-  if (has !== wanted) context.violated(`${owner.name} wrote ${wanted} and found ${has} by ${manner.name}`, open);
+  if (has !== wanted) context.violated(`${owner.name} wrote ${wanted} and found ${has} by ${method.name}`, open);
 }
 
-type Manner = (context: WorkloadContext, client: Client, owner: Owner) => Promise<readonly Item[]>;
+type ReadMethod = (context: WorkloadContext, client: Client, owner: Owner) => Promise<readonly Item[]>;
 
-const manners: readonly Manner[] = [queries, statements, scans, batches];
+const readMethods: readonly ReadMethod[] = [queries, statements, scans, batches];
 
 /** Reads all pages, and retries each until it succeeds. */
 async function pages(

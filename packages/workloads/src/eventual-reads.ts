@@ -52,7 +52,7 @@ export function createEventualReadsWorkload(): Workload {
       }
     },
     async check(context) {
-      context.judged(checkEventualReads(context.history.operations()));
+      context.reportVerdict(checkEventualReads(context.history.operations()));
     },
   };
 }

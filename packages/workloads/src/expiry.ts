@@ -17,7 +17,7 @@ const daySeconds = 24 * 60 * 60;
 /** Separates items that expire soon from those that expire in a day, of which hours remain after simulated sleeps. */
 const soonSeconds = 600;
 /** An age at which an expiry time is ignored: DynamoDB ignores times more than five years in the past. */
-const mistakeSeconds = 6 * 365 * daySeconds;
+const ignoredAgeSeconds = 6 * 365 * daySeconds;
 /** Virtual time from the end of the faults within which every expired item must be gone. */
 const goneLimitMs = 30_000;
 
@@ -74,16 +74,16 @@ export function createExpiryWorkload(): Workload {
       all.push(...own);
       while (!context.isStopped()) {
         const slot = context.random.pick(own);
-        const draw = context.random.next();
-        if (slot.item === undefined || draw < 0.2) await put(context, client, slot);
-        else if (draw < 0.6) await change(context, client, slot);
-        else await look(context, client, slot);
+        const roll = context.random.next();
+        if (slot.item === undefined || roll < 0.2) await put(context, client, slot);
+        else if (roll < 0.6) await change(context, client, slot);
+        else await readSlot(context, client, slot);
         await context.think();
       }
     },
     async check(context) {
       await untilGone(context);
-      for (const slot of all) await look(context, context.clients[0] as Client, slot);
+      for (const slot of all) await readSlot(context, context.clients[0] as Client, slot);
       const truth = await scanAll(context, { TableName: table, ConsistentRead: true });
       await checkIndex(context, { IndexName: localIndex, ConsistentRead: true }, truth);
       await checkIndex(context, { IndexName: globalIndex }, truth);
@@ -130,7 +130,7 @@ async function until(context: WorkloadContext, call: () => Promise<CallResult>, 
 }
 
 /** Returns a random value for the TTL attribute (undefined for none), and the second at which the item expires. */
-function drawTime({ random, time }: WorkloadContext): { readonly value: Attribute | undefined; expires: number } {
+function generateTime({ random, time }: WorkloadContext): { readonly value: Attribute | undefined; expires: number } {
   const now = Math.floor(time.wallNow() / 1000);
   const at = (seconds: number) => ({ value: { N: String(seconds) }, expires: seconds });
   switch (random.integer(7)) {
@@ -144,7 +144,7 @@ function drawTime({ random, time }: WorkloadContext): { readonly value: Attribut
     case 4:
       return at(now + daySeconds);
     case 5:
-      return { value: { N: String(now - mistakeSeconds) }, expires: Infinity };
+      return { value: { N: String(now - ignoredAgeSeconds) }, expires: Infinity };
     default:
       return { value: random.chance(0.5) ? { S: String(now) } : undefined, expires: Infinity };
   }
@@ -152,7 +152,7 @@ function drawTime({ random, time }: WorkloadContext): { readonly value: Attribut
 
 async function put(context: WorkloadContext, client: Client, slot: Slot): Promise<void> {
   const { random, time } = context;
-  const { value, expires } = drawTime(context);
+  const { value, expires } = generateTime(context);
   const attributes: Attributes = {
     ...slot.key,
     token: slot.nextToken(),
@@ -171,7 +171,7 @@ async function put(context: WorkloadContext, client: Client, slot: Slot): Promis
 /** Changes the expiry time of an item, on condition that it exists. */
 async function change(context: WorkloadContext, client: Client, slot: Slot): Promise<void> {
   const before = slot.item as Item;
-  const { value, expires } = drawTime(context);
+  const { value, expires } = generateTime(context);
   const token = slot.nextToken();
   const since = context.time.now();
   const open = context.history.invoke(client.name, "change", { token, [timeAttribute]: value }, slot.name);
@@ -192,7 +192,7 @@ async function change(context: WorkloadContext, client: Client, slot: Slot): Pro
   else if (result.kind === "refused" && result.type === conditionFailed) isGone(context, slot, open);
 }
 
-async function look(context: WorkloadContext, client: Client, slot: Slot): Promise<void> {
+async function readSlot(context: WorkloadContext, client: Client, slot: Slot): Promise<void> {
   const open = context.history.invoke(client.name, "look", null, slot.name);
   const result = await client.call("GetItem", { TableName: table, Key: slot.key, ConsistentRead: true });
   record(context, open, result, (body) => itemOf(body) ?? null);
@@ -223,7 +223,7 @@ async function untilGone(context: WorkloadContext): Promise<void> {
   const isSoon = (item: Attributes): boolean => {
     const seconds = Number(item[timeAttribute]?.N ?? Infinity);
     const now = context.time.wallNow() / 1000;
-    return seconds > now - mistakeSeconds / 2 && seconds < now + soonSeconds;
+    return seconds > now - ignoredAgeSeconds / 2 && seconds < now + soonSeconds;
   };
   for (;;) {
     const left = (await scanAll(context, { TableName: table, ConsistentRead: true })).filter(isSoon);

@@ -7,7 +7,7 @@ import { checkEventualReads } from "@azimuth/history/eventual-reads.ts";
 import type { Operation } from "@azimuth/history/history.ts";
 import type { Client } from "./client.ts";
 import { lines, scanAll, type Attributes } from "./scan-all.ts";
-import { checkVectors, placeOf, searchMeanwhile, vectorIndex } from "./vector-agreement.ts";
+import { checkVectors, vectorOf, searchMeanwhile, vectorIndex } from "./vector-agreement.ts";
 import { callUntilKnown, createTable, record, type Workload, type WorkloadContext } from "./workload.ts";
 
 const table = "indexed";
@@ -49,7 +49,7 @@ export function createIndexAgreementWorkload(): Workload {
       const truth = await scanAll(context, { TableName: table, ConsistentRead: true });
       for (const index of [local, global, added]) await checkIndex(context, index, truth);
       await checkVectors(context, table, truth, agreementLimitMs);
-      context.judged(checkEventualReads(context.history.operations().flatMap(readsOf)));
+      context.reportVerdict(checkEventualReads(context.history.operations().flatMap(readsOf)));
     },
   };
 }
@@ -92,7 +92,7 @@ async function write(context: WorkloadContext, client: Client, version: number):
   const number = random.integer(items);
   const Key = { id: { S: `id-${number % partitionKeys}` }, at: { N: String(number) } };
   const token = { S: String(version) };
-  const drawn = (name: string): { S: string } => ({ S: `${name}-${random.integer(groups)}` });
+  const randomValue = (name: string): { S: string } => ({ S: `${name}-${random.integer(groups)}` });
   const amount = { N: String(random.integer(9)) };
   if (random.chance(0.2)) {
     const open = context.history.invoke(client.name, "delete", null, String(number));
@@ -101,15 +101,15 @@ async function write(context: WorkloadContext, client: Client, version: number):
   const isPut = random.chance(0.5);
   const removes = !isPut && random.chance(0.3);
   const isMissing = (): boolean => removes || (isPut && random.chance(0.3));
-  const group = isMissing() ? undefined : drawn("group");
-  const colour = isMissing() ? undefined : drawn("colour");
+  const group = isMissing() ? undefined : randomValue("group");
+  const colour = isMissing() ? undefined : randomValue("colour");
   const written = { version, value: { group: group?.S ?? null, colour: colour?.S ?? null } };
   const open = context.history.invoke(client.name, "write", written, String(number));
   const indexed = { ...(group === undefined ? {} : { group }), ...(colour === undefined ? {} : { colour }) };
   const result = isPut
     ? await client.call("PutItem", {
       TableName: table,
-      Item: { ...Key, token, ...placeOf(version), ...indexed, ...(random.chance(0.7) ? { amount } : {}) },
+      Item: { ...Key, token, ...vectorOf(version), ...indexed, ...(random.chance(0.7) ? { amount } : {}) },
     })
     : await client.call("UpdateItem", {
       TableName: table,

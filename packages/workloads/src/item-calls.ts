@@ -28,10 +28,10 @@ export interface ItemCall {
   /** Returns the result of each part from a successful response. */
   endsOf(body: Record<string, unknown>): readonly PartEnd[];
   /** Whether the request asks for the item if its condition fails. */
-  readonly isToldWhy: boolean;
+  readonly returnsItemOnFailure: boolean;
 }
 
-export interface Draw {
+export interface CallSource {
   readonly random: Random;
   /** Distinct keys. A batch has a part for each; other calls use the first. */
   readonly keys: readonly string[];
@@ -41,7 +41,7 @@ export interface Draw {
   token(): string;
 }
 
-export type DrawCall = (draw: Draw) => ItemCall;
+export type CallGenerator = (source: CallSource) => ItemCall;
 
 const numbers = ["n", "m"];
 const texts = ["a", "b"];
@@ -51,49 +51,50 @@ const someTexts = ["x", "y"];
 /** A value that no item ever has. */
 const neverWritten = "never written";
 
-export const writeCalls: Readonly<Record<string, DrawCall>> = {
-  PutItem: (draw) => single(draw, "PutItem", putPart(draw, drawCondition(draw))),
-  UpdateItem: (draw) => single(draw, "UpdateItem", updatePart(draw, drawCondition(draw))),
-  DeleteItem: (draw) => single(draw, "DeleteItem", part(draw, "delete", withCondition({}, drawCondition(draw)))),
-  BatchWriteItem: drawBatchWrite,
-  ExecuteStatement: (draw) => statement(drawWriteStatement(draw, draw.keys[0] as string)),
-  BatchExecuteStatement: (draw) => statements(draw.keys.map((key) => drawWriteStatement(draw, key))),
+export const writeCalls: Readonly<Record<string, CallGenerator>> = {
+  PutItem: (source) => single(source, "PutItem", putPart(source, generateCondition(source))),
+  UpdateItem: (source) => single(source, "UpdateItem", updatePart(source, generateCondition(source))),
+  DeleteItem: (source) =>
+    single(source, "DeleteItem", part(source, "delete", withCondition({}, generateCondition(source)))),
+  BatchWriteItem: generateBatchWrite,
+  ExecuteStatement: (source) => statement(generateWriteStatement(source, source.keys[0] as string)),
+  BatchExecuteStatement: (source) => statements(source.keys.map((key) => generateWriteStatement(source, key))),
 };
 
-export const readCalls: Readonly<Record<string, DrawCall>> = {
-  GetItem: drawGet,
-  Query: drawQuery,
-  BatchGetItem: drawBatchGet,
-  SelectStatement: (draw) => statement(drawSelect(draw, draw.keys[0] as string)),
-  BatchSelectStatement: (draw) => statements(draw.keys.map((key) => drawSelect(draw, key))),
+export const readCalls: Readonly<Record<string, CallGenerator>> = {
+  GetItem: generateGet,
+  Query: generateQuery,
+  BatchGetItem: generateBatchGet,
+  SelectStatement: (source) => statement(generateSelect(source, source.keys[0] as string)),
+  BatchSelectStatement: (source) => statements(source.keys.map((key) => generateSelect(source, key))),
 };
 
 /** Generates a write whose condition never holds. Its error returns the item, and so the state that the leader used. */
-export function drawRefused(draw: Draw): ItemCall {
+export function generateFailingWrite(source: CallSource): ItemCall {
   const condition = { equals: { a: neverWritten } };
-  const target = draw.random.pick(["PutItem", "UpdateItem", "DeleteItem"]);
-  const chosen = target === "PutItem" ? putPart(draw, condition)
-    : target === "UpdateItem" ? updatePart(draw, condition) : part(draw, "delete", { condition });
-  return single(draw, target, chosen, true);
+  const target = source.random.pick(["PutItem", "UpdateItem", "DeleteItem"]);
+  const chosen = target === "PutItem" ? putPart(source, condition)
+    : target === "UpdateItem" ? updatePart(source, condition) : part(source, "delete", { condition });
+  return single(source, target, chosen, true);
 }
 
-function part({ keys }: Draw, f: Part["f"], input: ItemInput): Part {
+function part({ keys }: CallSource, f: Part["f"], input: ItemInput): Part {
   return { key: keys[0] as string, f, input };
 }
 
-function putPart(draw: Draw, condition: ItemCondition | undefined): Part {
-  return part(draw, "put", withCondition({ item: drawItem(draw) }, condition));
+function putPart(source: CallSource, condition: ItemCondition | undefined): Part {
+  return part(source, "put", withCondition({ item: generateItem(source) }, condition));
 }
 
-function updatePart(draw: Draw, condition: ItemCondition | undefined): Part {
-  return part(draw, "update", withCondition(drawChange(draw, true), condition));
+function updatePart(source: CallSource, condition: ItemCondition | undefined): Part {
+  return part(source, "update", withCondition(generateChange(source, true), condition));
 }
 
 function withCondition(input: ItemInput, condition: ItemCondition | undefined): ItemInput {
   return condition === undefined ? input : { ...input, condition };
 }
 
-function drawItem({ random, token }: Draw): ItemValue {
+function generateItem({ random, token }: CallSource): ItemValue {
   const item: Record<string, string | number> = { a: token() };
   if (random.chance(0.6)) item["n"] = random.integer(10);
   if (random.chance(0.3)) item["m"] = random.integer(10);
@@ -101,7 +102,7 @@ function drawItem({ random, token }: Draw): ItemValue {
   return item;
 }
 
-function drawChange({ random, token }: Draw, mayAdd: boolean): ItemInput {
+function generateChange({ random, token }: CallSource, mayAdd: boolean): ItemInput {
   const add: Record<string, number> = {};
   const set: Record<string, string | number> = {};
   const remove: string[] = [];
@@ -117,7 +118,7 @@ function drawChange({ random, token }: Draw, mayAdd: boolean): ItemInput {
   };
 }
 
-function drawCondition({ random, keys, seen }: Draw): ItemCondition | undefined {
+function generateCondition({ random, keys, seen }: CallSource): ItemCondition | undefined {
   const choice = random.next();
   if (choice < 0.45) return undefined;
   if (choice < 0.6) return { exists: random.chance(0.7) };
@@ -128,42 +129,44 @@ function drawCondition({ random, keys, seen }: Draw): ItemCondition | undefined 
   return { equals: { [name]: value } };
 }
 
-function drawNames({ random }: Draw): readonly string[] | undefined {
+function generateNames({ random }: CallSource): readonly string[] | undefined {
   return random.chance(0.4) ? random.shuffle(attributes).slice(0, random.between(1, 2)) : undefined;
 }
 
 /** Builds a PutItem, UpdateItem or DeleteItem. */
-function single({ random }: Draw, target: string, chosen: Part, isToldWhy = random.chance(0.5)): ItemCall {
+function single(
+  { random }: CallSource, target: string, chosen: Part, returnsItemOnFailure = random.chance(0.5),
+): ItemCall {
   const { key, f, input } = chosen;
-  const words = new Placeholders();
+  const bindings = new Placeholders();
   const returns = random.pick(f === "update"
     ? ["NONE", "ALL_OLD", "ALL_NEW", "UPDATED_OLD", "UPDATED_NEW"]
     : ["NONE", "ALL_OLD"]);
   const request = {
     TableName: table,
     ...(f === "put" ? { Item: encodeItem(key, input?.item ?? {}) } : { Key: encodeKey(key) }),
-    ...(f === "update" ? { UpdateExpression: updateText(input ?? {}, words, random.chance(0.5)) } : {}),
-    ...(input?.condition === undefined ? {} : { ConditionExpression: conditionText(input.condition, words) }),
-    ...words.members(),
+    ...(f === "update" ? { UpdateExpression: updateText(input ?? {}, bindings, random.chance(0.5)) } : {}),
+    ...(input?.condition === undefined ? {} : { ConditionExpression: conditionText(input.condition, bindings) }),
+    ...bindings.members(),
     ReturnValues: returns,
-    ...(isToldWhy ? { ReturnValuesOnConditionCheckFailure: "ALL_OLD" } : {}),
+    ...(returnsItemOnFailure ? { ReturnValuesOnConditionCheckFailure: "ALL_OLD" } : {}),
   };
-  const endsOf = ({ Attributes: told }: Record<string, unknown>): readonly PartEnd[] =>
-    [{ kind: "ok", output: toldBy(returns, told as Attributes | undefined, key) }];
-  return { target, request, parts: [chosen], endsOf, isToldWhy };
+  const endsOf = ({ Attributes: returned }: Record<string, unknown>): readonly PartEnd[] =>
+    [{ kind: "ok", output: outputFor(returns, returned as Attributes | undefined, key) }];
+  return { target, request, parts: [chosen], endsOf, returnsItemOnFailure };
 }
 
 /** Converts the attributes that ReturnValues or RETURNING returned into the model's output. */
-function toldBy(returns: string, told: Attributes | undefined, key: string): object {
+function outputFor(returns: string, returned: Attributes | undefined, key: string): object {
   switch (returns) {
     case "ALL_OLD":
-      return { old: wholeItem(told, key) };
+      return { old: wholeItem(returned, key) };
     case "ALL_NEW":
-      return { new: wholeItem(told, key) };
+      return { new: wholeItem(returned, key) };
     case "UPDATED_OLD":
-      return { touchedOld: plainValues(told ?? {}) };
+      return { touchedOld: plainValues(returned ?? {}) };
     case "UPDATED_NEW":
-      return { touchedNew: plainValues(told ?? {}) };
+      return { touchedNew: plainValues(returned ?? {}) };
     default:
       return {};
   }
@@ -173,10 +176,10 @@ function toldBy(returns: string, told: Attributes | undefined, key: string): obj
  * An unprocessed part may still have been applied, because the response reports only the outcome of the router's last
  * attempt.
  */
-function drawBatchWrite(draw: Draw): ItemCall {
-  const { random, keys } = draw;
+function generateBatchWrite(source: CallSource): ItemCall {
+  const { random, keys } = source;
   const parts = keys.map((key): Part =>
-    random.chance(0.7) ? { key, f: "put", input: { item: drawItem(draw) } } : { key, f: "delete", input: {} });
+    random.chance(0.7) ? { key, f: "put", input: { item: generateItem(source) } } : { key, f: "delete", input: {} });
   const entries = parts.map(({ key, f, input }) => f === "put"
     ? { PutRequest: { Item: encodeItem(key, input?.item ?? {}) } }
     : { DeleteRequest: { Key: encodeKey(key) } });
@@ -187,7 +190,7 @@ function drawBatchWrite(draw: Draw): ItemCall {
     return keys.map((key) => keysLeft.has(key) ? { kind: "unknown" } : { kind: "ok", output: {} });
   };
   const request = { RequestItems: { [table]: entries } };
-  return { target: "BatchWriteItem", request, parts, endsOf, isToldWhy: false };
+  return { target: "BatchWriteItem", request, parts, endsOf, returnsItemOnFailure: false };
 }
 
 interface WriteEntry {
@@ -205,36 +208,36 @@ function shown(item: Attributes | undefined, key: string, only: readonly string[
   return item === undefined ? null : plainValues(item);
 }
 
-function drawGet(draw: Draw): ItemCall {
-  const key = draw.keys[0] as string;
-  const only = drawNames(draw);
-  const words = new Placeholders();
-  const projection = only === undefined ? {} : { ProjectionExpression: projectionText(only, words) };
-  const request = { TableName: table, Key: encodeKey(key), ConsistentRead: true, ...projection, ...words.members() };
+function generateGet(source: CallSource): ItemCall {
+  const key = source.keys[0] as string;
+  const only = generateNames(source);
+  const bindings = new Placeholders();
+  const projection = only === undefined ? {} : { ProjectionExpression: projectionText(only, bindings) };
+  const request = { TableName: table, Key: encodeKey(key), ConsistentRead: true, ...projection, ...bindings.members() };
   const endsOf = ({ Item }: Record<string, unknown>): readonly PartEnd[] =>
     [{ kind: "ok", output: shown(Item as Attributes | undefined, key, only) }];
-  return { target: "GetItem", request, parts: [readPart(key, only)], endsOf, isToldWhy: false };
+  return { target: "GetItem", request, parts: [readPart(key, only)], endsOf, returnsItemOnFailure: false };
 }
 
-function drawQuery(draw: Draw): ItemCall {
-  const key = draw.keys[0] as string;
-  const only = drawNames(draw);
-  const condition = drawCondition(draw);
+function generateQuery(source: CallSource): ItemCall {
+  const key = source.keys[0] as string;
+  const only = generateNames(source);
+  const condition = generateCondition(source);
   const filter = condition?.exists === undefined ? condition : undefined;
-  const words = new Placeholders();
+  const bindings = new Placeholders();
   const request = {
     TableName: table,
     ConsistentRead: true,
-    KeyConditionExpression: `${words.name("id")} = ${words.value(key)}`,
-    ...(only === undefined ? {} : { ProjectionExpression: projectionText(only, words) }),
-    ...(filter === undefined ? {} : { FilterExpression: conditionText(filter, words) }),
-    ...words.members(),
+    KeyConditionExpression: `${bindings.name("id")} = ${bindings.value(key)}`,
+    ...(only === undefined ? {} : { ProjectionExpression: projectionText(only, bindings) }),
+    ...(filter === undefined ? {} : { FilterExpression: conditionText(filter, bindings) }),
+    ...bindings.members(),
   };
   const { f, input } = readPart(key, only);
   const parts = [{ key, f, input: filter === undefined ? input : withCondition(input ?? {}, filter) }];
   const endsOf = ({ Items }: Record<string, unknown>): readonly PartEnd[] =>
     [{ kind: "ok", output: onlyOne(Items as Attributes[], (item) => shown(item, key, only)) }];
-  return { target: "Query", request, parts, endsOf, isToldWhy: false };
+  return { target: "Query", request, parts, endsOf, returnsItemOnFailure: false };
 }
 
 /** Returns the single result of a read by key. Several results give a value that the model rejects. */
@@ -242,12 +245,12 @@ function onlyOne<Result>(items: readonly Attributes[], read: (item: Attributes |
   return items.length > 1 ? { items: items.length } : read(items[0]);
 }
 
-function drawBatchGet(draw: Draw): ItemCall {
-  const { keys } = draw;
-  const only = drawNames(draw);
-  const words = new Placeholders();
-  const projection = only === undefined ? {} : { ProjectionExpression: projectionText(["id", ...only], words) };
-  const wanted = { Keys: keys.map(encodeKey), ConsistentRead: true, ...projection, ...words.members() };
+function generateBatchGet(source: CallSource): ItemCall {
+  const { keys } = source;
+  const only = generateNames(source);
+  const bindings = new Placeholders();
+  const projection = only === undefined ? {} : { ProjectionExpression: projectionText(["id", ...only], bindings) };
+  const wanted = { Keys: keys.map(encodeKey), ConsistentRead: true, ...projection, ...bindings.members() };
   const endsOf = ({ Responses, UnprocessedKeys }: Record<string, unknown>): readonly PartEnd[] => {
     const found = (Responses as Record<string, Attributes[]>)[table] ?? [];
     const left = (UnprocessedKeys as Record<string, { readonly Keys: Attributes[] }>)[table]?.Keys ?? [];
@@ -258,73 +261,77 @@ function drawBatchGet(draw: Draw): ItemCall {
     });
   };
   const parts = keys.map((key) => readPart(key, only));
-  return { target: "BatchGetItem", request: { RequestItems: { [table]: wanted } }, parts, endsOf, isToldWhy: false };
+  return {
+    target: "BatchGetItem", request: { RequestItems: { [table]: wanted } }, parts, endsOf, returnsItemOnFailure: false,
+  };
 }
 
-interface DrawnStatement {
+interface GeneratedStatement {
   readonly part: Part;
   readonly text: StatementText;
-  readonly isToldWhy: boolean;
+  readonly returnsItemOnFailure: boolean;
   outputOf(item: Attributes | undefined): unknown;
 }
 
-function drawWriteStatement(draw: Draw, key: string): DrawnStatement {
-  const { random } = draw;
-  const about = { ...draw, keys: [key] };
+function generateWriteStatement(source: CallSource, key: string): GeneratedStatement {
+  const { random } = source;
+  const about = { ...source, keys: [key] };
   const text = new StatementText(random.chance(0.5));
-  const isToldWhy = random.chance(0.5);
+  const returnsItemOnFailure = random.chance(0.5);
   const choice = random.next();
   if (choice < 0.3) {
-    const input = { item: drawItem(draw), condition: { exists: false } };
+    const input = { item: generateItem(source), condition: { exists: false } };
     text.add(`INSERT INTO ${table} VALUE `).addItem(key, input.item);
-    return { part: { key, f: "put", input }, text, isToldWhy: false, outputOf: () => ({}) };
+    return { part: { key, f: "put", input }, text, returnsItemOnFailure: false, outputOf: () => ({}) };
   }
-  const drawn = drawCondition(about);
-  const asked = drawn?.exists === undefined ? drawn : undefined;
+  const generated = generateCondition(about);
+  const asked = generated?.exists === undefined ? generated : undefined;
   if (choice < 0.75) {
-    const input = { ...drawChange(draw, false), condition: { ...asked, exists: true } };
+    const input = { ...generateChange(source, false), condition: { ...asked, exists: true } };
     text.add(`UPDATE ${table}`).addChange(input).addWhere(key, asked);
     const forms = { ALL_OLD: "ALL OLD", ALL_NEW: "ALL NEW", UPDATED_OLD: "MODIFIED OLD", UPDATED_NEW: "MODIFIED NEW" };
     const returning = random.pick([undefined, ...Object.entries(forms)]);
     if (returning !== undefined) text.add(` RETURNING ${returning[1]} *`);
-    const outputOf = (item: Attributes | undefined): object => toldBy(returning?.[0] ?? "NONE", item, key);
-    return { part: { key, f: "update", input }, text, isToldWhy, outputOf };
+    const outputOf = (item: Attributes | undefined): object => outputFor(returning?.[0] ?? "NONE", item, key);
+    return { part: { key, f: "update", input }, text, returnsItemOnFailure, outputOf };
   }
   const input = asked === undefined ? {} : { condition: { ...asked, orAbsent: true as const } };
   text.add(`DELETE FROM ${table}`).addWhere(key, asked);
   const returns = random.pick(["NONE", "ALL_OLD"]);
   if (returns !== "NONE") text.add(" RETURNING ALL OLD *");
-  return { part: { key, f: "delete", input }, text, isToldWhy, outputOf: (item) => toldBy(returns, item, key) };
+  return {
+    part: { key, f: "delete", input }, text, returnsItemOnFailure, outputOf: (item) => outputFor(returns, item, key),
+  };
 }
 
-function drawSelect(draw: Draw, key: string): DrawnStatement {
-  const only = drawNames(draw);
-  const text = new StatementText(draw.random.chance(0.5));
+function generateSelect(source: CallSource, key: string): GeneratedStatement {
+  const only = generateNames(source);
+  const text = new StatementText(source.random.chance(0.5));
   text.add(`SELECT ${only === undefined ? "*" : only.join(", ")} FROM ${table}`).addWhere(key, undefined);
-  return { part: readPart(key, only), text, isToldWhy: false, outputOf: (item) => shown(item, key, only) };
+  return { part: readPart(key, only), text, returnsItemOnFailure: false, outputOf: (item) => shown(item, key, only) };
 }
 
-function statement({ part: only, text, isToldWhy, outputOf }: DrawnStatement): ItemCall {
-  const request = { ...text.members(), ...statementOptions(only, isToldWhy) };
+function statement({ part: only, text, returnsItemOnFailure, outputOf }: GeneratedStatement): ItemCall {
+  const request = { ...text.members(), ...statementOptions(only, returnsItemOnFailure) };
   const endsOf = ({ Items }: Record<string, unknown>): readonly PartEnd[] =>
     [{ kind: "ok", output: onlyOne(Items as Attributes[], outputOf) }];
-  return { target: "ExecuteStatement", request, parts: [only], endsOf, isToldWhy };
+  return { target: "ExecuteStatement", request, parts: [only], endsOf, returnsItemOnFailure };
 }
 
-function statements(drawn: readonly DrawnStatement[]): ItemCall {
-  const Statements = drawn.map(({ part: each, text, isToldWhy }) =>
-    ({ ...text.members(), ...statementOptions(each, isToldWhy) }));
+function statements(generated: readonly GeneratedStatement[]): ItemCall {
+  const Statements = generated.map(({ part: each, text, returnsItemOnFailure }) =>
+    ({ ...text.members(), ...statementOptions(each, returnsItemOnFailure) }));
   const endsOf = ({ Responses }: Record<string, unknown>): readonly PartEnd[] =>
-    drawn.map(({ part: { key, f }, isToldWhy, outputOf }, position): PartEnd => {
+    generated.map(({ part: { key, f }, returnsItemOnFailure, outputOf }, position): PartEnd => {
       const { Error: error, Item } = (Responses as StatementResponse[])[position] ?? {};
       if (error === undefined) return { kind: "ok", output: outputOf(Item) };
-      const isRefusal = f !== "read" && refusalCodes.has(error.Code);
-      if (!isRefusal && !unansweredCodes.has(error.Code)) throw new Error(`${error.Code}: ${error.Message}`);
-      if (!isRefusal) return { kind: "unknown" };
-      return { kind: "refused", output: isToldWhy ? { found: wholeItem(error.Item, key) } : undefined };
+      const isRejection = f !== "read" && rejectionCodes.has(error.Code);
+      if (!isRejection && !unknownOutcomeCodes.has(error.Code)) throw new Error(`${error.Code}: ${error.Message}`);
+      if (!isRejection) return { kind: "unknown" };
+      return { kind: "refused", output: returnsItemOnFailure ? { found: wholeItem(error.Item, key) } : undefined };
     });
-  const parts = drawn.map(({ part: each }) => each);
-  return { target: "BatchExecuteStatement", request: { Statements }, parts, endsOf, isToldWhy: false };
+  const parts = generated.map(({ part: each }) => each);
+  return { target: "BatchExecuteStatement", request: { Statements }, parts, endsOf, returnsItemOnFailure: false };
 }
 
 interface StatementResponse {
@@ -332,12 +339,12 @@ interface StatementResponse {
   readonly Item?: Attributes;
 }
 
-const refusalCodes: ReadonlySet<string> = new Set(["ConditionalCheckFailed", "DuplicateItem"]);
-const unansweredCodes: ReadonlySet<string> = new Set([
+const rejectionCodes: ReadonlySet<string> = new Set(["ConditionalCheckFailed", "DuplicateItem"]);
+const unknownOutcomeCodes: ReadonlySet<string> = new Set([
   "InternalServerError", "ProvisionedThroughputExceeded", "Throttling", "RequestLimitExceeded",
 ]);
 
-function statementOptions({ f }: Part, isToldWhy: boolean): object {
+function statementOptions({ f }: Part, returnsItemOnFailure: boolean): object {
   if (f === "read") return { ConsistentRead: true };
-  return isToldWhy ? { ReturnValuesOnConditionCheckFailure: "ALL_OLD" } : {};
+  return returnsItemOnFailure ? { ReturnValuesOnConditionCheckFailure: "ALL_OLD" } : {};
 }

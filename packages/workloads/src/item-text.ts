@@ -53,30 +53,32 @@ export class Placeholders {
   }
 }
 
-export function conditionText({ exists, equals, below }: ItemCondition, words: Placeholders): string {
+export function conditionText({ exists, equals, below }: ItemCondition, bindings: Placeholders): string {
   const compare = (values: ItemValue | undefined, comparator: string): readonly string[] =>
-    Object.entries(values ?? {}).map(([name, value]) => `${words.name(name)} ${comparator} ${words.value(value)}`);
-  const existence = exists === undefined ? [] : [`attribute_${exists ? "exists" : "not_exists"}(${words.name("id")})`];
+    Object.entries(values ?? {})
+      .map(([name, value]) => `${bindings.name(name)} ${comparator} ${bindings.value(value)}`);
+  const existence = exists === undefined ? []
+    : [`attribute_${exists ? "exists" : "not_exists"}(${bindings.name("id")})`];
   return [...existence, ...compare(equals, "="), ...compare(below, "<")].join(" AND ");
 }
 
 /** With `inSets`, additions are written as SET actions. */
-export function updateText(input: ItemInput, words: Placeholders, inSets: boolean): string {
+export function updateText(input: ItemInput, bindings: Placeholders, inSets: boolean): string {
   const { add = {}, set = {}, remove = [] } = input;
   const additions = Object.entries(add);
-  const sets = Object.entries(set).map(([name, value]) => `${words.name(name)} = ${words.value(value)}`);
+  const sets = Object.entries(set).map(([name, value]) => `${bindings.name(name)} = ${bindings.value(value)}`);
   for (const [name, amount] of inSets ? additions : []) {
-    const attribute = words.name(name);
-    sets.push(`${attribute} = if_not_exists(${attribute}, ${words.value(0)}) + ${words.value(amount)}`);
+    const attribute = bindings.name(name);
+    sets.push(`${attribute} = if_not_exists(${attribute}, ${bindings.value(0)}) + ${bindings.value(amount)}`);
   }
-  const adds = (inSets ? [] : additions).map(([name, amount]) => `${words.name(name)} ${words.value(amount)}`);
-  const clauses = { SET: sets, ADD: adds, REMOVE: remove.map((name) => words.name(name)) };
+  const adds = (inSets ? [] : additions).map(([name, amount]) => `${bindings.name(name)} ${bindings.value(amount)}`);
+  const clauses = { SET: sets, ADD: adds, REMOVE: remove.map((name) => bindings.name(name)) };
   const used = Object.entries(clauses).filter(([, actions]) => actions.length > 0);
   return used.map(([clause, actions]) => `${clause} ${actions.join(", ")}`).join(" ");
 }
 
-export function projectionText(names: readonly string[], words: Placeholders): string {
-  return names.map((name) => words.name(name)).join(", ");
+export function projectionText(names: readonly string[], bindings: Placeholders): string {
+  return names.map((name) => bindings.name(name)).join(", ");
 }
 
 /** A PartiQL statement, with its values as literals or as parameters. */

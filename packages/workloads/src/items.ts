@@ -9,9 +9,10 @@
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
 import { itemModel, type ItemOutput, type ItemState } from "@azimuth/history/models/item.ts";
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
-import { conditionRefusals, type CallResult, type Client } from "./client.ts";
+import { conditionErrors, type CallResult, type Client } from "./client.ts";
 import {
-  drawRefused, readCalls, table, writeCalls, type Draw, type DrawCall, type ItemCall, type Part, type PartEnd,
+  generateFailingWrite, readCalls, table, writeCalls, type CallSource, type CallGenerator, type ItemCall, type Part,
+  type PartEnd,
 } from "./item-calls.ts";
 import { wholeItem, type Attributes } from "./item-text.ts";
 import { createTable, type Workload, type WorkloadContext } from "./workload.ts";
@@ -29,7 +30,7 @@ const readsOfWriters = 0.25;
 const readsOfWatchers = 0.4;
 const watchersPauseMs = 120;
 /** The share of a client's requests that go to the item assigned to it. */
-const faithfulness = 0.8;
+const ownItemShare = 0.8;
 
 interface Place {
   key: string;
@@ -53,18 +54,18 @@ export function createItemsWorkload(): Workload {
       places[number] = { key, writes: 0, unknowns: 0 };
     }
     const shuffled = random.shuffle(places.map(({ key }) => key));
-    const first = random.chance(faithfulness) ? (places[own] as Place).key : (shuffled[0] as string);
+    const first = random.chance(ownItemShare) ? (places[own] as Place).key : (shuffled[0] as string);
     return [first, ...shuffled.filter((key) => key !== first)].slice(0, random.between(2, itemsPerBatchMax));
   }
 
-  function drawing(context: WorkloadContext, own = 0): Draw {
+  function callSource(context: WorkloadContext, own = 0): CallSource {
     return {
       random: context.random, keys: chooseKeys(context, own), seen: (key) => seen.get(key), token: () => `t${++tokens}`,
     };
   }
 
   /** Sends a call and records its parts. Returns true if the outcome of all parts is known. */
-  async function carryOut(context: WorkloadContext, client: Client, call: ItemCall): Promise<boolean> {
+  async function execute(context: WorkloadContext, client: Client, call: ItemCall): Promise<boolean> {
     const { parts } = call;
     const open = parts.map(({ f, input, key }, number) =>
       context.history.invoke(number === 0 ? client.name : `${client.name}/${number}`, f, input, key));
@@ -82,8 +83,9 @@ export function createItemsWorkload(): Workload {
       if (place !== undefined && f !== "read") place.unknowns++;
       return open.info();
     }
-    const told = end.output as ItemOutput | undefined;
-    const now = f === "read" ? (input === null ? (end.output as ItemState) : undefined) : (told?.new ?? told?.found);
+    const returned = end.output as ItemOutput | undefined;
+    const now = f === "read" ? (input === null ? (end.output as ItemState) : undefined)
+      : (returned?.new ?? returned?.found);
     if (now !== undefined) seen.set(key, now);
     return end.kind === "ok" ? open.ok(end.output) : open.refused(end.output);
   }
@@ -99,23 +101,23 @@ export function createItemsWorkload(): Workload {
       const reads = Object.values(readCalls);
       const writes = Object.values(writeCalls);
       while (!context.isStopped()) {
-        const draw = drawing(context, own);
+        const source = callSource(context, own);
         const isRead = random.chance(isWatcher ? readsOfWatchers : readsOfWriters);
-        const drawCall = isRead ? random.pick(reads) : isWatcher ? drawRefused : random.pick(writes);
-        await carryOut(context, client, drawCall(draw));
+        const generateCall = isRead ? random.pick(reads) : isWatcher ? generateFailingWrite : random.pick(writes);
+        await execute(context, client, generateCall(source));
         await (isWatcher ? context.time.sleep(watchersPauseMs) : context.think());
       }
     },
     async check(context) {
       const client = context.clients[0] as Client;
       for (const form of [...Object.values(writeCalls), ...Object.values(readCalls)]) {
-        while (!(await carryOut(context, client, form(drawing(context)))));
+        while (!(await execute(context, client, form(callSource(context)))));
       }
-      const readAll = readCalls["BatchGetItem"] as DrawCall;
+      const readAll = readCalls["BatchGetItem"] as CallGenerator;
       for (const key of used) {
-        while (!(await carryOut(context, client, readAll({ ...drawing(context), keys: [key] }))));
+        while (!(await execute(context, client, readAll({ ...callSource(context), keys: [key] }))));
       }
-      context.judged(checkLinearizable(context.history.operations(), itemModel, { stepsMax }));
+      context.reportVerdict(checkLinearizable(context.history.operations(), itemModel, { stepsMax }));
     },
   };
 }
@@ -131,11 +133,11 @@ function endsOf(context: WorkloadContext, call: ItemCall, result: CallResult): r
       return call.parts.map(() => ({ kind: "unknown" }));
     case "refused": {
       const [part] = call.parts;
-      if (part !== undefined && call.parts.length === 1 && conditionRefusals.has(result.type)) {
+      if (part !== undefined && call.parts.length === 1 && conditionErrors.has(result.type)) {
         const found = wholeItem(result.item as Attributes | undefined, part.key);
-        return [{ kind: "refused", output: call.isToldWhy ? { found } : undefined }];
+        return [{ kind: "refused", output: call.returnsItemOnFailure ? { found } : undefined }];
       }
-      context.violated(`${call.target} refused with ${result.type}: ${result.message}`);
+      context.violated(`${call.target} rejected with ${result.type}: ${result.message}`);
       return [];
     }
   }

@@ -56,7 +56,7 @@ export function createListAppendWorkload(): Workload {
     },
     async check(context) {
       for (const key of used) while (!(await read(context, context.clients[0] as Client, key)));
-      context.judged(checkListAppend(context.history.operations()));
+      context.reportVerdict(checkListAppend(context.history.operations()));
     },
   };
 }

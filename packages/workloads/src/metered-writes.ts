@@ -13,7 +13,7 @@ const table = "metered";
 const unitsMax = 4;
 const changeShare = 0.04;
 /** The errors of a change that comes too soon or too often, or changes nothing. Any other is a violation. */
-const refusalsOfChanges = new Set(["ResourceInUseException", "LimitExceededException", "ValidationException"]);
+const expectedChangeErrors = new Set(["ResourceInUseException", "LimitExceededException", "ValidationException"]);
 
 /** The capacity during the measurement. The table is on demand then, and so bursts by one second's worth at most. */
 const measuredUnits = 2;
@@ -51,8 +51,8 @@ export function createMeteredWritesWorkload(): Workload {
     writtenById.set(id, { open, result: result.kind });
     if (result.kind === "ok") open.ok(id);
     else if (result.kind === "unknown") open.info(result.reason);
-    else open.fail(result.kind === "refused" ? result.type : "refused for now");
-    if (result.kind === "refused") violated(`a write was refused with ${result.type}: ${result.message}`, open);
+    else open.fail(result.kind === "refused" ? result.type : "throttled");
+    if (result.kind === "refused") violated(`a write was rejected with ${result.type}: ${result.message}`, open);
     return result.kind === "ok";
   }
 
@@ -60,7 +60,7 @@ export function createMeteredWritesWorkload(): Workload {
     const units = random.between(1, unitsMax);
     const settings = random.chance(0.5) ? provisioned(units) : onDemand(units);
     const result = await client.call("UpdateTable", { TableName: table, ...settings });
-    if (result.kind !== "refused" || refusalsOfChanges.has(result.type)) return;
+    if (result.kind !== "refused" || expectedChangeErrors.has(result.type)) return;
     violated(`the table's capacity could not be changed: ${result.type}: ${result.message}`);
   }
 
@@ -79,7 +79,7 @@ export function createMeteredWritesWorkload(): Workload {
     const most = measuredUnits * (seconds * shareOver + secondsOver) + clients.length;
     const least = measuredUnits * seconds * shareTaken;
     if (admitted <= most && admitted >= least) return;
-    violated(`${admitted} writes were let through in ${seconds} s, of a table that has ${measuredUnits} a second`);
+    violated(`${admitted} writes were admitted in ${seconds} s, of a table that has ${measuredUnits} a second`);
   }
 
   return {
@@ -104,7 +104,7 @@ export function createMeteredWritesWorkload(): Workload {
       const found = new Set(items.map(({ id }) => id?.S));
       for (const [id, { open, result }] of writtenById) {
         if (result === "ok" && !found.has(id)) context.violated(`${id} was acknowledged and is not there`, open);
-        if (result === "unreachable" && found.has(id)) context.violated(`${id} was refused and is there`, open);
+        if (result === "unreachable" && found.has(id)) context.violated(`${id} was rejected and is there`, open);
       }
       // Lifts the limit, because the checks that follow write to all partitions concurrently.
       await callUntilKnown(context, "UpdateTable", { TableName: table, ...onDemand(-1) });

@@ -4,7 +4,7 @@
 // converge after the writes have stopped. packages/history checks the history.
 import { checkRanges } from "@azimuth/history/ranges.ts";
 import type { Client } from "./client.ts";
-import { untilSame } from "./until-same.ts";
+import { untilConverged } from "./until-converged.ts";
 import { createTable, record, type Workload, type WorkloadContext } from "./workload.ts";
 
 const table = "collections";
@@ -41,8 +41,8 @@ export function createRangesWorkload(): Workload {
     const from = random.integer(elements);
     const to = random.between(from, elements - 1);
     const descending = random.chance(0.5);
-    const manner = { descending, ...(eventual ? { eventual } : {}) };
-    const open = history.invoke(client.name, "range", whole ? manner : { from, to, ...manner }, collection);
+    const options = { descending, ...(eventual ? { eventual } : {}) };
+    const open = history.invoke(client.name, "range", whole ? options : { from, to, ...options }, collection);
     const found: number[] = [];
     let startKey: object | undefined;
     do {
@@ -89,9 +89,9 @@ export function createRangesWorkload(): Workload {
         const name = `collection-${each}`;
         const inOrder = async (eventual: boolean): Promise<readonly number[] | undefined> =>
           (await readRange(context, client, name, true, eventual))?.toSorted((one, other) => one - other);
-        await untilSame(context, `Query of ${name}`, () => inOrder(false), () => inOrder(true));
+        await untilConverged(context, `Query of ${name}`, () => inOrder(false), () => inOrder(true));
       }
-      context.judged(checkRanges(context.history.operations()));
+      context.reportVerdict(checkRanges(context.history.operations()));
     },
   };
 }

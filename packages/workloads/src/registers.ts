@@ -74,8 +74,8 @@ export function createRegistersWorkload(conditional: boolean): Workload {
     },
     async check(context) {
       const history = context.history.operations();
-      if (conditional) context.judged(checkLinearizable(history, registerModel, { stepsMax: 3_000_000 }));
-      else context.judged(checkUniqueRegister(history));
+      if (conditional) context.reportVerdict(checkLinearizable(history, registerModel, { stepsMax: 3_000_000 }));
+      else context.reportVerdict(checkUniqueRegister(history));
     },
   };
 }

@@ -4,7 +4,7 @@
 // stopped. packages/history checks the history.
 import { checkRanges } from "@azimuth/history/ranges.ts";
 import type { Client } from "./client.ts";
-import { untilSame } from "./until-same.ts";
+import { untilConverged } from "./until-converged.ts";
 import { createTable, record, type Workload, type WorkloadContext } from "./workload.ts";
 
 const table = "scanned";
@@ -74,8 +74,8 @@ export function createScansWorkload(): Workload {
     },
     async check(context) {
       const client = context.clients[0] as Client;
-      await untilSame(context, "Scan", () => scan(context, client, false), () => scan(context, client, true));
-      context.judged(checkRanges(context.history.operations()));
+      await untilConverged(context, "Scan", () => scan(context, client, false), () => scan(context, client, true));
+      context.reportVerdict(checkRanges(context.history.operations()));
     },
   };
 }

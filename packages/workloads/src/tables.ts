@@ -74,8 +74,8 @@ export function createTablesWorkload(): Workload {
       const open = context.history.invoke(client.name, f, value, name);
       const result = await client.call(target, { TableName: name, ...input });
       note(open, result, f === "scan" ? (body) => itemsIn(body).map(({ id }) => id.S) : () => value);
-      const refusal = result.kind === "refused" ? `${result.type}: ${result.message}` : undefined;
-      if (refusal !== undefined) violated(`${target} on the active ${name}: ${refusal}`, open);
+      const rejection = result.kind === "refused" ? `${result.type}: ${result.message}` : undefined;
+      if (rejection !== undefined) violated(`${target} on the active ${name}: ${rejection}`, open);
       return { open, body: result.kind === "ok" ? result.body : undefined };
     };
     const scan = (): Promise<Called> => call("scan", null, "Scan", { ConsistentRead: true });

@@ -14,7 +14,7 @@ interface ListItem {
   readonly elements?: { readonly L: readonly { readonly N: string }[] };
 }
 
-interface Answer {
+interface TransactGetResponse {
   readonly Responses: readonly { readonly Item?: ListItem }[];
 }
 
@@ -54,7 +54,7 @@ export function createTransactAppendWorkload(): Workload {
     const open = context.history.invoke(client.name, "txn", keys.map((key) => ["r", key, null]));
     const TransactItems = keys.map((key) => ({ Get: at(key) }));
     const result = await client.call("TransactGetItems", { TransactItems });
-    end(context, open, result, (body) => (body as unknown as Answer).Responses.map(({ Item }, position) =>
+    end(context, open, result, (body) => (body as unknown as TransactGetResponse).Responses.map(({ Item }, position) =>
       ["r", keys[position], elementsOf(Item)]));
     return result.kind === "ok";
   }
@@ -83,7 +83,7 @@ export function createTransactAppendWorkload(): Workload {
     async check(context) {
       const client = context.clients[0] as Client;
       for (const key of used) while (!(await read(context, client, [key]))) await context.time.sleep(500);
-      context.judged(checkListAppend(context.history.operations()));
+      context.reportVerdict(checkListAppend(context.history.operations()));
     },
   };
 }
@@ -123,6 +123,6 @@ function end(
       if (result.type === "TransactionInProgressException") return open.info(result.type);
       open.fail(result.type);
       if (conflicts.has(result.type)) return undefined;
-      return context.violated(`refused with ${result.type}: ${result.message}`, open);
+      return context.violated(`rejected with ${result.type}: ${result.message}`, open);
   }
 }

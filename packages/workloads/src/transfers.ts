@@ -16,7 +16,7 @@ interface Account {
   readonly balance?: { readonly N: string };
 }
 
-interface Answer {
+interface TransactGetResponse {
   readonly Responses: readonly { readonly Item?: Account }[];
 }
 
@@ -27,7 +27,7 @@ interface Transfer {
 }
 
 const balancesIn = (body: Record<string, unknown>): readonly number[] =>
-  (body as unknown as Answer).Responses.map(({ Item }) => Number(Item?.balance?.N));
+  (body as unknown as TransactGetResponse).Responses.map(({ Item }) => Number(Item?.balance?.N));
 
 const names = Array.from({ length: accounts }, (_, number) => ({
   TableName: tables[number % tables.length] as string,
@@ -78,7 +78,7 @@ export function createTransfersWorkload(): Workload {
   function audit(context: WorkloadContext, balances: readonly number[], open: OpenOperation): void {
     const total = balances.reduce((sum, balance) => sum + balance, 0);
     if (total === accounts * initial && balances.every((balance) => balance >= 0)) return;
-    context.violated(`at one moment the accounts held ${balances.join(", ")}: ${total}`, open);
+    context.violated(`one read returned the balances ${balances.join(", ")}: ${total}`, open);
   }
 
   return {
@@ -104,7 +104,8 @@ export function createTransfersWorkload(): Workload {
         const what = { f: "read", key: id, target: "GetItem", input };
         const receipt = await recordUntilKnown(context, what, (body) => itemOf<object>(body) ?? null);
         if ((itemOf<object>(receipt.body) !== undefined) === done) continue;
-        context.violated(`${id} was ${done ? "acknowledged and is lost" : "refused and was done"}`, open, receipt.open);
+        const problem = done ? "acknowledged and is lost" : "rejected but was applied";
+        context.violated(`${id} was ${problem}`, open, receipt.open);
       }
     },
   };
@@ -131,7 +132,7 @@ function note(
       open.fail(result.type);
       if (result.type === "TransactionCanceledException") return false;
       if (result.type === "TransactionInProgressException") return undefined;
-      context.violated(`refused with ${result.type}: ${result.message}`, open);
+      context.violated(`rejected with ${result.type}: ${result.message}`, open);
       return false;
   }
 }

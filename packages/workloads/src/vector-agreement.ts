@@ -17,7 +17,7 @@ export const vectorIndex = {
 };
 
 /** Returns the vector attribute for an item of this version. Some versions have none. */
-export function placeOf(version: number): { readonly place?: object } {
+export function vectorOf(version: number): { readonly place?: object } {
   return version % everyFourth === 0 ? {} : { place: { L: [{ N: String(version) }, { N: "1" }] } };
 }
 

@@ -58,7 +58,7 @@ export function createVersionChainWorkload(): Workload {
       for (let chain = 0; chain < chains; chain++) {
         while ((await read(context, context.clients[0] as Client, `chain-${chain}`)) === undefined);
       }
-      context.judged(checkVersionChain(context.history.operations()));
+      context.reportVerdict(checkVersionChain(context.history.operations()));
     },
   };
 }

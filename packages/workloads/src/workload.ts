@@ -37,11 +37,11 @@ export interface WorkloadContext {
   /** Reports a violation, with the few operations of the history that show it, for a picture. */
   violated(what: string, ...shownBy: readonly (OpenOperation | undefined)[]): void;
   /** Reports the verdict of a checker. */
-  judged(verdict: Verdict): void;
+  reportVerdict(verdict: Verdict): void;
   /**
    * Returns the items of a table, by its TableId, from its archive as of a timestamp; absent where that is impossible.
    */
-  itemsAt?(table: string, moment: number): Promise<readonly object[]>;
+  itemsAt?(table: string, timestamp: number): Promise<readonly object[]>;
 }
 
 export interface Workload {
@@ -148,11 +148,11 @@ export function record(
     case "refused":
       if (result.type === conditionFailed) return open.refused();
       open.fail(result.type);
-      return context.violated(`refused with ${result.type}: ${result.message}`, open);
+      return context.violated(`rejected with ${result.type}: ${result.message}`, open);
   }
 }
 
-/** The item of a GetItem's answer. */
+/** Returns the item of a GetItem response. */
 export function itemOf<Item>(body: Record<string, unknown>): Item | undefined {
   return body["Item"] as Item | undefined;
 }

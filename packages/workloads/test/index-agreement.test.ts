@@ -13,7 +13,7 @@ import type { WorkloadContext } from "@azimuth/workloads/workload.ts";
 type Item = Readonly<Record<string, object>>;
 
 /** Checks queries that return the item put last, changed by `distort`. */
-async function judge(distort: (item: Item) => Item): Promise<Verdict> {
+async function check(distort: (item: Item) => Item): Promise<Verdict> {
   let put: Item | undefined;
   let calls = 0;
   const bodyOf = (target: string, input: Record<string, unknown>): Record<string, unknown> => {
@@ -35,7 +35,7 @@ async function judge(distort: (item: Item) => Item): Promise<Verdict> {
     isStopped: () => calls > 200,
     think: async () => {},
     violated: (what: string) => assert.fail(what),
-    judged: (told: Verdict) => (verdict = told),
+    reportVerdict: (returned: Verdict) => (verdict = returned),
   } as unknown as WorkloadContext;
   const workload = createIndexAgreementWorkload();
   await workload.setUp(context);
@@ -45,14 +45,14 @@ async function judge(distort: (item: Item) => Item): Promise<Verdict> {
 }
 
 test("entries that some write made, the newest or not, are good", async () => {
-  assert.equal((await judge((item) => item)).verdict, "ok");
+  assert.equal((await check((item) => item)).verdict, "ok");
 });
 
-test("an entry that mixes two images of an item, or that nobody wrote, is convicted with a picture", async () => {
+test("an entry that mixes two images of an item, or that nobody wrote, is reported with a picture", async () => {
   const lies: readonly ((item: Item) => Item)[] = [
     (item) => ({ ...item, colour: { S: "colour-of-another" } }),
     (item) => ({ ...item, token: { S: "9999" } }),
     ({ group: _, ...item }) => ({ ...item, group: { S: "group-of-another" } }),
   ];
-  for (const lie of lies) assert.match(explainVerdictAsText(await judge(lie)), /unwritten-value[^]*│ *\[.*\]‼/);
+  for (const lie of lies) assert.match(explainVerdictAsText(await check(lie)), /unwritten-value[^]*│ *\[.*\]‼/);
 });

@@ -55,18 +55,18 @@ async function violationsOf({ admits = 1, forgets = false, doesRefused = false }
   return found;
 }
 
-test("a table that lets through what it has is found innocent", async () => {
+test("a table that admits what it has passes", async () => {
   assert.deepEqual(await violationsOf({}), []);
 });
 
-test("a table that lets through too much or too little is convicted by how much it was", async () => {
+test("a table that admits too much or too little is reported with its rate", async () => {
   const [tooMuch] = await violationsOf({ admits: 2 });
-  assert.match(tooMuch ?? "", /^1[56]\d writes were let through in 40 s, of a table that has 2 a second$/);
+  assert.match(tooMuch ?? "", /^1[56]\d writes were admitted in 40 s, of a table that has 2 a second$/);
   const [tooLittle] = await violationsOf({ admits: 0.5 });
-  assert.match(tooLittle ?? "", /^(39|4\d) writes were let through/);
+  assert.match(tooLittle ?? "", /^(39|4\d) writes were admitted/);
 });
 
-test("a write that was acknowledged and lost, or refused and done, is named", async () => {
+test("a write that was acknowledged and lost, or throttled and applied, is named", async () => {
   assert.match((await violationsOf({ forgets: true }))[0] ?? "", /^item-\d+ was acknowledged and is not there$/);
-  assert.match((await violationsOf({ doesRefused: true }))[0] ?? "", /^item-\d+ was refused and is there$/);
+  assert.match((await violationsOf({ doesRefused: true }))[0] ?? "", /^item-\d+ was rejected and is there$/);
 });

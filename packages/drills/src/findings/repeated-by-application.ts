@@ -42,7 +42,7 @@ function findRepeatedRequests({ calls, parsed }: Traffic): readonly Finding[] {
   const applied = calls.flatMap(({ attempts, outcome }): readonly AppliedCall[] => {
     const write = parsed.get(attempts.find(wasApplied) as RequestRecord);
     const accumulates = write?.parts.some(({ command }) => accumulatedBy(command as WriteCommand).length > 0) === true;
-    return write !== undefined && accumulates ? [{ write, attempts, isAcknowledged: outcome === "answered" }] : [];
+    return write !== undefined && accumulates ? [{ write, attempts, isAcknowledged: outcome === "completed" }] : [];
   });
   if (applied.every(({ isAcknowledged }) => isAcknowledged)) return [];
   return [...Map.groupBy(applied, ({ write }) => writeShape(write)).values()].flatMap((sameShape) => {

@@ -2,7 +2,7 @@
 // found what the first attempt had written. An application that takes this for "another client was faster" abandons its
 // work.
 //
-// Whether it did shows in what follows. If successful calls of the same kind are followed by a write that carries their
+// Later traffic shows whether it did. If successful calls of the same kind are followed by a write that contains their
 // id, as a payment key is followed by its booking, then that write must follow here too. Without such evidence the
 // application may be right to ignore the failure, so the finding is a warning.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";

@@ -1,5 +1,6 @@
 // Formats requests, times and item keys for the messages of findings.
 import { durationText } from "../file/duration.ts";
+import { injectedEffect } from "../legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ShownRequest } from "./finding.ts";
 
@@ -9,8 +10,9 @@ export function showRequest(request: RequestRecord, attempts = 1): ShownRequest 
   return { requestId, client, what, end: endOf(request), began, ended };
 }
 
-function endOf({ status, error, disturbance }: RequestRecord): string {
-  if (disturbance === "lost") return error === null ? "applied, response lost" : `${error}, response lost`;
+function endOf(request: RequestRecord): string {
+  const { status, error } = request;
+  if (injectedEffect(request) === "lost") return `${error ?? "applied"}, response lost`;
   if (status === 0) return "client disconnected before the response";
   return error ?? (status === 200 ? "succeeded" : `HTTP ${status}`);
 }

@@ -5,6 +5,7 @@ import { encodeItemFromJson } from "@azimuth/model/item-codec.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { injectedEffect } from "../legacy-names.ts";
 import type { ItemImage } from "./single-copy.ts";
 import { writeItem } from "./single-copy.ts";
 import type { ItemPart, ParsedRequest } from "./parsed-request.ts";
@@ -86,9 +87,10 @@ function historyOf(touches: readonly ItemRead[], isUntracked: boolean): ItemHist
 }
 
 /** Returns whether a write was applied. */
-export function happened({ part, request: { status, error, disturbance } }: ItemRead): Happened {
+export function happened({ part, request }: ItemRead): Happened {
+  const { status, error } = request;
   if (part.isUnprocessed) return "maybe";
-  if (status === 200 || (disturbance === "lost" && error === null)) return "yes";
+  if (status === 200 || (injectedEffect(request) === "lost" && error === null)) return "yes";
   return status >= 500 || status === 0 ? "maybe" : "no";
 }
 

@@ -11,6 +11,7 @@ import { ServiceClient } from "../load/service-client.ts";
 import { detectFindings } from "../findings/detect-findings.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
+import { injectedEffect } from "../legacy-names.ts";
 import { segmentsOf } from "../traffic/segments.ts";
 import { readTraffic, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
@@ -54,7 +55,7 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   const records = [...traffic.requests];
   // When the drill stops the application, a call in flight loses its client. That is not a failure.
   const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
-    began > times.ended - cutOffMs && attempts.every(({ status, disturbance }) => status === 0 && disturbance === null);
+    began > times.ended - cutOffMs && attempts.every((each) => each.status === 0 && injectedEffect(each) === null);
   const calls = callsOf(records).filter((call) => call.began >= times.began && !isCutOff(call));
   const hasFinished = application?.code === 0 && application.exitedAt !== null &&
     (drill.mayExit === true || application.exitedAt < faultsBegan);

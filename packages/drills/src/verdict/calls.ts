@@ -14,9 +14,9 @@ export interface Call {
   readonly ended: number;
   /**
    * "failed" if the last attempt got no response or a server error, or was throttled. A client error, such as a failed
-   * condition, counts as "answered".
+   * condition, counts as "completed".
    */
-  readonly outcome: "answered" | "failed";
+  readonly outcome: "completed" | "failed";
 }
 
 const throttling =
@@ -38,7 +38,7 @@ function callOf(requests: readonly RequestRecord[]): Call {
     client, operation, tables, keys, attempts,
     began: Math.min(...attempts.map(({ began }) => began)),
     ended: Math.max(...attempts.map(({ ended }) => ended)),
-    outcome: isFailure(last) ? "failed" : "answered",
+    outcome: isFailure(last) ? "failed" : "completed",
   };
 }
 

@@ -3,6 +3,7 @@ import type { Fault } from "@azimuth/faults/fault.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { LoggedFault } from "../fault-log.ts";
+import { injectedEffect } from "../legacy-names.ts";
 import { writing } from "../traffic/traffic.ts";
 
 export interface EffectEvidence {
@@ -28,7 +29,7 @@ function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidenc
   const { operation, input = "" } = request;
   switch (fault.kind) {
     case "answers":
-      return request.disturbance === fault.disturbance && (fault.operation ?? operation) === operation &&
+      return injectedEffect(request) === injectedEffect(fault) && (fault.operation ?? operation) === operation &&
         (fault.table === undefined || request.tables.includes(fault.table));
     case "stale-reads":
       return reading.test(operation) && !/"ConsistentRead":\s*true/.test(input);

@@ -1,6 +1,7 @@
 // Detects that the machine was too overloaded for a drill to prove anything: the routers shed load, or calls failed or
 // were slow before the first fault. Injected errors and a table's own capacity limits do not count.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { injectedEffect } from "../legacy-names.ts";
 import { isFailure, isThrottled, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 
@@ -39,11 +40,12 @@ function isShare(part: number, whole: number, percentMin: number): boolean {
 }
 
 function isOwnFailure(request: RequestRecord): boolean {
-  if (request.disturbance !== null) return false;
+  if (injectedEffect(request) !== null) return false;
   return isThrottled(request.error) ? wasShed(request) : isFailure(request);
 }
 
 /** Whether the router shed the request. Throttling by a table's limits differs in that it names its reasons. */
-function wasShed({ error, disturbance, output = "" }: RequestRecord): boolean {
-  return error === "ThrottlingException" && disturbance === null && !/throttlingReasons/i.test(output);
+function wasShed(request: RequestRecord): boolean {
+  const { error, output = "" } = request;
+  return error === "ThrottlingException" && injectedEffect(request) === null && !/throttlingReasons/i.test(output);
 }

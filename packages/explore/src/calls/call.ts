@@ -40,7 +40,7 @@ export interface Call {
   /** The last successful response of the cluster. */
   response: Json | undefined;
   /** Whether the program received a response other than an injected error. */
-  isAnswered: boolean;
+  hasResponse: boolean;
   /** Expired items were removed from one of its tables just before it. */
   followsExpiry: boolean;
 }

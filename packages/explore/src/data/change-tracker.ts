@@ -43,7 +43,7 @@ export class ChangeTracker {
     this.hasDeletedOwnTable = true;
   }
 
-  /** Notes a call that the cluster has executed. */
+  /** Records a call that the cluster has executed. */
   after({ access, operation, tableNames, items }: Call): void {
     if (access === "write" && items === undefined) for (const name of tableNames) this.#writtenByTable.set(name, "all");
     if (access === "write") for (const { table, key } of items ?? []) this.noteWrite(table, key);

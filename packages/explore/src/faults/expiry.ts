@@ -16,7 +16,7 @@ const expiredForMs = 60_000;
 const fix = (): string => "Time to live removes items up to a few days after they expire. Compare the TTL attribute " +
   "with the current time in the code, in a FilterExpression or in the ConditionExpression.";
 
-/** Clean runs remove expired items at once, so this fault only stops the removal. */
+/** Clean runs remove expired items immediately, so this fault only stops the removal. */
 export const expiredItem: FaultDefinition = {
   description: "an item has expired, and time to live has not removed it yet",
   visibility: "response",

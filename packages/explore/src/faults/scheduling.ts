@@ -89,7 +89,7 @@ const shortWaitMs = 40;
 
 export function serialSchedule(clock: Clock, session: Session, order: SerialOrder): Interceptor {
   const waiting: (() => void)[] = [];
-  let [isGathering, running, lastActive, lonelyWaits, turns] = [false, 0, 0, 0, 0];
+  let [isCollecting, running, lastActive, lonelyWaits, turns] = [false, 0, 0, 0, 0];
   const untilQuiet = async (quietMs: number): Promise<void> => {
     // A worker that polls for one that is waiting never becomes quiet.
     const limit = clock.now() + Math.max(holdMsMin, 2 * order.spanMs);
@@ -97,9 +97,9 @@ export function serialSchedule(clock: Clock, session: Session, order: SerialOrde
     while (!session.isClosed && clock.now() < limit && (running > 0 || clock.now() - lastActive < quietMs));
   };
   const takeTurns = async (isFirstCall: boolean): Promise<void> => {
-    isGathering = true;
+    isCollecting = true;
     await untilQuiet(lonelyWaits < longWaitsMax ? order.quietMs + (isFirstCall ? startSkewMs : 0) : shortWaitMs);
-    isGathering = false;
+    isCollecting = false;
     if (waiting.length === 1) lonelyWaits++;
     waiting.push(...waiting.splice(0, order.rotation % waiting.length));
     for (let release = waiting.shift(); release !== undefined; release = waiting.shift()) {
@@ -113,7 +113,7 @@ export function serialSchedule(clock: Clock, session: Session, order: SerialOrde
     lastActive = clock.now();
     const startsGroup = waiting.length === 0 && running === 0 && order.firstShapes.has(call.names[order.naming].shape);
     // While others wait, a call that arrives between two calls of the running worker is that worker's next one.
-    if (startsGroup || isGathering || (running > 0 && waiting.length > 0)) {
+    if (startsGroup || isCollecting || (running > 0 && waiting.length > 0)) {
       const turn = new Promise<void>((release) => waiting.push(release));
       if (startsGroup) void takeTurns(!hasBegun);
       hasBegun = true;

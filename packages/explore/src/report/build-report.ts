@@ -40,15 +40,15 @@ export function notesOf(baseline: Baseline, hasCheck: boolean): readonly string[
     [isTestSuite, "The command is a test suite: its output is not compared, and it is not killed."],
     [naming === "schema", "Table names differ between runs, so tables are identified by their key schema."],
     [mode.runsSetup, "The setup ran before every run."],
-    [!mode.removesExpired, "The command fails if expired items are removed at once, so they stayed in every run."],
-    [isSerial, `The command makes up to ${workers} calls at once. Its legal outcomes come from running its workers ` +
-      "one after the other."],
+    [!mode.removesExpired, "The command fails if expired items are removed immediately, so no run removed them."],
+    [isSerial, `The command makes up to ${workers} calls concurrently. Its legal outcomes come from running its ` +
+      "workers one after the other."],
     [workers > 1 && !isSerial, "The command's workers cannot run one after the other, so a race in its clean runs " +
       "counts as legal."],
     [!baseline.data.isExact, "The items differ between clean runs in more than single values, so only their common " +
       "part was compared."],
     [!isTestSuite && !baseline.isRepeatable, "A second run of the command is a new operation, so the data after a " +
-      "failure was only searched for half-done work. A --check that states your invariant judges it fully."],
+      "failure was only searched for half-done work. A --check that states your invariant checks it fully."],
     [hasCheck && !isCheckInvariant, "The check fails before the command has run, so it was run only after the " +
       "command had succeeded."],
     [sample.execution.otherRequests > 0,

@@ -1,6 +1,7 @@
 // Sentences and tables that the text, HTML and JUnit reports of a search share.
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { notCompared } from "../search/evaluation.ts";
 
 export interface ReportOptions {
   /** Returns the command line that replays the run with this id. */
@@ -16,8 +17,10 @@ export function attemptsOf({ coverage }: ExploreReport): readonly ExploreAttempt
 }
 
 /** For example "1 violation, 2 differences" or "No violation and no difference". */
-export function resultText({ findings, outcome }: ExploreReport): string {
+export function resultText(report: ExploreReport): string {
+  const { findings, outcome } = report;
   if (outcome === "error") return "No result";
+  if (attemptsOf(report).some(({ reason }) => reason === notCompared)) return "The check passed";
   const open = findings.filter(({ isAccepted }) => !isAccepted);
   const accepted = findings.length > open.length ? ` (${findings.length - open.length} accepted)` : "";
   if (open.length === 0) return `No violation and no ${accepted === "" ? "" : "new "}difference${accepted}`;

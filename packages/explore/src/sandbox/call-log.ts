@@ -52,7 +52,7 @@ export class CallLog {
       index: this.calls.length, operation, access, request, tableNames, tables,
       items: items.length === parts.length ? items : undefined,
       names: { name: name("", (table) => table), schema: name("schema ", (table) => tableOf(table)?.schema ?? "") },
-      began: at, ended: at, overlaps: [...this.pending][0], attempts: [], response: undefined, isAnswered: false,
+      began: at, ended: at, overlaps: [...this.pending][0], attempts: [], response: undefined, hasResponse: false,
       followsExpiry: false,
     };
     this.pending.add(call);

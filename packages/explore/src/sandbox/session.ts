@@ -85,7 +85,7 @@ export class Session {
       if (reply === "reset") return reply;
       if (call.attempts[attempt - 1] === "no response yet") {
         call.attempts[attempt - 1] = responseText(operation, reply.status, parseJson(reply.body));
-        call.isAnswered = true;
+        call.hasResponse = true;
       }
       return reply;
     } finally {

@@ -1,5 +1,5 @@
 // The baseline is what the reference runs say about a command: its calls, its legal outcomes, and whether it can be
-// run twice. Runs with faults are judged against it. measure-baseline.ts makes the reference runs.
+// run twice. Runs with faults are compared with it. measure-baseline.ts makes the reference runs.
 import { nameText, type Call, type TableNaming } from "../calls/call.ts";
 import { DataModel } from "../compare/data-model.ts";
 import { OutputModel } from "../compare/output-model.ts";
@@ -76,7 +76,7 @@ export class Baseline {
     return !this.#callNames.has(nameText(call.names[this.profile.naming]));
   }
 
-  /** Leaves out items that time to live may remove at any moment. */
+  /** Leaves out items that time to live may remove at any time. */
   comparable(changes: readonly Change[]): readonly Change[] {
     const soon = this.#now() + expiryMarginMs;
     return changes.flatMap((change) => {

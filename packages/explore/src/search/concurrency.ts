@@ -41,14 +41,14 @@ export function findConcurrency(probed: readonly Call[], naming: TableNaming): C
     (overlaps !== undefined && (overlaps === items[0] || began - overlaps.began < simultaneousMs) ? [overlaps] : []));
   const [first, last] = [joining[0]?.overlaps, joining.at(-1)].map((call) => items.indexOf(call as Call));
   return {
-    workers: mostAtOnce(items),
+    workers: peakConcurrency(items),
     firstShapes: new Set([...joining, ...joined].map(shapeOf)),
     shapes: new Set(items.slice(Math.max(0, Number(first) - trailingCalls), Number(last) + 1 + trailingCalls)
       .map(shapeOf)),
   };
 }
 
-function mostAtOnce(calls: readonly Call[]): number {
+function peakConcurrency(calls: readonly Call[]): number {
   const events = calls.flatMap(({ began, ended }) => [[began, 1], [ended, -1]] as const)
     .sort(([one], [other]) => one - other);
   let [waiting, most] = [0, 2];

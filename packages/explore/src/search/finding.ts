@@ -6,7 +6,7 @@ import { digest } from "../data/item.ts";
 import type { ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
 import { faultCatalog, planId, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Injection } from "./inject.ts";
-import type { Problem } from "./judgement.ts";
+import type { Problem } from "./evaluation.ts";
 
 const callsShown = 8;
 const itemsShown = 8;

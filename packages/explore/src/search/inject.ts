@@ -1,4 +1,4 @@
-// Executes the command once with the faults of a plan, and tells which of them took effect. It also decides when the
+// Executes the command once with the faults of a plan, and reports which of them took effect. It also decides when the
 // command counts as hung: the limit runs from the last effect of a fault, and is extended while a lease that the
 // command has written is about to expire.
 import { nameText, type Call } from "../calls/call.ts";

@@ -42,7 +42,7 @@ export function planRuns(baseline: Baseline, kinds: readonly ExploreFaultKind[])
         ...(isSampled(at, same.length) ? {} : { omitted: `${occurrencesMax} other calls of this shape are tried` }),
       })));
   });
-  // The reference runs of a concurrent program are serial, so its ordinary runs are judged too.
+  // The reference runs of a concurrent program are serial, so its ordinary runs are checked too.
   const natural = Array.from({ length: isSerial && kinds.includes("hold") ? naturalRuns : 0 }, (): PlannedRun =>
     ({ faults: [], call: calls.find(isItemCall) as Call, priority: priorityOf("hold", rounds.first) + 0.5 }));
   return [...runs, ...natural];

@@ -1,14 +1,15 @@
-// Repeats the run of one finding. The command's output is shown and its input is the terminal's. The run is judged
-// against new reference runs, unless the command is under a debugger, where it must start only once.
+// Repeats the run of one finding. The command's output is shown and its input is the terminal's. The run is compared
+// with new reference runs, unless the command is under a debugger, where it must start only once.
 import { commandText, exitText } from "@azimuth/operator/programs/program.ts";
 import { ExploreError } from "../explore-error.ts";
+import type { Execution } from "../sandbox/sandbox.ts";
 import type { ExploreFinding } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import type { Baseline } from "./baseline.ts";
 import { sequential } from "./concurrency.ts";
 import { describeFinding } from "./finding.ts";
 import { executePlan, type Injection } from "./inject.ts";
-import { isProblem, type Trial } from "./judgement.ts";
+import { isProblem, notCompared, type Evaluation, type Trial } from "./evaluation.ts";
 import type { Mode, Runner } from "./runner.ts";
 import { runTrial } from "./trial.ts";
 
@@ -30,7 +31,7 @@ export async function replay(runner: Runner, baseline: Baseline, plan: RunPlan, 
   return replayed(plan, trial, baseline.profile.naming);
 }
 
-/** Starts the command once and without a time limit. Only the check can judge such a run. */
+/** Starts the command once and without a time limit. Unless the check runs, the result is "untested". */
 export async function replayOnce(runner: Runner, mode: Mode, plan: RunPlan, isInteractive: boolean): Promise<Replayed> {
   await runner.sandbox.reset(mode.runsSetup);
   const isInvariant = (await runner.check(mode, ""))?.code === 0;
@@ -38,18 +39,22 @@ export async function replayOnce(runner: Runner, mode: Mode, plan: RunPlan, isIn
   const injection = await executePlan(runner, plan, { profile, hangAfterMs: () => Infinity, isInteractive });
   const { code } = injection.execution;
   const check = code === 0 || isInvariant ? await runner.check(mode, String(code ?? "killed")) : undefined;
-  return replayed(plan, {
-    injection,
-    judgement: check !== undefined && check.code !== 0
-      ? { result: "violation", symptom: "check-failed", summary: `The check ${exitText(check)}.`, items: [], check }
-      : { result: "set-aside", reason: "the command ran only once, so its outcome was not compared with clean runs" },
-  }, "name");
+  return replayed(plan, { injection, evaluation: evaluateCheck(runner, check) }, "name");
+}
+
+function evaluateCheck({ settings }: Runner, check: Execution | undefined): Evaluation {
+  if (check === undefined) {
+    const cause = settings.check === undefined ? "there is no --check" : "the check applies only after a success";
+    return { result: "untested", reason: `${notCompared}, and ${cause}` };
+  }
+  return check.code === 0 ? { result: "set-aside", reason: notCompared }
+    : { result: "violation", symptom: "check-failed", summary: `The check ${exitText(check)}.`, items: [], check };
 }
 
 function replayed(plan: RunPlan, trial: Trial, naming: "name" | "schema"): Replayed {
   requireInjected(trial.injection);
-  const { injection, judgement } = trial;
-  return { trial, finding: isProblem(judgement) ? describeFinding(plan, injection, judgement, naming) : undefined };
+  const { injection, evaluation } = trial;
+  return { trial, finding: isProblem(evaluation) ? describeFinding(plan, injection, evaluation, naming) : undefined };
 }
 
 function requireInjected({ untested }: Injection): void {

@@ -8,7 +8,7 @@ import { serialSchedule } from "../faults/scheduling.ts";
 import { serialOrder, type Baseline } from "./baseline.ts";
 import { describeFinding } from "./finding.ts";
 import { callNotMade } from "./inject.ts";
-import { isProblem, type Judgement, type Problem, type Trial } from "./judgement.ts";
+import { isProblem, type Evaluation, type Problem, type Trial } from "./evaluation.ts";
 import { planPairs, planRuns, shapeKey, type PlannedRun } from "./plan-runs.ts";
 import { hasPassed, type Runner } from "./runner.ts";
 import { runTrial } from "./trial.ts";
@@ -25,7 +25,7 @@ export class BaselineOutdated extends Error {
 }
 
 const repetitionsMax = 2;
-/** After this many extensions of the baseline for one run, its outcome counts as too variable to judge. */
+/** After this many extensions of the baseline for one run, its outcome counts as too variable to compare. */
 const extensionsMax = 3;
 
 export class Search {
@@ -67,12 +67,12 @@ export class Search {
       this.#listener.onRun(kinds.length === 0 ? "no fault" : `${kinds.join(" + ")} at ${callTitle(run.call)}`);
       const known = kinds.length === 0 && this.#hasRace ? "a race is already reported"
         : this.#violated.has(shapeKey(run)) ? "a call of this shape already has a violation" : undefined;
-      const judgement: Judgement = known === undefined ? await this.#try(runner, run, plan)
+      const evaluation: Evaluation = known === undefined ? await this.#try(runner, run, plan)
         : { result: "untested", reason: known };
-      if (judgement.result === "violation") this.#violated.add(shapeKey(run));
-      if (isRace && isProblem(judgement) && this.baseline.profile.isSerial) this.#hasRace = true;
-      const reason = "reason" in judgement ? judgement.reason : null;
-      this.attempts.set(run, { id: planId(plan), faults: kinds, result: judgement.result, reason });
+      if (evaluation.result === "violation") this.#violated.add(shapeKey(run));
+      if (isRace && isProblem(evaluation) && this.baseline.profile.isSerial) this.#hasRace = true;
+      const reason = "reason" in evaluation ? evaluation.reason : null;
+      this.attempts.set(run, { id: planId(plan), faults: kinds, result: evaluation.result, reason });
     }
   }
 
@@ -103,23 +103,23 @@ export class Search {
     return this.#waiting.sort((one, other) => one.priority - other.priority).shift();
   }
 
-  async #try(runner: Runner, run: PlannedRun, plan: RunPlan): Promise<Judgement> {
+  async #try(runner: Runner, run: PlannedRun, plan: RunPlan): Promise<Evaluation> {
     for (let extensions = 0; extensions < extensionsMax; extensions++) {
       let trial = await this.#trial(runner, plan);
       // Under concurrency or polling, the same occurrence may come in one run and not in the next.
       if (trial.injection.untested === callNotMade) trial = await this.#trial(runner, plan);
-      if (!isProblem(trial.judgement)) {
-        if (trial.judgement.result !== "untested") this.#addPairs(run, trial);
-        return trial.judgement;
+      if (!isProblem(trial.evaluation)) {
+        if (trial.evaluation.result !== "untested") this.#addPairs(run, trial);
+        return trial.evaluation;
       }
-      const judgement = await this.#confirm(runner, plan, trial, trial.judgement);
-      if (judgement !== undefined) return judgement;
+      const evaluation = await this.#confirm(runner, plan, trial, trial.evaluation);
+      if (evaluation !== undefined) return evaluation;
     }
     return { result: "untested", reason: "the outcome varies too much without faults" };
   }
 
-  /** Returns undefined if the baseline was extended, so that the run must be judged again. */
-  async #confirm(runner: Runner, plan: RunPlan, trial: Trial, problem: Problem): Promise<Judgement | undefined> {
+  /** Returns undefined if the baseline was extended, so that the run must be evaluated again. */
+  async #confirm(runner: Runner, plan: RunPlan, trial: Trial, problem: Problem): Promise<Evaluation | undefined> {
     const { naming } = this.baseline.profile;
     let finding = describeFinding(plan, trial.injection, problem, naming);
     const known = this.#findingByKey.get(finding.key);
@@ -129,9 +129,9 @@ export class Search {
     }
     if (!await this.control(runner)) return undefined;
     const repeat = async (other: RunPlan): Promise<ExploreFinding | undefined> => {
-      const { injection, judgement } = await this.#trial(runner, other);
-      const isSame = isProblem(judgement) && judgement.symptom === problem.symptom;
-      return isSame ? describeFinding(other, injection, judgement, naming) : undefined;
+      const { injection, evaluation } = await this.#trial(runner, other);
+      const isSame = isProblem(evaluation) && evaluation.symptom === problem.symptom;
+      return isSame ? describeFinding(other, injection, evaluation, naming) : undefined;
     };
     let repeated: ExploreFinding | undefined;
     for (let count = 0; count < repetitionsMax && repeated === undefined; count++) repeated = await repeat(plan);

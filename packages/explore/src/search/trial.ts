@@ -1,5 +1,5 @@
-// Runs one plan and judges its outcome. A hang or a failed check is a violation. A command that succeeded is compared
-// with the reference runs here; one that failed is judged by judge-failure.ts.
+// Runs and evaluates one plan. A hang or a failed check is a violation. A command that succeeded is compared
+// with the reference runs here; one that failed is evaluated by evaluate-failure.ts.
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { exitText } from "@azimuth/operator/programs/program.ts";
 import type { Call } from "../calls/call.ts";
@@ -13,8 +13,8 @@ import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
 import { executePlan, type InjectOptions, type Injection } from "./inject.ts";
-import { judgeFailure, leaseWaitMs } from "./judge-failure.ts";
-import type { Judgement, Problem, Trial } from "./judgement.ts";
+import { evaluateFailure, leaseWaitMs } from "./evaluate-failure.ts";
+import type { Evaluation, Problem, Trial } from "./evaluation.ts";
 import type { Runner } from "./runner.ts";
 
 export interface TrialContext {
@@ -47,12 +47,12 @@ export async function runTrial(context: TrialContext, plan: RunPlan): Promise<Tr
   const options: InjectOptions = { profile, hangAfterMs, isInteractive };
   await runner.sandbox.reset(profile.mode.runsSetup);
   const injection = await executePlan(runner, plan, options);
-  const judge = async (): Promise<Judgement> => {
+  const evaluate = async (): Promise<Evaluation> => {
     const { execution, untested } = injection;
     if (untested !== undefined) return { result: "untested", reason: untested };
     const changes = baseline.comparable(await runner.sandbox.snapshot());
     if (execution.hasHung) return hang(execution, "The command", changes);
-    if (plan.faults[0]?.kind === "early-expiry") return judgeEarlyExpiry(context, plan, options, execution, changes);
+    if (plan.faults[0]?.kind === "early-expiry") return evaluateEarlyExpiry(context, plan, options, execution, changes);
     const check = async (after: Execution, found: readonly Change[], when: string): Promise<Problem | undefined> => {
       const checked = await runner.check(profile.mode, String(after.code ?? "killed"));
       if (checked === undefined || checked.code === 0) return undefined;
@@ -63,17 +63,17 @@ export async function runTrial(context: TrialContext, plan: RunPlan): Promise<Tr
       };
     };
     if (execution.code !== 0) {
-      return judgeFailure({ runner, baseline, plan, injection, changes, options, shortMs, check, hang });
+      return evaluateFailure({ runner, baseline, plan, injection, changes, options, shortMs, check, hang });
     }
     return await check(execution, changes, "after the command had reported success") ??
-      runner.sandbox.timed(() => judgeSuccess(context, injection, changes));
+      runner.sandbox.timed(() => evaluateSuccess(context, injection, changes));
   };
-  return { injection, judgement: await judge() };
+  return { injection, evaluation: await evaluate() };
 }
 
-function judgeSuccess(
+function evaluateSuccess(
   { baseline, runner }: TrialContext, { execution, faults }: Injection, changes: readonly Change[],
-): Judgement {
+): Evaluation {
   const { data, output, profile } = baseline;
   const { anomalies, higherCounters } = data.compare(changes);
   const printed = profile.isTestSuite ? { missing: [], additional: [], repeated: [] }
@@ -87,7 +87,7 @@ function judgeSuccess(
     const isOnlyLease = hasFailedCall && faults.every(({ call }) => call.operation === "DeleteItem") &&
       data.compare(changes.filter((change) => !leases.includes(change))).anomalies.length === 0;
     if (isOnlyLease) return { result: "set-aside", reason: "an item with an expiry time was not deleted" };
-    const summary = "The command reported success, but left other data than the clean runs.";
+    const summary = "The command reported success, but its data differs from the clean runs.";
     return { result: "difference", symptom: "data-differs", summary, items: data.differences(changes), lines };
   }
   const kinds = faults.map(({ kind }) => kind);
@@ -101,7 +101,7 @@ function judgeSuccess(
   const isAdded = isRace ? printed.repeated.length > 0
     : isRead && !kinds.includes("duplicate-records") && lines.found.some((line) => !/expired/i.test(line));
   if (isMissed || isAdded) {
-    const summary = "The command reported success, but printed other output than the clean runs.";
+    const summary = "The command reported success, but its output differs from the clean runs.";
     return { result: "difference", symptom: "output-differs", summary, items: [], lines };
   }
   if (higherCounters.length > 0) return { result: "set-aside", reason: `${higherCounters.join(", ")} is higher` };
@@ -110,10 +110,10 @@ function judgeSuccess(
 }
 
 /** The items have been made to expire, so the reference is a run in which the same items are removed. */
-async function judgeEarlyExpiry(
+async function evaluateEarlyExpiry(
   { runner, baseline }: TrialContext, plan: RunPlan, options: InjectOptions, kept: Execution,
   changes: readonly Change[],
-): Promise<Judgement> {
+): Promise<Evaluation> {
   const { profile, data } = baseline;
   const references: { readonly execution: Execution; readonly changes: readonly Change[] }[] = [];
   while (references.length < 2) {

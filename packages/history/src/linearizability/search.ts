@@ -1,4 +1,4 @@
-// Searches for a linearization of one object's history (Wing and Gong 1993, with Lowe's just-in-time linearization,
+// Searches for a linearization of one object's history (Wing and Gong 1993, with Lowe's just-in-timelinearization,
 // 2017). It walks the history event by event with the set of all configurations possible so far: nothing is linearized
 // before some operation's return demands it, and then every sequence of open operations that ends in that one is tried.
 // At a quiescent point only possible states remain, so a long history costs no more per operation than a short one.

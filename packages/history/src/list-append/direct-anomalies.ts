@@ -167,8 +167,8 @@ function orderAnomalies(
     if (observed.has(element) || transaction.outcome !== "ok" || lastReader === undefined) continue;
     if (transaction.operation.returnIndex >= lastReader.operation.invokeIndex) continue;
     anomalies.push(anomalyOf("lost-append", key, [lastReader, transaction],
-      `${nameTransaction(transaction)} was told that ${element} is in ${key}, but ${nameTransaction(lastReader)}, ` +
-      "which began after that, did not read it, nor did anyone else"));
+      `${nameTransaction(transaction)} got an acknowledgement for ${element} in ${key}, but ` +
+      `${nameTransaction(lastReader)}, which began after that, did not read it, nor did anyone else`));
   }
   return anomalies;
 }

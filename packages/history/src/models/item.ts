@@ -54,7 +54,7 @@ export const itemModel: Model<ItemState> = {
     }
     const output = (operation.output ?? {}) as ItemOutput;
     if (operation.outcome === "refused") {
-      return holds || !sawIfTold(output.found, state) ? illegal : state;
+      return holds || !matchesIfReturned(output.found, state) ? illegal : state;
     }
     if (!holds) return illegal;
     const next = apply(state, operation.f, input);
@@ -101,10 +101,11 @@ function conditionHolds(state: ItemState, condition: ItemCondition | undefined):
   });
 }
 
-function explains(input: ItemInput, told: ItemOutput, before: ItemState, after: ItemState): boolean {
+function explains(input: ItemInput, returned: ItemOutput, before: ItemState, after: ItemState): boolean {
   const touched = Object.keys({ ...input.add, ...input.set }).concat(input.remove ?? []);
-  return sawIfTold(told.old, before) && sawIfTold(told.new, after) &&
-    sawIfTold(told.touchedOld, pick(before ?? {}, touched)) && sawIfTold(told.touchedNew, pick(after ?? {}, touched));
+  return matchesIfReturned(returned.old, before) && matchesIfReturned(returned.new, after) &&
+    matchesIfReturned(returned.touchedOld, pick(before ?? {}, touched)) &&
+    matchesIfReturned(returned.touchedNew, pick(after ?? {}, touched));
 }
 
 function pick(state: ItemState, names: readonly string[] | undefined): ItemState {
@@ -112,8 +113,8 @@ function pick(state: ItemState, names: readonly string[] | undefined): ItemState
   return Object.fromEntries(Object.entries(state).filter(([name]) => names.includes(name)));
 }
 
-function sawIfTold(told: ItemState | undefined, state: ItemState): boolean {
-  return told === undefined || sameItem(told, state);
+function matchesIfReturned(returned: ItemState | undefined, state: ItemState): boolean {
+  return returned === undefined || sameItem(returned, state);
 }
 
 function sameItem(one: ItemState, other: ItemState): boolean {

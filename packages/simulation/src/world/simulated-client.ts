@@ -7,7 +7,7 @@
 // with a ClientRequestToken, as on DynamoDB. With the router's flag --recognise-retries it is so for none.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
-import { conditionRefusals, type CallResult, type Client, type Dialect } from "@azimuth/workloads/client.ts";
+import { conditionErrors, type CallResult, type Client, type Dialect } from "@azimuth/workloads/client.ts";
 import type { World } from "./world.ts";
 
 type Answer =
@@ -129,7 +129,7 @@ const recognised: ReadonlySet<string> = new Set(["CreateTable", "DeleteTable", "
 function refusal(body: Record<string, unknown>, mayHaveHappened: boolean): CallResult {
   const type = String(body["__type"]).split("#").at(-1) as string;
   const message = String(body["message"] ?? body["Message"] ?? "");
-  if (mayHaveHappened && !conditionRefusals.has(type)) {
+  if (mayHaveHappened && !conditionErrors.has(type)) {
     return { kind: "unknown", reason: `${type} after an unknown attempt` };
   }
   return { kind: "refused", type, message, item: body["Item"] };

@@ -4,14 +4,14 @@
 // atomic transactions, and indexes that agree with their table.
 import type { Client } from "../client.ts";
 import { lines, scanAll, type Attributes } from "../scan-all.ts";
-import { untilSame } from "../until-same.ts";
+import { untilConverged } from "../until-converged.ts";
 import { WrittenVersions, type ClockError, type Version } from "./written-versions.ts";
 import { callUntilKnown, createTable, record, untilActive, type Workload, type WorkloadContext } from "../workload.ts";
 
 const table = "recovered";
 const singles = 3;
 const pairs = 3;
-const moments = 200;
+const timestampCount = 200;
 const restoresMax = 2;
 
 interface State {
@@ -51,16 +51,17 @@ export function createRecoveryWorkload(pastRestores = 2): Workload {
         await context.think();
       }
     },
-    check: (context) => judge(context, state, pastRestores),
+    check: (context) => checkRestores(context, state, pastRestores),
   };
 }
 
 /** Returns the table's earliest restorable time, in milliseconds since 1970. */
 async function earliest(context: WorkloadContext): Promise<number> {
   for (;;) {
-    const answer = await callUntilKnown(context, "DescribeContinuousBackups", { TableName: table });
+    const response = await callUntilKnown(context, "DescribeContinuousBackups", { TableName: table });
     const { PointInTimeRecoveryDescription: { EarliestRestorableDateTime: seconds } } =
-      answer["ContinuousBackupsDescription"] as { PointInTimeRecoveryDescription: Record<string, number | undefined> };
+      response["ContinuousBackupsDescription"] as
+        { PointInTimeRecoveryDescription: Record<string, number | undefined> };
     if (seconds !== undefined) return seconds * 1000;
     await context.time.sleep(50);
   }
@@ -117,40 +118,40 @@ function isNameTaken(type: string): boolean {
   return type === "TableAlreadyExistsException" || type === "TableInUseException";
 }
 
-async function judge(context: WorkloadContext, state: State, pastRestores: number): Promise<void> {
+async function checkRestores(context: WorkloadContext, state: State, pastRestores: number): Promise<void> {
   const { time, random } = context;
   // Clocks round down to whole milliseconds.
   const error: ClockError = {
     aheadMs: time.latestWallSince(0) - time.wallNow(), behindMs: time.clocksBehindMsMax() + 1,
   };
   // This restore completes the archive up to its own time, in case no other restore was executed.
-  const refused = (why: string): void => context.violated(`a restore was refused: ${why}`);
+  const refused = (why: string): void => context.violated(`a restore was rejected: ${why}`);
   while (!await restore(context.clients[0]!, state, refused)) await time.sleep(100);
   let until = 0;
-  for (const [name, moment] of state.restored) {
+  for (const [name, timestamp] of state.restored) {
     const described = await context.clients[0]!.call("DescribeTable", { TableName: name });
-    if (described.kind !== "ok" && moment === undefined) continue;
+    if (described.kind !== "ok" && timestamp === undefined) continue;
     await untilActive(context, name);
-    if (moment === undefined) continue;
-    until = Math.max(until, moment);
-    await judgeRestored(context, name, await itemsAt(context, state, moment));
+    if (timestamp === undefined) continue;
+    until = Math.max(until, timestamp);
+    await checkRestored(context, name, await itemsAt(context, state, timestamp));
   }
-  const drawn = Array.from({ length: moments }, () => state.from + random.integer(until - state.from + 1));
+  const timestamps = Array.from({ length: timestampCount }, () => state.from + random.integer(until - state.from + 1));
   for (let number = 0; number < pastRestores; number++) {
     const TableName = `${table}-past-${number}`;
-    const RestoreDateTime = Math.floor(drawn[number % moments]! / 1000);
+    const RestoreDateTime = Math.floor(timestamps[number % timestampCount]! / 1000);
     await callUntilRestored(context, TableName, { RestoreDateTime });
     await untilActive(context, TableName);
-    await judgeRestored(context, TableName, await itemsAt(context, state, RestoreDateTime * 1000));
+    await checkRestored(context, TableName, await itemsAt(context, state, RestoreDateTime * 1000));
     await context.clients[0]!.call("DeleteTable", { TableName });
-    drawn.push(RestoreDateTime * 1000);
+    timestamps.push(RestoreDateTime * 1000);
   }
-  for (const moment of [state.from, ...drawn, until]) {
-    const found = versionsOf(await itemsAt(context, state, moment));
-    for (const problem of state.written.problemsAt(moment, found, error)) context.violated(problem);
+  for (const timestamp of [state.from, ...timestamps, until]) {
+    const found = versionsOf(await itemsAt(context, state, timestamp));
+    for (const problem of state.written.problemsAt(timestamp, found, error)) context.violated(problem);
     for (const [key, version] of found) {
       const other = key.replace(/left$|right$/, (side) => (side === "left" ? "right" : "left"));
-      if (found.get(other) !== version) context.violated(`as of ${moment} half of a transaction is there: ${key}`);
+      if (found.get(other) !== version) context.violated(`as of ${timestamp} half of a transaction is there: ${key}`);
     }
   }
 }
@@ -160,12 +161,12 @@ async function callUntilRestored(context: WorkloadContext, TargetTableName: stri
     const input = { SourceTableName: table, TargetTableName, ...when };
     const result = await context.clients[0]!.call("RestoreTableToPointInTime", input);
     if (result.kind === "ok" || (result.kind === "refused" && isNameTaken(result.type))) return;
-    if (result.kind === "refused") context.violated(`a restore was refused: ${result.type}: ${result.message}`);
+    if (result.kind === "refused") context.violated(`a restore was rejected: ${result.type}: ${result.message}`);
     await context.time.sleep(100);
   }
 }
 
-async function judgeRestored(
+async function checkRestored(
   context: WorkloadContext, TableName: string, archived: readonly Attributes[],
 ): Promise<void> {
   const expected = lines(archived).join("\n");
@@ -174,15 +175,15 @@ async function judgeRestored(
   // An index is read from any replica, which may have to catch up.
   const versions = (items: readonly Attributes[]): readonly number[] =>
     items.map(({ version }) => Number(version?.N)).sort((left, right) => left - right);
-  await untilSame(context, `what ${TableName} has by its index`, async () => versions(archived),
+  await untilConverged(context, `what ${TableName} has by its index`, async () => versions(archived),
     async () => versions(await scanAll(context, { TableName, IndexName: "by-group" })));
 }
 
 async function itemsAt(
-  { itemsAt: read }: WorkloadContext, { uuid }: State, moment: number,
+  { itemsAt: read }: WorkloadContext, { uuid }: State, timestamp: number,
 ): Promise<readonly Attributes[]> {
   if (read === undefined) throw new Error("this workload needs to read archives");
-  return read(uuid, moment) as Promise<readonly Attributes[]>;
+  return read(uuid, timestamp) as Promise<readonly Attributes[]>;
 }
 
 function versionsOf(items: readonly Attributes[]): ReadonlyMap<string, Version> {

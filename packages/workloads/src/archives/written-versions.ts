@@ -12,7 +12,7 @@ interface Write {
   readonly version: Version;
   readonly calledAt: number;
   /** The time of the response; Infinity if there was none. */
-  answeredAt: number;
+  respondedAt: number;
 }
 
 /** The largest offsets of any clock, ahead and behind. */
@@ -27,36 +27,37 @@ export class WrittenVersions {
   /**
    * Records a write. Call the result with the time of the response, if one comes. Times are milliseconds since 1970.
    */
-  begin(key: string, version: Version, calledAt: number): (answeredAt: number | "refused") => void {
+  begin(key: string, version: Version, calledAt: number): (respondedAt: number | "refused") => void {
     const writes = this.#writesByKey.get(key) ?? [];
     this.#writesByKey.set(key, writes);
-    const write: Write = { version, calledAt, answeredAt: Infinity };
+    const write: Write = { version, calledAt, respondedAt: Infinity };
     writes.push(write);
-    return (answeredAt) => {
-      if (answeredAt === "refused") writes.splice(writes.indexOf(write), 1);
-      else write.answeredAt = answeredAt;
+    return (respondedAt) => {
+      if (respondedAt === "refused") writes.splice(writes.indexOf(write), 1);
+      else write.respondedAt = respondedAt;
     };
   }
 
-  /** Returns the versions that a strongly consistent read at `moment` could have returned. */
-  possibleAt(key: string, moment: number, { aheadMs, behindMs }: ClockError): readonly Version[] {
-    const begun = (this.#writesByKey.get(key) ?? []).filter(({ calledAt }) => calledAt - behindMs <= moment);
-    const last = begun.findLastIndex(({ answeredAt }) => answeredAt + aheadMs <= moment);
-    const possible = begun.filter(({ answeredAt }, position) => position >= last || answeredAt === Infinity);
+  /** Returns the versions that a strongly consistent read at `timestamp` could have returned. */
+  possibleAt(key: string, timestamp: number, { aheadMs, behindMs }: ClockError): readonly Version[] {
+    const begun = (this.#writesByKey.get(key) ?? []).filter(({ calledAt }) => calledAt - behindMs <= timestamp);
+    const last = begun.findLastIndex(({ respondedAt }) => respondedAt + aheadMs <= timestamp);
+    const possible = begun.filter(({ respondedAt }, position) => position >= last || respondedAt === Infinity);
     return [...new Set([...(last < 0 ? [undefined] : []), ...possible.map(({ version }) => version)])];
   }
 
-  /** Returns a message for each item whose version is impossible at `moment`. */
-  problemsAt(moment: number, found: ReadonlyMap<string, Version>, error: ClockError): readonly string[] {
+  /** Returns a message for each item whose version is impossible at `timestamp`. */
+  problemsAt(timestamp: number, found: ReadonlyMap<string, Version>, error: ClockError): readonly string[] {
     const keys = new Set([...this.#writesByKey.keys(), ...found.keys()]);
     return [...keys].flatMap((key) => {
-      const possible = this.possibleAt(key, moment, error);
+      const possible = this.possibleAt(key, timestamp, error);
       if (possible.includes(found.get(key))) return [];
-      return [`as of ${moment} ${key} has ${told(found.get(key))}, and not ${possible.map(told).join(" or ")}`];
+      const expected = possible.map(versionText).join(" or ");
+      return [`as of ${timestamp} ${key} has ${versionText(found.get(key))}, and not ${expected}`];
     });
   }
 }
 
-function told(version: Version): string {
+function versionText(version: Version): string {
   return version === undefined ? "nothing" : `version ${version}`;
 }

@@ -15,7 +15,7 @@ export async function writeChange(
 ): Promise<void> {
   const number = context.random.integer(items);
   const open = context.history.invoke(client.name, "write", version, String(number));
-  const { target, input } = drawWrite(context, table, number, version);
+  const { target, input } = generateWrite(context, table, number, version);
   const result = await client.call(target, input);
   // A conflict with a transaction is an expected error.
   if (result.kind === "refused" && conflicts.has(result.type)) open.fail(result.type);
@@ -25,7 +25,7 @@ export async function writeChange(
 
 const conflicts: ReadonlySet<string> = new Set(["TransactionConflictException", "TransactionCanceledException"]);
 
-function drawWrite(
+function generateWrite(
   { random }: WorkloadContext, TableName: string, number: number, version: number,
 ): { target: string; input: object } {
   const keyOf = (item: number) => ({ id: { S: `id-${item}` }, at: { N: String(item % 3) } });
@@ -34,10 +34,10 @@ function drawWrite(
   const value = { N: String(random.chance(0.5) ? version : random.integer(2)) };
   // The longer items have their old images stored as patches.
   const Item = { ...Key, value, note: { S: "-".repeat(number % 2 * 40) } };
-  const draw = random.next();
-  if (draw < 0.4) return { target: "PutItem", input: { TableName, Item } };
-  if (draw < 0.6) return { target: "DeleteItem", input: { TableName, Key } };
-  if (draw < 0.8) {
+  const roll = random.next();
+  if (roll < 0.4) return { target: "PutItem", input: { TableName, Item } };
+  if (roll < 0.6) return { target: "DeleteItem", input: { TableName, Key } };
+  if (roll < 0.8) {
     const change = {
       UpdateExpression: "ADD changes :one SET #v = :v", ExpressionAttributeNames: { "#v": "value" },
       ExpressionAttributeValues: { ":one": { N: random.chance(0.5) ? "1" : "0" }, ":v": value },
@@ -51,7 +51,7 @@ function drawWrite(
 
 export interface Copy {
   /** Reads new records. Returns true if there were none. */
-  look(): Promise<boolean>;
+  poll(): Promise<boolean>;
   /** Returns the texts of the items, sorted. */
   items(): readonly string[];
 }
@@ -63,7 +63,7 @@ export interface Copy {
 export async function untilCopied(context: WorkloadContext, table: string, copy: Copy): Promise<void> {
   const deadline = context.time.now() + limitMs;
   for (;;) {
-    const isQuiet = await copy.look();
+    const isQuiet = await copy.poll();
     const truth = (await scanAll(context, { TableName: table, ConsistentRead: true })).map(attributesText).sort();
     const built = copy.items();
     if (isQuiet && built.join() === truth.join()) return;

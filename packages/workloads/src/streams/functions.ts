@@ -41,7 +41,7 @@ export function createFunctionsWorkload(): Workload {
     async check(context) {
       await callUntilKnown(context, "UpdateEventSourceMapping", { UUID: uuid, Enabled: true });
       const items = (): readonly string[] => copy?.items() ?? [];
-      await untilCopied(context, table, { look: async () => true, items });
+      await untilCopied(context, table, { poll: async () => true, items });
       await deleteMapping(context, uuid);
     },
   };
@@ -58,7 +58,7 @@ function handle({ random, isStopped }: WorkloadContext, copy: TableCopy, { Recor
 
 /** Returns the mapping's UUID. An attempt whose response was lost may have created it. */
 async function createMapping(context: WorkloadContext, input: object): Promise<string> {
-  const settings = { FunctionResponseTypes: ["ReportBatchItemFailures"], ...drawSettings(context) };
+  const settings = { FunctionResponseTypes: ["ReportBatchItemFailures"], ...generateSettings(context) };
   for (;;) {
     await (context.clients[0] as Client).call("CreateEventSourceMapping", { ...input, ...settings });
     const { EventSourceMappings: found } = await callUntilKnown(context, "ListEventSourceMappings", {});
@@ -77,13 +77,13 @@ async function deleteMapping(context: WorkloadContext, UUID: string): Promise<vo
 
 async function changeMapping(context: WorkloadContext, client: Client, UUID: string): Promise<void> {
   const Enabled = context.random.chance(0.7);
-  const result = await client.call("UpdateEventSourceMapping", { UUID, Enabled, ...drawSettings(context) });
+  const result = await client.call("UpdateEventSourceMapping", { UUID, Enabled, ...generateSettings(context) });
   if (result.kind === "refused" && result.type !== "ResourceInUseException") {
     context.violated(`a mapping cannot be changed: ${result.type}: ${result.message}`);
   }
 }
 
-function drawSettings({ random }: WorkloadContext): object {
+function generateSettings({ random }: WorkloadContext): object {
   return {
     BatchSize: random.pick([1, 5, 100]), ParallelizationFactor: random.pick([1, 1, 3]),
     MaximumBatchingWindowInSeconds: random.pick([0, 0, 1]), BisectBatchOnFunctionError: random.chance(0.5),

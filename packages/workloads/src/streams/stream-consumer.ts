@@ -53,16 +53,16 @@ export class StreamConsumer {
   }
 
   /** Discovers new shards and reads a page of each readable one. Returns true if nothing failed and nothing was new. */
-  async look(): Promise<boolean> {
+  async poll(): Promise<boolean> {
     const isKnown = await this.#findShards();
     let isQuiet = isKnown;
     for (const shard of this.#shards.values()) {
       const isNext = shard.parent === undefined || this.#shards.get(shard.parent)?.isRead !== false;
       if (shard.isRead || !isNext) continue;
       const had = this.records;
-      const isAnswered = await this.#readPage(shard);
+      const succeeded = await this.#readPage(shard);
       // The children of a shard that has just ended have yet to be read.
-      if (!isAnswered || this.records > had || shard.isRead) isQuiet = false;
+      if (!succeeded || this.records > had || shard.isRead) isQuiet = false;
     }
     return isQuiet;
   }
@@ -111,7 +111,7 @@ export class StreamConsumer {
     const result = await this.#options.client.call(target, input);
     if (result.kind === "ok") return result.body;
     if (result.kind === "refused") {
-      this.#options.violated(`${target} is refused with ${result.type}: ${result.message}`);
+      this.#options.violated(`${target} is rejected with ${result.type}: ${result.message}`);
     }
     return undefined;
   }

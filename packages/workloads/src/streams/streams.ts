@@ -29,15 +29,15 @@ export function createStreamsWorkload(): Workload {
       while (!context.isStopped()) {
         if (number > 0) await writeChange(context, client, table, ++versions);
         else {
-          await consumer?.look();
+          await consumer?.poll();
           if (context.random.chance(0.1)) consumer?.loseLeases();
         }
         await context.think();
       }
     },
     async check(context) {
-      const { look, items } = { look: () => consumer!.look(), items: () => consumer!.items() };
-      await untilCopied(context, table, { look, items });
+      const { poll, items } = { poll: () => consumer!.poll(), items: () => consumer!.items() };
+      await untilCopied(context, table, { poll, items });
     },
   };
 }

@@ -16,17 +16,20 @@ export interface Problem {
   readonly rerun?: Execution;
 }
 
-export type Judgement =
+export type Evaluation =
   | Problem
   | { readonly result: "passed" | "clean-failure" }
   /** "set-aside": the outcome differs in a way that correct programs also show. */
   | { readonly result: "set-aside" | "untested"; readonly reason: string };
 
+/** The reason given for a replay under a debugger, which has no reference runs. */
+export const notCompared = "the command ran only once, so its outcome was not compared with clean runs";
+
 export interface Trial {
   readonly injection: Injection;
-  readonly judgement: Judgement;
+  readonly evaluation: Evaluation;
 }
 
-export function isProblem(judgement: Judgement): judgement is Problem {
-  return judgement.result === "violation" || judgement.result === "difference";
+export function isProblem(evaluation: Evaluation): evaluation is Problem {
+  return evaluation.result === "violation" || evaluation.result === "difference";
 }

@@ -1,4 +1,4 @@
-// Judges a run in which the command failed or was killed. That is acceptable if the fault gave it a reason to fail, the
+// Evaluates a run in which the command failed or was killed. That is acceptable if the fault explains it, the
 // check still holds, and running the command again leads to the data of a clean run.
 import { exitText } from "@azimuth/operator/programs/program.ts";
 import type { Call } from "../calls/call.ts";
@@ -10,7 +10,7 @@ import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
 import type { Baseline } from "./baseline.ts";
 import { executePlan, type InjectedFault, type InjectOptions, type Injection } from "./inject.ts";
-import type { Judgement, Problem } from "./judgement.ts";
+import type { Evaluation, Problem } from "./evaluation.ts";
 import type { Runner } from "./runner.ts";
 
 export interface FailedRun {
@@ -31,7 +31,7 @@ export interface FailedRun {
 export const leaseWaitMs = 15 * 60_000;
 const crash = /AssertionError|KeyError|IndexError|AttributeError|TypeError|NullPointerException|^panic:/m;
 
-export async function judgeFailure(run: FailedRun): Promise<Judgement> {
+export async function evaluateFailure(run: FailedRun): Promise<Evaluation> {
   const { baseline, injection, changes } = run;
   const { execution } = injection;
   const { isCheckInvariant, isTestSuite } = baseline.profile;
@@ -48,9 +48,9 @@ export async function judgeFailure(run: FailedRun): Promise<Judgement> {
   if (isLegal && (isTestSuite || crash.test(execution.output))) return failed("DynamoDB's responses were all legal");
   if (isTestSuite && isRetried) return failed("the call was retried");
   if (changes.length === 0 && !isRetried) return { result: "clean-failure" };
-  if (baseline.twice === undefined) return isRetried ? failed("the call was retried") : judgeUnrepeatable(run, end);
-  const { rerun, judgement } = await judgeRerun(run, end);
-  if (judgement.result !== "clean-failure" || !isRetried) return judgement;
+  if (baseline.twice === undefined) return isRetried ? failed("the call was retried") : evaluateUnrepeatable(run, end);
+  const { rerun, evaluation } = await evaluateRerun(run, end);
+  if (evaluation.result !== "clean-failure" || !isRetried) return evaluation;
   return baseline.isRepeatable && rerun?.code === 0
     ? { result: "set-aside", reason: "the command failed after a retried call, and a second run completed it" }
     : failed("its write had been applied and was retried");
@@ -59,21 +59,21 @@ export async function judgeFailure(run: FailedRun): Promise<Judgement> {
 /** Whether the SDK or the program itself sent the call again and received a response. */
 function wasRetried({ kind, call }: InjectedFault, { calls }: Execution): boolean {
   if (kind === "failover" || faultCatalog[kind].visibility === "response") return kind === "failover";
-  if (kind === "lost-response" && call.isAnswered) return true;
+  if (kind === "lost-response" && call.hasResponse) return true;
   const text = ({ request: { ClientRequestToken: _token, ...rest } }: Call): string => canonical(rest as Item);
   // An equal read may come from another worker or another test, so only a write counts as the program's own retry.
   const next = calls.slice(call.index + 1).find(({ access }) => access === "write");
-  return next !== undefined && next.isAnswered && text(next) === text(call);
+  return next !== undefined && next.hasResponse && text(next) === text(call);
 }
 
-function judgeUnrepeatable({ baseline, changes }: FailedRun, end: string): Judgement {
+function evaluateUnrepeatable({ baseline, changes }: FailedRun, end: string): Evaluation {
   const partial = baseline.profile.isTestSuite ? undefined : findPartialWork(baseline.data, changes);
   if (partial === undefined) return { result: "clean-failure" };
   const summary = `The command ${end} with its work half done: ${partial}.`;
   return { result: "difference", symptom: "not-recoverable", summary, items: baseline.data.differences(changes) };
 }
 
-async function judgeRerun(run: FailedRun, end: string): Promise<{ rerun?: Execution; judgement: Judgement }> {
+async function evaluateRerun(run: FailedRun, end: string): Promise<{ rerun?: Execution; evaluation: Evaluation }> {
   const { baseline, runner } = run;
   const { afterRerun, data, twice, profile } = baseline;
   const problemIn = (changes: readonly Change[]): string | undefined =>
@@ -84,7 +84,7 @@ async function judgeRerun(run: FailedRun, end: string): Promise<{ rerun?: Execut
   const duplicates = profile.isCheckInvariant && (twice?.check?.code ?? 0) !== 0 &&
     Number(twice?.changes.length) > profile.sample.changes.length;
   if (!baseline.isRepeatable && !duplicates && problemIn(run.changes) === undefined) {
-    return { judgement: { result: "clean-failure" } };
+    return { evaluation: { result: "clean-failure" } };
   }
   const canAge = run.changes.some(({ after }) => timestampsIn(after, runner.clock.wallNow()).length > 0);
   let { rerun, changes } = await runAgain(run, canAge);
@@ -92,7 +92,7 @@ async function judgeRerun(run: FailedRun, end: string): Promise<{ rerun?: Execut
     await letTimePass(runner, changes);
     ({ rerun, changes } = await runAgain(run, false));
   }
-  const withRerun = (judgement: Problem) => ({ rerun, judgement: { ...judgement, rerun } });
+  const withRerun = (evaluation: Problem) => ({ rerun, evaluation: { ...evaluation, rerun } });
   if (rerun.hasHung) return withRerun(run.hang(rerun, `The command ${end}, and its second run`, changes));
   const when = `after the command ${end} and was run again`;
   const checksAgain = baseline.isRepeatable && (twice?.check?.code ?? 0) === 0 &&
@@ -100,7 +100,7 @@ async function judgeRerun(run: FailedRun, end: string): Promise<{ rerun?: Execut
   const violation = checksAgain || duplicates ? await run.check(rerun, changes, when) : undefined;
   if (violation !== undefined) return withRerun(checksAgain ? violation : { ...violation, result: "difference" });
   const problem = problemIn(changes);
-  if (problem === undefined) return { rerun, judgement: { result: "clean-failure" } };
+  if (problem === undefined) return { rerun, evaluation: { result: "clean-failure" } };
   const items = baseline.isRepeatable ? afterRerun.differences(changes) : data.differences(run.changes);
   const summary = `The command ${end}, and ${problem}.`;
   return withRerun({ result: "difference", symptom: "not-recoverable", summary, items });

@@ -10,14 +10,16 @@ const periodMs = 200;
 type Read = () => Promise<readonly number[] | undefined>;
 
 /** Each read returns undefined if it failed. */
-export async function untilSame(context: WorkloadContext, what: string, strong: Read, eventual: Read): Promise<void> {
+export async function untilConverged(
+  context: WorkloadContext, what: string, strong: Read, eventual: Read,
+): Promise<void> {
   const deadline = context.time.now() + limitMs;
   for (;;) {
     const [wanted, found] = [await strong(), await eventual()];
     if (wanted !== undefined && String(found) === String(wanted) && found !== undefined) return;
     if (context.time.now() >= deadline) {
-      const [is, seen] = [wanted, found].map((elements) => elements?.join(" ") ?? "not answered");
-      return context.violated(`${what} is ${is}, and read eventually ${seen}, after ${limitMs} ms of peace`);
+      const [is, seen] = [wanted, found].map((elements) => elements?.join(" ") ?? "unavailable");
+      return context.violated(`${what} is ${is}, and read eventually ${seen}, after ${limitMs} ms without faults`);
     }
     await context.time.sleep(periodMs);
   }

@@ -1,17 +1,20 @@
 // Puts a router's access control together: the keys of users and sessions for authentication, the gates of DynamoDB's
 // pipeline and of the other services, the trail behind both, and the services by which all this is managed.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import type { ServiceGate } from "@azimuth/aws-protocol/service-request.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import type { AuthenticatorDeps } from "./authentication/authenticate.ts";
-import type { AwsService, ServiceGate } from "@azimuth/aws-protocol/aws-service.ts";
+import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { createKms } from "./kms/kms-service.ts";
 import { withTableKeys } from "./kms/table-keys.ts";
 import { createCloudTrail } from "./trail/cloudtrail.ts";
+import { dynamoDbAudit } from "./trail/dynamodb-audit.ts";
 import { TrailWriter } from "./trail/trail-writer.ts";
 import { AccountStore, type AccountStoreDeps } from "./account/account-store.ts";
-import { createIamAndSts } from "./iam/account-services.ts";
+import { createIam, createSts } from "./iam/iam-and-sts.ts";
 import { Authorizer } from "./authorization/authorizer.ts";
 import { servicePermissions } from "./authorization/service-permissions.ts";
 import { createExplainer } from "./explainer/explainer.ts";
@@ -39,9 +42,9 @@ export interface Access {
   readonly gate: Gate;
   readonly serviceGate: ServiceGate;
   readonly services: readonly AwsService[];
-  /** Writes what the trail still holds. */
-  stop(done: () => void): void;
 }
+
+const dynamoDb = { api: awsApis.dynamoDb, audit: dynamoDbAudit };
 
 export function createAccess(deps: AccessDeps): Access {
   const { clock, follower, region, accountId, isEnforced } = deps;
@@ -69,8 +72,8 @@ export function createAccess(deps: AccessDeps): Access {
       ...withTableKeys(createTableGate(parts), parts),
       answered(request, { caller, operation: { name: operation }, input }, answer) {
         noteKeyUse(caller, "dynamodb");
-        if (!trail.takes(operation)) return;
-        trail.noteOfTables(senderOf(request, caller), { service: "dynamodb", operation, input }, answer);
+        const call = { service: dynamoDb, operation, input };
+        if (trail.takes(call)) trail.noteOfTables(senderOf(request, caller), call, answer);
       },
     },
     serviceGate: {
@@ -78,14 +81,14 @@ export function createAccess(deps: AccessDeps): Access {
       authorize(sender, call) {
         if (isEnforced) for (const need of servicePermissions(call, tables)) authorizer.require(sender, need);
       },
-      answered(sender, call, result) {
-        noteKeyUse(sender, call.service);
+      completed(sender, call, result) {
+        noteKeyUse(sender, call.service.api.signingName);
         trail.noteOfService(sender, call, result);
       },
     },
     services: [
-      ...createIamAndSts(parts), createExplainer(parts), createCloudTrail({ ...parts, trail }), createKms(parts),
+      createIam(parts), createSts(parts), createExplainer(parts), createCloudTrail({ ...parts, trail }),
+      createKms(parts),
     ],
-    stop: (done) => trail.stop(done),
   };
 }

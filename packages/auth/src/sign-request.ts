@@ -1,6 +1,7 @@
 // Signs one request to the cluster as an SDK does, so that the command line and the loads of drills can send the same
 // requests as clients; and requests to stores of objects. Source: AWS Signature Version 4.
 import { createHash } from "node:crypto";
+import { allAwsApis, awsApis } from "@azimuth/model/aws-apis.ts";
 import { canonicalRequest, type CanonicalParts } from "./canonical-request.ts";
 import { formatBasicTime } from "./signature-time.ts";
 import { SigningKeys } from "./signing-keys.ts";
@@ -24,27 +25,17 @@ export interface RequestToSign {
 /** Names a call. Signed, it gives equal calls of one second signatures of their own, as --strict-signatures needs. */
 export const callHeader = "amz-sdk-invocation-id";
 
-/** Operations of the API for change streams. */
-const ofStreams: ReadonlySet<string> = new Set(["ListStreams", "DescribeStream", "GetShardIterator", "GetRecords"]);
-
-/** Operations of other services that the command line and the console call: the API, and what they are signed for. */
-const ofOthers: ReadonlyMap<string, readonly [api: string, service: string]> = new Map([
-  ["LookupEvents", ["CloudTrail_20131101", "cloudtrail"]],
-  ["ExplainAccess", ["Azimuth", "azimuth"]],
-  ["ReplaceRootKey", ["Azimuth", "azimuth"]],
-  ["DescribeAccess", ["Azimuth", "azimuth"]],
-]);
+const apiByOperation = new Map(allAwsApis.flatMap((api) => api.clientOperations?.map((name) => [name, api]) ?? []));
 
 /** All headers that it must be sent with, but for `host`. */
 export function signedHeaders(request: RequestToSign, credentials: Credentials): Readonly<Record<string, string>> {
   const time = formatBasicTime(request.now);
-  const [api, service] = ofOthers.get(request.operation)
-    ?? [ofStreams.has(request.operation) ? "DynamoDBStreams_20120810" : "DynamoDB_20120810", "dynamodb"];
+  const { target, signingName: service } = apiByOperation.get(request.operation) ?? awsApis.dynamoDb;
   const headers = {
     ...request.headers,
     "content-type": "application/x-amz-json-1.0",
     "x-amz-date": time,
-    "x-amz-target": `${api}.${request.operation}`,
+    "x-amz-target": `${target}.${request.operation}`,
   };
   const authorization = authorizationOf({
     method: "POST", path: "/", query: [], headers: { ...headers, host: request.host }, bodyHash: sha256(request.body),

@@ -1,92 +1,88 @@
-// AWS services beside DynamoDB that its users call for their tables, such as Application Auto Scaling: they are
-// answered on the same endpoint, so that tools work unchanged with one address. Each is a Companion: it recognises its
-// requests, says for which service they have to be signed, and carries them out.
-import type { Logger } from "@azimuth/foundation/logger.ts";
+// The interface of an AWS service other than DynamoDB, such as Kinesis. All services share the cluster's endpoint, so
+// tools need only one address. A service declares everything specific to it: its protocols and REST paths, the
+// permissions its calls need, how they are audited, and its background work. service-request.ts runs a request.
+import type { AwsApi } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import type { Sender, Caller } from "./sender.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import type { Need } from "@azimuth/operations/permissions/need.ts";
 import type { HttpResponse } from "./http-response.ts";
-import { clientErrorOf } from "./client-error.ts";
+import type { Lifecycle } from "./lifecycle.ts";
 import type { RouterRequest } from "./router-request.ts";
+import type { Sender } from "./sender.ts";
 
-/** A request for one of them, before anybody knows who sent it. */
+export interface AwsService extends Lifecycle {
+  /** The service's row in `awsApis`. */
+  readonly api: AwsApi;
+  /** The path prefixes of a REST API. Requests to other paths reach a service only if their method is POST. */
+  readonly restPaths?: readonly string[];
+  /**
+   * The permissions that a call needs. Absent: the action of the operation's name on `*`. "self": `handle` checks
+   * them, because they depend on stored state.
+   */
+  readonly permissions?: PermissionRule | "self";
+  /** Absent: every call is a management event. */
+  readonly audit?: AuditRules;
+  /** Decodes a request. Returns undefined if it is for another service. */
+  read(request: ServiceRequest): ServiceCall | undefined;
+  /** Executes a call and returns its output, or throws a DynamoDbException. */
+  handle(operation: string, input: unknown, sender?: Sender): Promise<object> | object;
+}
+
+/** A request to a service, before authentication. */
 export type ServiceRequest = Omit<RouterRequest, "target">;
 
-/** A request as its protocol has it. */
+/** A decoded request, with the encoders for a response in the same protocol. */
 export interface ServiceCall {
   readonly operation: string;
-  /** May be a promise. Undefined, or the DynamoDbException that says why: the document cannot be read. */
+  /** The request's members, or a promise of them. Undefined or a DynamoDbException if the body cannot be decoded. */
   readonly input: unknown;
-  /** The answer in the protocol of the request. */
   reply(output: object): HttpResponse | Promise<HttpResponse>;
-  refuse(error: DynamoDbException): HttpResponse | Promise<HttpResponse>;
+  reject(error: DynamoDbException): HttpResponse | Promise<HttpResponse>;
 }
 
-export interface AwsService {
-  /** The service in the credential scope of a signature. */
-  readonly signedFor: string;
-  /** Its operations ask for their permissions themselves, as the `sender` of their call. */
-  readonly authorizesItself?: true;
-  /** Undefined: the request is for another service. */
-  read(request: ServiceRequest): ServiceCall | undefined;
-  /** Throws the DynamoDbException that refuses the call. */
-  answer(operation: string, input: unknown, sender?: Sender): Promise<object> | object;
-}
-
-export interface NamedCall {
-  /** As it is signed for. */
-  readonly service: string;
+/** A call as permission rules see it. */
+export interface CallToAuthorize {
   readonly operation: string;
-  readonly input: unknown;
+  /** The operation's IAM action, such as `kinesis:PutRecord`. */
+  readonly action: string;
+  /** The request's members, not yet validated. */
+  readonly input: Readonly<Record<string, unknown>>;
 }
 
-/** Access control and the trail (access/access.ts). */
-export interface ServiceGate {
-  senderOf(request: ServiceRequest, caller: Caller): Sender;
-  /** Throws the DynamoDbException that denies the call. */
-  authorize(sender: Sender, call: NamedCall): void;
-  /** `result`: the output, or the DynamoDbException that refused the call. */
-  answered(sender: Sender, call: NamedCall, result: object): void;
+/** Returns the permissions that a call needs. Their resources also appear in the call's audit record. */
+export type PermissionRule = (call: CallToAuthorize, context: ParseContext) => readonly Need[];
+
+/** How a service's calls appear in CloudTrail. */
+export interface AuditRules {
+  /** The operations that are data events, which are recorded only if a trail selects them. */
+  readonly dataOperations?: ReadonlySet<string>;
+  /** The request members that a data event records. List none that can hold user data. */
+  readonly dataParameters?: readonly string[];
+  /** Matches the read-only operations whose names do not begin with Get, Describe or List. */
+  readonly readOnly?: RegExp;
+  /** Whether read-only calls also record their response. */
+  readonly recordsReadResponses?: true;
+  /** The operations that are recorded only if access is denied. */
+  readonly deniedOnly?: ReadonlySet<string>;
+  /** Returns the ARNs to record besides those of `permissions`. `result` is the output or the error. */
+  resources?(input: Readonly<Record<string, unknown>>, result: object): readonly string[];
 }
 
-export interface AwsServiceDeps {
-  readonly log: Logger;
-  /** Absent: every caller may do everything. */
-  readonly gate?: ServiceGate;
-  readonly awsServices: readonly AwsService[];
-  /** Throws the DynamoDbException that refuses the sender. */
-  authenticate(request: ServiceRequest, service: string): unknown;
+/** Returns the needs for an action on each of the resources, or on `*` if there is none. */
+export function onResources(action: string, resources: readonly string[]): readonly Need[] {
+  return (resources.length === 0 ? ["*"] : resources).map((resource) => ({ action, resource }));
 }
 
-/** Undefined: the request is for none of them. */
-export function answerService(deps: AwsServiceDeps, request: ServiceRequest): Promise<HttpResponse> | undefined {
-  for (const awsService of deps.awsServices) {
-    const call = awsService.read(request);
-    if (call !== undefined) return answerCall(deps, request, awsService, call);
-  }
-  return undefined;
+/** Returns a `handle` method that dispatches by operation name and rejects other operations. */
+export function byOperation<Input>(
+  operations: Readonly<Record<string, (input: Input) => Promise<object> | object>>,
+): AwsService["handle"] {
+  return (operation, input) => {
+    if (!Object.hasOwn(operations, operation)) throw unsupported(operation);
+    return operations[operation]!(input as Input);
+  };
 }
 
-async function answerCall(
-  { authenticate, gate, log }: AwsServiceDeps, request: ServiceRequest, awsService: AwsService, call: ServiceCall,
-): Promise<HttpResponse> {
-  let note: ((result: object) => void) | undefined;
-  try {
-    const input = await call.input;
-    if (input === undefined) throw new DynamoDbException("SerializationException", "");
-    if (input instanceof DynamoDbException) throw input;
-    const caller = await authenticate(request, awsService.signedFor) as Caller;
-    const sender = gate?.senderOf(request, caller);
-    if (gate !== undefined && sender !== undefined) {
-      const named = { service: awsService.signedFor, operation: call.operation, input };
-      note = (result) => gate.answered(sender, named, result);
-      if (awsService.authorizesItself !== true) gate.authorize(sender, named);
-    }
-    const output = await awsService.answer(call.operation, input, sender);
-    note?.(output);
-    return await call.reply(output);
-  } catch (thrown) {
-    const error = clientErrorOf(thrown, log, { requestId: request.id, operation: call.operation.slice(0, 100) });
-    note?.(error);
-    return call.refuse(error);
-  }
+export function unsupported(operation: string): DynamoDbException {
+  return new DynamoDbException("UnknownOperationException", `${operation}: not supported by this version of Azimuth`);
 }

@@ -17,6 +17,6 @@ export function cborCall(request: ServiceRequest, prefix: string): ServiceCall |
     operation: call.operation,
     input: decodeCbor(request.body, 1000),
     reply: (output) => answer(200, output),
-    refuse: ({ type, message, status }) => answer(status, { __type: type, message }),
+    reject: ({ type, message, status }) => answer(status, { __type: type, message }),
   };
 }

@@ -16,6 +16,6 @@ export function jsonCall({ headers, body }: ServiceRequest, prefix: string): Ser
     operation,
     input: decodeJson(body),
     reply: (output) => ({ status: 200, contentType, body: JSON.stringify(converted(output, jsonForm)) }),
-    refuse: ({ type, message, status }) => ({ status, contentType, body: JSON.stringify({ __type: type, message }) }),
+    reject: ({ type, message, status }) => ({ status, contentType, body: JSON.stringify({ __type: type, message }) }),
   };
 }

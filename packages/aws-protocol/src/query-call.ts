@@ -35,7 +35,7 @@ export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi):
       const name = `${operation}Response`;
       return answer(200, `<${name} xmlns="${api.namespace}">${result}${metadata}</${name}>\n`);
     },
-    refuse({ type: code, message: said, status }) {
+    reject({ type: code, message: said, status }) {
       const message = isRead ? said : `The request is longer than ${unauthenticatedBodyBytesMax} bytes.`;
       const told = element("Error", { Type: status < 500 ? "Sender" : "Receiver", Code: code, Message: message });
       return answer(status, `<ErrorResponse xmlns="${api.namespace}">${told}${request}</ErrorResponse>\n`);

@@ -17,6 +17,6 @@ export function rpcCall({ path, body }: ServiceRequest, service: string): Servic
     operation,
     input: decodeCbor(body),
     reply: (output) => answer(200, output),
-    refuse: ({ type, message, status }) => answer(status, { __type: type, message }),
+    reject: ({ type, message, status }) => answer(status, { __type: type, message }),
   };
 }

@@ -1,6 +1,7 @@
 // Tests the operations of Application Auto Scaling as the AWS tools send them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -9,7 +10,7 @@ import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { isSameTarget, type ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { createAutoScaling } from "../src/auto-scaling/auto-scaling.ts";
-import { answerService, type ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
+import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
 
 interface Answer {
   readonly status: number;
@@ -58,7 +59,8 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
   return async (operation: string, input: object | string): Promise<Answer> => {
     const body = Buffer.from(typeof input === "string" ? input : JSON.stringify({ ServiceNamespace: "dynamodb", ...input }));
     const headers = { "x-amz-target": `AnyScaleFrontendService.${operation}` };
-    const answer = await answerService({ ...deps, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", headers, body });
+    const request = { id: "1", method: "POST", path: "/", query: "", headers, body };
+    const answer = await handleServiceRequest({ ...deps, log: silentLogger }, request);
     return { status: answer?.status, ...JSON.parse(String(answer?.body)) } as Answer;
   };
 }

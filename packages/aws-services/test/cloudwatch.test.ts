@@ -1,5 +1,6 @@
 // Tests the CloudWatch API in the three protocols in which AWS tools speak it.
 import assert from "node:assert/strict";
+import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -10,11 +11,11 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import type { Alarms } from "../src/cloudwatch/alarms.ts";
 import { queryCall } from "@azimuth/aws-protocol/query-call.ts";
-import { createCloudWatch } from "../src/cloudwatch/cloudwatch.ts";
+import { cloudWatchApi } from "../src/cloudwatch/cloudwatch.ts";
 import * as members from "../src/cloudwatch/input.ts";
 import { pageOf } from "../src/cloudwatch/metric-data.ts";
 import { checkedStatistic, periodOf } from "../src/cloudwatch/points.ts";
-import { answerService, type ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
+import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
 import { minuteAt, type Minute } from "../src/metrics/minute-series.ts";
 import type { Sample } from "../src/metrics/samples.ts";
 
@@ -52,8 +53,8 @@ function send(request: Pick<ServiceRequest, "headers" | "body"> & { readonly pat
     minutes: async (from: number, to: number) => new Map([...minutes].filter(([at]) => at >= from && at <= to)),
   };
   const authenticate = (_request: ServiceRequest, service: string): void => assert.equal(service, "monitoring");
-  const deps = { awsServices: [createCloudWatch({ clock, metrics, alarms: {} as Alarms, insights })], authenticate };
-  return answerService({ ...deps, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", ...request });
+  const deps = { awsServices: [cloudWatchApi({ clock, metrics, alarms: {} as Alarms, insights })], authenticate };
+  return handleServiceRequest({ ...deps, log: silentLogger }, { id: "1", method: "POST", path: "/", query: "", ...request });
 }
 
 async function sendForm(form: Readonly<Record<string, string>>): Promise<string> {
@@ -186,7 +187,7 @@ test("the query protocol blames the service for its own errors, and takes names 
   }, { version: "1", namespace: "n" });
   const call = callWith("a.b");
   const blame = async (status: number) =>
-    /<Type>(.*)<\/Type>/.exec(String((await call?.refuse(new DynamoDbException("E", "", status)))?.body))?.[1];
+    /<Type>(.*)<\/Type>/.exec(String((await call?.reject(new DynamoDbException("E", "", status)))?.body))?.[1];
   assert.deepEqual(await Promise.all([400, 499, 500, 503].map(blame)), ["Sender", "Sender", "Receiver", "Receiver"]);
   const deepest = Array.from({ length: 12 }, (_, at) => `p${at}`).join(".");
   assert.equal(typeof callWith(deepest)?.input, "object");

@@ -2,10 +2,10 @@
 // and that records keep their order and none is missed while routers overtake each other.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import { cbor } from "@smithy/core/cbor";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
-import { answerService } from "@azimuth/aws-protocol/aws-service.ts";
-import { createKinesis } from "../src/kinesis/kinesis.ts";
+import { kinesisApi } from "../src/kinesis/kinesis.ts";
 import { openKinesis } from "../src/kinesis/open-kinesis.ts";
 import { HiddenNodes } from "./system-table-nodes.ts";
 
@@ -56,11 +56,11 @@ function bench() {
       ...nodes.deps(), log: silentLogger, series: { onClose: (listener) => void onClose.push(listener) },
       region: "eu-west-1", accountId: "000000000001",
     });
-    const awsServices = [createKinesis(service)];
-    const authenticate = (_request: unknown, signedFor: string): void => assert.equal(signedFor, "kinesis");
+    const awsServices = [kinesisApi(service)];
+    const authenticate = (_request: unknown, signingName: string): void => assert.equal(signingName, "kinesis");
     const send = async (path: string, headers: Record<string, string>, body: Buffer) => {
       const deps = { awsServices, authenticate, log: silentLogger };
-      const answer = await answerService(deps, { id: "1", method: "POST", path, query: "", headers, body });
+      const answer = await handleServiceRequest(deps, { id: "1", method: "POST", path, query: "", headers, body });
       assert.ok(answer !== undefined, "the request is for Kinesis");
       return answer;
     };

@@ -1,10 +1,10 @@
-// The environment variables by which AWS tools find the services that a cluster's endpoint answers for. Others are left
+// The environment variables that point AWS tools at the services of a cluster's endpoint. Other services are left
 // alone: an application may use the real S3 beside a local table.
-const services = [
-  "DYNAMODB", "DYNAMODB_STREAMS", "LAMBDA", "KINESIS", "CLOUDWATCH", "CLOUDWATCH_LOGS", "APPLICATION_AUTO_SCALING",
-  "IAM", "STS", "CLOUDTRAIL", "KMS",
-] as const;
+import { allAwsApis } from "@azimuth/model/aws-apis.ts";
+
+const variables = allAwsApis.flatMap(({ sdkId }) =>
+  sdkId === undefined ? [] : `AWS_ENDPOINT_URL_${sdkId.toUpperCase().replaceAll(" ", "_")}`);
 
 export function endpointVariables(endpoint: string): Readonly<Record<string, string>> {
-  return Object.fromEntries(services.map((service) => [`AWS_ENDPOINT_URL_${service}`, endpoint]));
+  return Object.fromEntries(variables.map((name) => [name, endpoint]));
 }

@@ -83,6 +83,7 @@ function main(): void {
     certificates,
     isHealthy: () => router.isReady(),
     unanswered: (requestId) => router.recorder.unanswered(requestId),
+    isRestPath: (path) => router.isRestPath(path),
     handleOther(request, respond, fail) {
       const answer = router.handleOther({ ...withoutUrl(request), vpcEndpoint });
       void answer?.then(respond, fail);

@@ -2,6 +2,8 @@
 // requests, sends commands to the partitions' replicas and answers as DynamoDB does. The HTTP server in front
 // of `handle` is separate (http-server.ts), so the simulator runs this same code.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import { startAll, stopAll, type Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
+import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import type { FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Enforcement } from "@azimuth/capacity/enforcement.ts";
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
@@ -11,16 +13,11 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { ClusterConnection } from "@azimuth/cluster/connection.ts";
-import { createDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
-import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
-import { createNodeNames } from "@azimuth/cluster/map/node-names.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { UsageOfOne } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
-import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import { createAccess } from "@azimuth/access/access.ts";
@@ -28,21 +25,17 @@ import type { OwnHosts } from "@azimuth/access/authentication/strict-signatures.
 import { createAuthenticator } from "@azimuth/access/authentication/authenticate.ts";
 import { TableAdmission } from "./capacity/table-admission.ts";
 import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
+import { connectToCluster } from "./cluster-client.ts";
 import { createAwsServices } from "./services.ts";
-import { FunctionMappings } from "@azimuth/aws-services/lambda/function-mappings.ts";
-import { KinesisDelivery } from "@azimuth/aws-services/kinesis/kinesis-delivery.ts";
 import { createStreamReaders, type StreamReaders } from "@azimuth/aws-services/stream-readers/stream-readers.ts";
-import { openKinesis } from "@azimuth/aws-services/kinesis/open-kinesis.ts";
 import { createResponseFaultInjector } from "./response-faults.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
 import { RequestMeter } from "./metrics/request-meter.ts";
 import { createPipeline } from "./pipeline.ts";
-import { createReachability, type KnownNode } from "./reachability.ts";
 import { createEventualReads } from "./eventual-reads.ts";
 import { Recorder } from "./record/recorder.ts";
 import { createRouterMetrics } from "./metrics/router-metrics.ts";
-import { createTableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { Transfers } from "@azimuth/aws-services/transfers/transfers.ts";
 import { createLoadShedder } from "./load-shedding/load-shedder.ts";
@@ -99,6 +92,8 @@ export interface RequestRouter {
   handle(request: RouterRequest): Promise<HttpResponse>;
   /** Of another service than DynamoDB; undefined when none here takes it. */
   handleOther(request: ServiceRequest): Promise<HttpResponse> | undefined;
+  /** Whether a service's REST API owns the path, so that `handleOther` takes requests of every method. */
+  isRestPath(path: string): boolean;
   map(): ClusterMap;
   readonly recorder: Recorder;
   readonly readers: StreamReaders;
@@ -108,35 +103,15 @@ export interface RequestRouter {
 }
 
 const defaultDeadlineMs = 5000;
-/** How long requests wait for a table that is being created or deleted. When nothing is wrong, that takes less. */
-const tableWaitMs = 1000;
 const wholeAtFirstMs = 15_000;
 
 export function createRequestRouter(deps: RequestRouterDeps, config: RequestRouterConfig): RequestRouter {
   const { random, log, transport, faults } = deps;
   const clock = createAwakeClock(deps.clock);
   const { deadlineMs = defaultDeadlineMs, region, accountId } = config;
-  const follower = new MapFollower();
-  const knownNodes = (): Iterable<KnownNode> => nodesKnownTo(follower, config.members);
-  const reachability = createReachability({
-    clock, random: random.split("reachability"), expired: (table, items) => meter.expired(table, items),
-    requester: createRequester({ transport, clock, random: random.split("requests") }),
-    nodes: knownNodes,
-  });
-  const { requester, isSilent } = reachability;
-  const outOfReach = (): readonly string[] =>
-    Array.from(knownNodes(), ({ name }) => name).filter((name) => isSilent(name));
-  const names = createNodeNames({ members: config.members, follower, withLearners: false, isSilent });
-  const connection = new ClusterConnection({
-    clock, log, transport, requester, follower, members: config.members, names, outOfReach,
-  });
-  const { controlClient, syncMap } = connection;
-  const refreshMap = (done: () => void): void => connection.refreshMap(done);
-  const timeouts = { tableWaitMs: config.noTableWait === true ? 0 : tableWaitMs };
-  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, ...timeouts });
-  const dispatcher = createDispatcher({
-    clock, random: random.split("dispatch"), requester, follower, zone: config.zone, isSilent, outOfReach, refreshMap,
-  });
+  const { cluster, reachability, requester, services: connectionServices } = connectToCluster(
+    { ...deps, clock, expired: (table, items) => meter.expired(table, items) }, config);
+  const { follower, controlClient, syncMap, catalog, dispatcher, tableWaitMs } = cluster;
   const series = new MinuteSeries(clock);
   const meter = new RequestMeter(series, follower);
   const admission = new TableAdmission({
@@ -147,24 +122,21 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     { readMode: config.reads ?? "real", seed: config.readsSeed ?? 1 },
   );
   const recorder = createRecorder(deps.clock, config);
-  const own = {
-    clock, steadyClock: deps.clock, log, random, follower, controlClient, refreshMap, region, accountId, catalog,
-    dispatcher, router: config.name, syncMap,
-  };
+  const own = { ...cluster, clock, steadyClock: deps.clock, log, random, region, accountId, router: config.name };
   const { authentication: enabled, ownHosts } = config;
   const access = createAccess({ ...deps, ...own, isEnforced: enabled, ownHosts, buckets: deps.buckets });
   const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, patienceMs: deadlineMs });
   const readers = createStreamReaders(own);
-  const kinesis = openKinesis({ ...own, series });
-  const delivery = new KinesisDelivery({ ...own, readers, kinesis, series });
   const { archive, metrics, functions, buckets = { open: () => undefined } } = deps;
   const transfers = new Transfers({ ...own, buckets, archive, metrics });
-  const mappings = new FunctionMappings({ ...own, readers, series, metrics, functions });
-  const handleOther = createAwsServices({
-    ...own, kinesis, authenticate, series, recorder, importErrors: transfers, readers, mappings, access,
-  });
+  const awsServices = [
+    ...createAwsServices({ ...own, metrics, functions, series, recorder, readers, importErrors: transfers }),
+    ...access.services,
+  ];
+  const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
+  const restPaths = awsServices.flatMap((service) => service.restPaths ?? []);
   const handle = createPipeline({
-    transfers, recorder, clock, log, syncMap, authenticate, catalog, controlClient, deadlineMs, ...timeouts,
+    transfers, recorder, clock, log, syncMap, authenticate, catalog, controlClient, deadlineMs, tableWaitMs,
     ...(faults && { responseFaults: createResponseFaultInjector({ faults, clock, random: random.split("answers") }) }),
     stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate,
     metrics: createRouterMetrics(deps.metrics, routerOperations.keys(), meter),
@@ -175,30 +147,20 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     parseContext: { region, accountId, tables: () => follower.map().tables },
   });
 
+  const services: readonly Lifecycle[] = [
+    clock, ...connectionServices, admission, series, reads, readers, transfers, ...awsServices,
+  ];
+
   return {
-    handle, handleOther, recorder, readers,
+    handle, recorder, readers,
+    handleOther: (request) => handleServiceRequest(serviceDeps, request),
+    isRestPath: (path) => restPaths.some((prefix) => path.startsWith(prefix)),
     usage: () => admission.usage(),
     map: () => follower.map(),
     isReady: () => follower.map().credentials.length > 0 && reachability.reachesMajority(),
-    start() {
-      connection.start({ peerUp: (peer) => reachability.peerUp(peer) });
-      for (const part of [reachability, admission, series, reads, transfers, mappings]) part.start();
-    },
-    stop(done) {
-      const parts = [
-        mappings, transfers, delivery, readers.worker, connection, admission, series, reachability, reads, clock,
-      ];
-      for (const part of parts) part.stop();
-      requester.close();
-      access.stop(() => transport.close(done));
-    },
+    start: () => startAll(services),
+    stop: (done) => stopAll(services, () => transport.close(done)),
   };
-}
-
-/** Before the first map has come: those that it was told of. */
-function nodesKnownTo(follower: MapFollower, members: readonly Member[]): Iterable<KnownNode> {
-  const nodes = [...follower.nodes()].filter((node) => node.retired !== true);
-  return nodes.length > 0 ? nodes : members;
 }
 
 /** A drill needs whole requests. If this router was restarted during one, it takes a moment until it is asked again. */

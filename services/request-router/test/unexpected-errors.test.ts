@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
+import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import { silentLogger, type Logger } from "@azimuth/foundation/logger.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { answerService } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
 import type { TrailRecord } from "@azimuth/access/trail/trail-record.ts";
 import { TrailWriter, type TrailDeps } from "@azimuth/access/trail/trail-writer.ts";
@@ -32,8 +32,9 @@ test("a handler that throws costs one request a 500, and the connection serves t
 
 test("another service responds with a 500 in its own protocol", async () => {
   const { log, reported } = recordingLogger();
-  const answer = await answerService(
-    { log, authenticate() {}, awsServices: [{ signedFor: "other", read: (request) => jsonCall(request, "Other"), answer: bug }] },
+  const api = { signingName: "other" };
+  const answer = await handleServiceRequest(
+    { log, authenticate() {}, awsServices: [{ api, read: (request) => jsonCall(request, "Other"), handle: bug }] },
     { id: "1", method: "POST", path: "/", query: "", headers: { "x-amz-target": "Other.Call" }, body: Buffer.from("{}") });
   assert.deepEqual([answer?.status, answer?.body], [500, '{"__type":"InternalServerError","message":"Internal server error"}']);
   assert.deepEqual(reported, ["request: TypeError: planted"]);

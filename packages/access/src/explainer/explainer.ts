@@ -8,17 +8,17 @@ import { Input } from "@azimuth/iam/api/input.ts";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
 import { rootArn } from "@azimuth/iam/policy/principals.ts";
 import { keysOf } from "@azimuth/iam/policy/question.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { nameIn, objectIn } from "@azimuth/operations/permissions/need.ts";
 import { needsOf } from "@azimuth/operations/permissions/needs.ts";
 import { routerOperations, streamOperations } from "@azimuth/operations/registry.ts";
-import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
+import { type AwsService, unsupported } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
 import type { AdmittedRequest } from "../authorization/gate.ts";
 import { keysOfRequest } from "../kms/table-keys.ts";
 import { parseBounded } from "@azimuth/cluster/client/outcomes.ts";
-import { unsupported } from "../iam/account-services.ts";
 import { replaceRootKey, type RootKeyDeps } from "./root-key.ts";
 import type { Sender } from "@azimuth/aws-protocol/sender.ts";
 import type { TableGateDeps } from "../authorization/table-gate.ts";
@@ -28,9 +28,11 @@ type ExplainerDeps = RootKeyDeps & TableGateDeps;
 
 export function createExplainer(deps: ExplainerDeps): AwsService {
   return {
-    signedFor: "azimuth",
-    read: (request) => jsonCall(request, "Azimuth"),
-    answer(operation, input, sender) {
+    api: awsApis.azimuth,
+    // The console polls these.
+    audit: { deniedOnly: new Set(["ExplainAccess", "DescribeAccess"]) },
+    read: (request) => jsonCall(request, awsApis.azimuth.target),
+    handle(operation, input, sender) {
       if (operation === "ExplainAccess") return parseBounded(() => explainAccess(deps, new Input(input), sender!));
       if (operation === "ReplaceRootKey") return replaceRootKey(deps, sender!);
       if (operation !== "DescribeAccess") throw unsupported(operation);

@@ -13,7 +13,7 @@ import { chosenKeyIn } from "@azimuth/operations/tables/encryption-settings.ts";
 import type { Gate, AdmittedRequest } from "../authorization/gate.ts";
 import type { Sender } from "@azimuth/aws-protocol/sender.ts";
 import type { TableGateDeps } from "../authorization/table-gate.ts";
-import { categoryOf } from "../trail/audited-calls.ts";
+import { dynamoDbAudit } from "../trail/dynamodb-audit.ts";
 
 /** Beside the calls on items. The service lets every other change of a table through. */
 const needingKey = /^(UpdateTimeToLive|UpdateContributorInsights|CreateBackup|(Export|Restore)TableToPointInTime)$/;
@@ -51,7 +51,7 @@ export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, a
 function tablesToDecrypt({ operation, input }: Call): readonly unknown[] {
   // A stray StreamArn beside the iterator must not stand in for it.
   if (operation.name === "GetRecords") return operation.tableNames({ ...objectIn(input), StreamArn: undefined });
-  if (categoryOf(operation.name) === "Data") return operation.tableNames(input);
+  if (dynamoDbAudit.dataOperations.has(operation.name)) return operation.tableNames(input);
   const { TableName, TableArn, SourceTableName, SourceTableArn, SSESpecification } = objectIn(input);
   const isNeeded = needingKey.test(operation.name) || (operation.name === "UpdateTable" && Boolean(SSESpecification));
   return isNeeded ? [TableName, TableArn, SourceTableName, SourceTableArn] : [];

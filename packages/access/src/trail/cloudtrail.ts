@@ -7,9 +7,10 @@ import { tagList } from "@azimuth/iam/api/entities.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import { tagKey } from "@azimuth/iam/policy/question.ts";
 import { regionalArn } from "@azimuth/model/arn.ts";
-import { accountService, type AccountServiceDeps } from "../iam/account-services.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
+import { accountService, type AccountServiceDeps } from "../iam/account-service.ts";
 import { lookupEvents } from "./lookup-events.ts";
 import { readBasicSelector, readSelectors } from "./selectors.ts";
 import type { TrailWriter } from "./trail-writer.ts";
@@ -24,21 +25,23 @@ export interface CloudTrailDeps extends AccountServiceDeps {
 
 type InactiveSettings = NonNullable<Trail["inactiveSettings"]>;
 
-const target = "CloudTrail_20131101";
+const { target } = awsApis.cloudTrail;
 const trailsMax = 5;
 const tagsMax = 50;
 const managementOnly: Trail["selectors"] = { EventSelectors: [readBasicSelector(new Input({}))] };
 
 export function createCloudTrail(deps: CloudTrailDeps): AwsService {
-  const trails = accountService(deps, "cloudtrail", trailOperations(deps));
+  const trails = accountService(deps, awsApis.cloudTrail, trailOperations(deps));
   return {
     ...trails,
+    audit: { readOnly: /^Lookup/ },
     read: (request) => jsonCall(request, target) ?? jsonCall(request, `com.amazonaws.cloudtrail.v20131101.${target}`),
-    answer(operation, input, sender) {
-      if (operation !== "LookupEvents") return trails.answer(operation, input, sender);
+    handle(operation, input, sender) {
+      if (operation !== "LookupEvents") return trails.handle(operation, input, sender);
       deps.authorizer.require(sender!, { action: "cloudtrail:LookupEvents", resource: "*" });
       return lookupEvents(deps.trail, new Input(input), deps.log);
     },
+    stop: () => deps.trail.stop(),
   };
 }
 

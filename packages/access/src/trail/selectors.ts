@@ -3,10 +3,12 @@
 import type { BasicSelector, FieldSelector, Trail } from "@azimuth/iam/account/records.ts";
 import { refusal } from "@azimuth/iam/api/call.ts";
 import type { Input } from "@azimuth/iam/api/input.ts";
+import { allAwsApis } from "@azimuth/model/aws-apis.ts";
 import type { TrailRecord } from "./trail-record.ts";
 
 const valuesMax = 250;
 const selectorsMax = 20;
+const globalSources = new Set(allAwsApis.flatMap((api) => (api.isGlobal ? `${api.signingName}.amazonaws.com` : [])));
 
 const fields: Readonly<Record<string, (record: TrailRecord) => readonly string[]>> = {
   ...Object.fromEntries((["eventCategory", "eventSource", "eventName", "eventType", "readOnly"] as const)
@@ -53,7 +55,7 @@ export function maySelectData({ selectors: { EventSelectors } }: Trail): boolean
 }
 
 export function selects({ selectors, omitsGlobalServices }: Trail, record: TrailRecord): boolean {
-  if (omitsGlobalServices === true && /^(iam|sts)\./.test(record.eventSource)) return false;
+  if (omitsGlobalServices === true && globalSources.has(record.eventSource)) return false;
   const { EventSelectors = [], AdvancedEventSelectors = [] } = selectors;
   return EventSelectors.some((selector) => basicSelects(selector, record))
     || AdvancedEventSelectors.some(({ FieldSelectors }) => FieldSelectors.every((field) => fieldHolds(field, record)));

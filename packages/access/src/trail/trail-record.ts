@@ -2,10 +2,10 @@
 //
 // No secret and no value of an item gets into one. Of a call on items only members that are known to hold no values are
 // kept, and of its errors only a denial has its message, because other messages quote values.
-import type { JsonObject } from "@azimuth/model/attribute-json.ts";
+import type { NamedCall } from "@azimuth/aws-protocol/service-request.ts";
+import { allAwsApis, namespaceOf } from "@azimuth/model/aws-apis.ts";
 import { objectIn } from "@azimuth/operations/permissions/need.ts";
 import { addressOf, type Sender } from "@azimuth/aws-protocol/sender.ts";
-import type { NamedCall } from "@azimuth/aws-protocol/aws-service.ts";
 
 export type Category = "Management" | "Data";
 export type TrailRecord = ReturnType<typeof trailRecord>;
@@ -19,10 +19,6 @@ export interface AnsweredCall extends NamedCall {
   readonly error?: { readonly type: string; readonly message: string } | undefined;
 }
 
-const keptOfDataCalls = [
-  "TableName", "IndexName", "StreamArn", "StreamName", "StreamARN", "ShardId", "ShardIteratorType", "ConsistentRead",
-  "Select", "Limit", "Segment", "TotalSegments", "ScanIndexForward", "ReturnValues", "ReturnConsumedCapacity",
-];
 /** Secrets, members of management calls that hold values of items, and the envelope of the query protocol. */
 const neverKept =
   /Secret|Password|Private|Plaintext|Blob$|^(Session|WebIdentity)Token$|TokenCode|SAML|ExternalId|^Filter|^(Action|Version)$/;
@@ -35,7 +31,7 @@ export function trailRecord(
   sender: Sender, call: AnsweredCall, { region, eventID }: Record<"region" | "eventID", string>,
 ) {
   const { request, identity: { accountId }, now } = sender;
-  const { service, operation, category, readOnly, error } = call;
+  const { service: { api, audit = {} }, operation, category, readOnly, error } = call;
   const input = objectIn(call.input);
   const isData = category === "Data";
   const isDenied = error?.type.startsWith("AccessDenied") === true;
@@ -44,7 +40,7 @@ export function trailRecord(
     eventVersion: "1.10",
     userIdentity: userIdentity(sender),
     eventTime: wholeSeconds(now),
-    eventSource: `${service}.amazonaws.com`,
+    eventSource: `${api.signingName}.amazonaws.com`,
     eventName: operation.slice(0, textLengthMax),
     awsRegion: region,
     sourceIPAddress: addressOf(request),
@@ -52,8 +48,8 @@ export function trailRecord(
     errorCode: isDenied ? "AccessDenied" : error?.type,
     errorMessage: isDenied || !mayQuoteValues ? error?.message.slice(0, textLengthMax) : undefined,
     requestParameters: error?.type === "UnknownOperationException" ? null
-      : part(isData ? Object.fromEntries(keptOfDataCalls.map((name) => [name, input[name]])) : input),
-    responseElements: isData || (readOnly && service !== "sts") ? null : part(call.output),
+      : part(isData ? Object.fromEntries((audit.dataParameters ?? []).map((name) => [name, input[name]])) : input),
+    responseElements: isData || (readOnly && audit.recordsReadResponses !== true) ? null : part(call.output),
     requestID: request.id,
     eventID: eventID.slice(0, -3) + Math.floor(now % 1000).toString(16).padStart(3, "0"),
     readOnly,
@@ -96,10 +92,8 @@ function userIdentity({ accessKeyId, identity: { holder, session, userId, arn, r
 function resourceType(arn: string): string {
   const [, , service = "", , , rest = ""] = arn.split(":");
   const [owner = "", , kind = owner] = service === "dynamodb" ? rest.split("/") : rest.split("/", 1);
-  const names: JsonObject = {
-    dynamodb: "DynamoDB", iam: "IAM", kinesis: "Kinesis", cloudwatch: "CloudWatch", kms: "KMS",
-  };
-  return `AWS::${names[service] ?? service}::${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
+  const typeName = allAwsApis.find((api) => namespaceOf(api) === service)?.typeName ?? service;
+  return `AWS::${typeName}::${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
 }
 
 function part(members: unknown): unknown {

@@ -3,6 +3,7 @@
 // are flushed a second later, so a router that loses power loses its last second.
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import type { NamedCall } from "@azimuth/aws-protocol/service-request.ts";
 import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
@@ -13,7 +14,6 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import type { AccountStore } from "../account/account-store.ts";
 import type { Sender } from "@azimuth/aws-protocol/sender.ts";
-import type { NamedCall } from "@azimuth/aws-protocol/aws-service.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { categoryOf, serviceCall, tableCall } from "./audited-calls.ts";
 import { LogFiles, logLimits } from "./log-files.ts";
@@ -59,20 +59,19 @@ export class TrailWriter {
   }
 
   /** Whether a call may leave a record. */
-  takes(operation: string): boolean {
-    return categoryOf(operation) === "Management" || this.#deps.accountStore.copy.trails.some(maySelectData);
+  takes(call: Omit<NamedCall, "input">): boolean {
+    return categoryOf(call) === "Management" || this.#deps.accountStore.copy.trails.some(maySelectData);
   }
 
   noteOfTables(sender: Sender, call: NamedCall, answer: HttpResponse): void {
     this.#note(sender, tableCall(call, answer, this.#deps.tables));
   }
 
-  /** The console asks for explanations again and again, so of those only denials are noted. */
   noteOfService(sender: Sender, call: NamedCall, result: object): void {
-    const isQuestion = call.operation === "ExplainAccess" || call.operation === "DescribeAccess";
+    const isDeniedOnly = call.service.audit?.deniedOnly?.has(call.operation) === true;
     const isDenied = result instanceof DynamoDbException && result.type === "AccessDeniedException";
-    if (!this.takes(call.operation) || (isQuestion && !isDenied)) return;
-    this.#note(sender, serviceCall(call, result, this.#deps.tables, this.#deps.accountStore.copy.account));
+    if (!this.takes(call) || (isDeniedOnly && !isDenied)) return;
+    this.#note(sender, serviceCall(call, result, this.#deps.tables));
   }
 
   /** Why this router's last delivery to the trail's bucket failed. */
@@ -92,14 +91,14 @@ export class TrailWriter {
     }));
   }
 
-  stop(done: () => void): void {
+  stop(): Promise<void> | undefined {
     this.#isStopped = true;
     this.#timer?.cancel();
-    if (this.#deps.history === undefined && this.#filesByPlace.size === 0) return done();
-    void new Promise<void>((resolve) => {
+    if (this.#deps.history === undefined && this.#filesByPlace.size === 0) return undefined;
+    return new Promise<void>((resolve) => {
       const limit = this.#deps.clock.after(lastFlushMs, () => resolve());
       void this.flush().then(() => resolve(limit.cancel()));
-    }).then(done);
+    });
   }
 
   #note(sender: Sender, call: AnsweredCall): void {

@@ -5,15 +5,17 @@
 //
 // The history of scaling is not stored. DescribeScalingActivities reports the last change in each direction.
 import { globalArn, regionalArn } from "@azimuth/model/arn.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { objectIn } from "@azimuth/operations/permissions/need.ts";
-import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
+import { type AwsService, byOperation } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
 import {
   changeTags, readTagKeys, readTags, type TagChange, type TagError,
 } from "@azimuth/aws-protocol/resource-tags.ts";
+import { scalingPermissions } from "./permissions.ts";
 import {
   describePolicy, describeTarget, dimensionOf, filterIn, integerIn, parseConfiguration, readWhose, resourceOf, textIn,
   type Members, type Whose,
@@ -34,7 +36,7 @@ const tagError: TagError = (message, isTooMany) =>
   new DynamoDbException(isTooMany === true ? "TooManyTagsException" : "ValidationException", message);
 
 export function createAutoScaling(deps: AutoScalingDeps): AwsService {
-  const service = new AutoScaling(deps);
+  const service = new AutoScaling({ ...deps, random: deps.random.split("auto-scaling") });
   const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
     RegisterScalableTarget: (input) => service.register(input),
     DeregisterScalableTarget: (input) => service.deregister(input),
@@ -49,14 +51,10 @@ export function createAutoScaling(deps: AutoScalingDeps): AwsService {
     DescribeScheduledActions: async () => ({ ScheduledActions: [] }),
   };
   return {
-    signedFor: "application-autoscaling",
-    read: (request) => jsonCall(request, "AnyScaleFrontendService"),
-    answer(operation, input) {
-      const answer = Object.hasOwn(operations, operation) ? operations[operation] : undefined;
-      if (answer !== undefined) return answer(input as Members);
-      const message = `${operation}: not supported by this version of Azimuth`;
-      throw new DynamoDbException("UnknownOperationException", message);
-    },
+    api: awsApis.autoScaling,
+    permissions: scalingPermissions,
+    read: (request) => jsonCall(request, awsApis.autoScaling.target),
+    handle: byOperation(operations),
   };
 }
 

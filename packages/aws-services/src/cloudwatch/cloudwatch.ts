@@ -1,27 +1,23 @@
 // CloudWatch, for the metrics of DynamoDB: the AWS CLI, the SDKs and dashboards read them here under the names that
 // they have on the service. Other services' metrics have no data, and a program's own cannot be put here.
-import type { Clock } from "@azimuth/foundation/clock.ts";
-import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
-import type { Alarms } from "./alarms.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
+import { type AwsService, byOperation } from "@azimuth/aws-protocol/aws-service.ts";
 import { queryCall } from "@azimuth/aws-protocol/query-call.ts";
 import { tagsIn } from "./alarm-settings.ts";
+import { openClusterMetrics, type ClusterMetrics, type ClusterMetricsDeps } from "./cluster-metrics.ts";
 import { textsIn, type Members } from "./input.ts";
-import { describeInsightRules, getInsightRuleReport, type InsightDeps } from "./insight-rules.ts";
+import { describeInsightRules, getInsightRuleReport } from "./insight-rules.ts";
 import { getMetricData, getMetricStatistics, listMetrics } from "./metric-data.ts";
+import { cloudWatchPermissions } from "./permissions.ts";
 import { cborCall, graniteJsonCall } from "./protocols.ts";
-import type { MetricsSource } from "./points.ts";
 
-export interface CloudWatchDeps {
-  readonly clock: Clock;
-  readonly metrics: MetricsSource;
-  readonly alarms: Alarms;
-  readonly insights: InsightDeps;
+const queryApi = { version: "2010-08-01", namespace: "http://monitoring.amazonaws.com/doc/2010-08-01/" };
+
+export function createCloudWatch(deps: ClusterMetricsDeps): AwsService {
+  return cloudWatchApi(openClusterMetrics({ ...deps, random: deps.random.split("metrics") }));
 }
 
-const api = { version: "2010-08-01", namespace: "http://monitoring.amazonaws.com/doc/2010-08-01/" };
-
-export function createCloudWatch({ clock, metrics, alarms, insights }: CloudWatchDeps): AwsService {
+export function cloudWatchApi({ clock, metrics, alarms, insights }: ClusterMetrics): AwsService {
   const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
     ListMetrics: (input) => listMetrics(metrics, clock.wallNow(), input),
     GetMetricStatistics: (input) => getMetricStatistics(metrics, input),
@@ -41,13 +37,10 @@ export function createCloudWatch({ clock, metrics, alarms, insights }: CloudWatc
     DisableAlarmActions: (input) => alarms.enableActions(input, false),
   };
   return {
-    signedFor: "monitoring",
-    read: (request) => graniteJsonCall(request) ?? cborCall(request) ?? queryCall(request, api),
-    answer(operation, input) {
-      const answer = Object.hasOwn(operations, operation) ? operations[operation] : undefined;
-      if (answer !== undefined) return answer(input as Members);
-      const message = `${operation}: not supported by this version of Azimuth`;
-      throw new DynamoDbException("UnknownOperationException", message);
-    },
+    api: awsApis.cloudWatch,
+    permissions: cloudWatchPermissions,
+    audit: { dataOperations: new Set(["GetMetricData"]) },
+    read: (request) => graniteJsonCall(request) ?? cborCall(request) ?? queryCall(request, queryApi),
+    handle: byOperation(operations),
   };
 }

@@ -1,4 +1,5 @@
 // Connects this router's metrics with what all routers keep, and with the alarms on them.
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { StoredSeries } from "./stored-series.ts";
 import type { SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
@@ -6,7 +7,7 @@ import { MetricsTable } from "./metrics-table.ts";
 import type { InsightDeps } from "./insight-rules.ts";
 import type { MinuteSeries } from "../metrics/minute-series.ts";
 import { Alarms } from "./alarms.ts";
-import type { CloudWatchDeps } from "./cloudwatch.ts";
+import type { MetricsSource } from "./points.ts";
 
 export interface ClusterMetricsDeps extends Omit<SystemTableDeps, "parseContext">, InsightDeps {
   readonly log: Logger;
@@ -16,7 +17,14 @@ export interface ClusterMetricsDeps extends Omit<SystemTableDeps, "parseContext"
   readonly accountId: string;
 }
 
-export function openClusterMetrics(deps: ClusterMetricsDeps): CloudWatchDeps {
+export interface ClusterMetrics {
+  readonly clock: Clock;
+  readonly metrics: MetricsSource;
+  readonly alarms: Alarms;
+  readonly insights: InsightDeps;
+}
+
+export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics {
   const { clock, region, accountId, series } = deps;
   const table = new MetricsTable({ ...deps, parseContext: { region, accountId } });
   const metrics = new StoredSeries({ ...deps, table });

@@ -1,5 +1,6 @@
 // CloudWatch's two newer protocols: JSON with the operation in X-Amz-Target, and Smithy's RPC v2 with CBOR, which
 // today's SDKs speak and which has the operation in its path.
+import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { ServiceCall, ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
@@ -7,13 +8,13 @@ import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
 import { rpcCall } from "@azimuth/aws-protocol/rpc-call.ts";
 import { wordedFor } from "./errors.ts";
 
-const target = "GraniteServiceVersion20100801";
+const { target } = awsApis.cloudWatch;
 
 export function graniteJsonCall(request: ServiceRequest): ServiceCall | undefined {
   const call = jsonCall(request, target);
   return call && {
     ...call,
-    refuse(error) {
+    reject(error) {
       const { exception, message, status } = wordedFor(error);
       const contentType = request.headers["content-type"] ?? "application/x-amz-json-1.0";
       const body = JSON.stringify({ __type: exception, message });
@@ -26,9 +27,9 @@ export function cborCall(request: ServiceRequest): ServiceCall | undefined {
   const call = rpcCall(request, target);
   return call && {
     ...call,
-    async refuse(error): Promise<HttpResponse> {
+    async reject(error): Promise<HttpResponse> {
       const { exception, message, status } = wordedFor(error);
-      const answer = await call.refuse(new DynamoDbException(exception, message, status));
+      const answer = await call.reject(new DynamoDbException(exception, message, status));
       return { ...answer, headers: [...answer.headers ?? [], ...queryError(error)] };
     },
   };

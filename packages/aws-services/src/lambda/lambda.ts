@@ -8,22 +8,19 @@ import { destinationName } from "@azimuth/consumers/functions/lane.ts";
 import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
 import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Random } from "@azimuth/foundation/random.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
-import { nothingYet, type FunctionMappings } from "./function-mappings.ts";
-import type { StreamReaders } from "../stream-readers/stream-readers.ts";
+import { FunctionMappings, nothingYet, type FunctionMappingsDeps } from "./function-mappings.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import {
   changeTags, readTagKeys, readTags, type TagChange, type TagError,
 } from "@azimuth/aws-protocol/resource-tags.ts";
-import { restCall } from "./rest-call.ts";
+import { lambdaPermissions } from "./permissions.ts";
+import { restCall, restPaths } from "./rest-call.ts";
 
-export interface LambdaDeps {
+export interface LambdaDeps extends FunctionMappingsDeps {
   readonly clock: Clock;
-  readonly random: Random;
-  readonly readers: StreamReaders;
-  readonly mappings: FunctionMappings;
   readonly syncMap: SyncMap;
 }
 
@@ -34,7 +31,8 @@ const tagError: TagError = (message) => invalidValue(message);
 const streamForm = /^arn:aws[a-z-]*:dynamodb:[a-z0-9-]*:\d*:table\/[^/]+\/stream\/.+$/;
 
 export function createLambda(deps: LambdaDeps): AwsService {
-  const service = new Lambda(deps);
+  const mappings = new FunctionMappings(deps);
+  const service = new Lambda({ ...deps, mappings, random: deps.random.split("lambda") });
   const operations: Readonly<Record<string, (input: Members) => Promise<object>>> = {
     CreateEventSourceMapping: (input) => service.create(input),
     GetEventSourceMapping: (input) => service.get(input),
@@ -46,21 +44,27 @@ export function createLambda(deps: LambdaDeps): AwsService {
     UntagResource: (input) => service.changeTags(input, { removed: readTagKeys(input["TagKeys"], tagError) }),
   };
   return {
-    signedFor: "lambda",
+    api: awsApis.lambda,
+    restPaths,
+    permissions: lambdaPermissions,
     read: restCall,
-    answer(operation, input) {
-      const answer = operations[operation];
-      if (answer !== undefined) return answer(input as Members);
+    handle(operation, input) {
+      const run = operations[operation];
+      if (run !== undefined) return run(input as Members);
       const message = `${operation}: of Lambda's API, only event source mappings are here`;
       throw new DynamoDbException("UnknownOperationException", message, 404);
     },
+    start: () => mappings.start(),
+    stop: () => mappings.stop(),
   };
 }
 
-class Lambda {
-  readonly #deps: LambdaDeps;
+type LambdaParts = LambdaDeps & { readonly mappings: FunctionMappings };
 
-  constructor(deps: LambdaDeps) {
+class Lambda {
+  readonly #deps: LambdaParts;
+
+  constructor(deps: LambdaParts) {
     this.#deps = deps;
   }
 

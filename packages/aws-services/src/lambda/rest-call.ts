@@ -4,7 +4,9 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { ServiceCall, ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
 import { decodeJson } from "@azimuth/aws-protocol/wire-values.ts";
-import { isLambdaPath } from "./lambda-path.ts";
+
+/** The path prefixes of event source mappings and of tags. */
+export const restPaths = ["/2015-03-31/", "/2017-03-31/"];
 
 const contentType = "application/json";
 const mappingsPath = /^\/2015-03-31\/event-source-mappings(?:\/([^/]+))?\/?$/;
@@ -15,7 +17,7 @@ const tagOperations: Readonly<Record<string, string>> = {
 
 /** Undefined: the request is for another API. */
 export function restCall({ method, path, query, body }: ServiceRequest): ServiceCall | undefined {
-  if (!isLambdaPath(path)) return undefined;
+  if (!restPaths.some((prefix) => path.startsWith(prefix))) return undefined;
   const [mappings, uuid] = mappingsPath.exec(path) ?? [];
   const arn = tagsPath.exec(path)?.[1];
   const operation = arn !== undefined ? tagOperations[method] : mappings && operationOf(method, uuid !== undefined);
@@ -31,7 +33,7 @@ export function restCall({ method, path, query, body }: ServiceRequest): Service
     },
     reply: (output) => method !== "GET" && arn !== undefined ? { status: 204, contentType, body: "" }
       : { status: method === "GET" ? 200 : 202, contentType, body: JSON.stringify(output) },
-    refuse,
+    reject,
   };
 }
 
@@ -42,7 +44,7 @@ function operationOf(method: string, isOfOne: boolean): string | undefined {
   }[method];
 }
 
-function refuse({ type, message, status }: DynamoDbException): HttpResponse {
+function reject({ type, message, status }: DynamoDbException): HttpResponse {
   const name = ["InvalidParameterValueException", "ResourceConflictException"].includes(type) ? "message" : "Message";
   return {
     status, contentType, headers: ["x-amzn-ErrorType", type],

@@ -4,6 +4,7 @@
 //   readers.worker.add({ id: "copies/orders", source: readers.streamOf(arn), open: (shard) => ... })
 //
 // has to be done on every router that can serve the consumer; packages/consumers/src/consumer.ts says what it gets.
+import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -25,7 +26,7 @@ export interface StreamReadersDeps extends Omit<SystemTableDeps, "parseContext">
   readonly accountId: string;
 }
 
-export interface StreamReaders {
+export interface StreamReaders extends Lifecycle {
   readonly worker: Worker;
   readonly table: ConsumersTable;
   /** `arn`: of a table's change stream. */
@@ -40,8 +41,9 @@ export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
   const deps = { ...given, random: given.random.split("consumers"), parseContext };
   const table = new ConsumersTable(new SystemTable(deps, { name: "$consumers", timeToLive: "expires" }));
   const name = `${router}/${toHex(deps.random.split("worker").bytes(8))}`;
+  const worker = new Worker({ clock, log, table, name });
   return {
-    table, worker: new Worker({ clock, log, table, name }),
+    table, worker, stop: () => worker.stop(),
     streamOf: (arn) => new TableStream(deps, arn), changesOf: (tableId) => new TableChanges(deps, tableId),
   };
 }

@@ -2,10 +2,11 @@
 // with errors has a stream in the group /aws-dynamodb/imports, named by the import's id.
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
+import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { readRequest, type Members } from "@azimuth/operations/request/request-shape.ts";
 import { importLogGroup } from "@azimuth/operations/transfers/import-job.ts";
-import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
+import { type AwsService, unsupported } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
 
 export interface ImportErrors {
@@ -52,13 +53,12 @@ export function createImportLog(deps: ImportLogDeps): AwsService {
     FilterLogEvents: (input) => filterEvents(deps, input),
   };
   return {
-    signedFor: "logs",
-    read: (request) => jsonCall(request, "Logs_20140328"),
-    answer(operation, input) {
-      const answer = Object.hasOwn(operations, operation) ? operations[operation] : undefined;
-      if (answer !== undefined) return answer(readRequest<Input>(input as JsonObject, members));
-      const message = `${operation}: not supported by this version of Azimuth`;
-      throw new DynamoDbException("UnknownOperationException", message);
+    api: awsApis.cloudWatchLogs,
+    audit: { readOnly: /^Filter/ },
+    read: (request) => jsonCall(request, awsApis.cloudWatchLogs.target),
+    handle(operation, input) {
+      if (!Object.hasOwn(operations, operation)) throw unsupported(operation);
+      return operations[operation]!(readRequest<Input>(input as JsonObject, members));
     },
   };
 }

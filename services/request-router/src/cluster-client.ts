@@ -1,0 +1,65 @@
+// Assembles the router's view of the cluster: its copy of the cluster map, the health of the nodes, and the clients of
+// the control plane and of the partitions.
+import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Member } from "@azimuth/foundation/members.ts";
+import { ClusterConnection } from "@azimuth/cluster/connection.ts";
+import { createDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
+import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import { createNodeNames } from "@azimuth/cluster/map/node-names.ts";
+import { createRequester } from "@azimuth/rpc/requests.ts";
+import type { Transport } from "@azimuth/rpc/transport.ts";
+import { createReachability, type KnownNode, type ReachabilityDeps } from "./reachability.ts";
+import { createTableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
+
+interface ClusterClientDeps extends Pick<ReachabilityDeps, "clock" | "random" | "expired"> {
+  readonly log: Logger;
+  readonly transport: Transport;
+}
+
+interface ClusterClientConfig {
+  readonly zone: string;
+  readonly members: readonly Member[];
+  readonly noTableWait?: boolean | undefined;
+}
+
+/** How long requests wait for a table that is being created or deleted. When nothing is wrong, that takes less. */
+const defaultTableWaitMs = 1000;
+
+export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientConfig) {
+  const { clock, random, log, transport, expired } = deps;
+  const follower = new MapFollower();
+  const knownNodes = (): Iterable<KnownNode> => nodesKnownTo(follower, config.members);
+  const reachability = createReachability({
+    clock, random: random.split("reachability"), expired,
+    requester: createRequester({ transport, clock, random: random.split("requests") }),
+    nodes: knownNodes,
+  });
+  const { requester, isSilent } = reachability;
+  const outOfReach = (): readonly string[] =>
+    Array.from(knownNodes(), ({ name }) => name).filter((name) => isSilent(name));
+  const names = createNodeNames({ members: config.members, follower, withLearners: false, isSilent });
+  const connection = new ClusterConnection({
+    clock, log, transport, requester, follower, members: config.members, names, outOfReach,
+  });
+  const { controlClient, syncMap } = connection;
+  const refreshMap = (done: () => void): void => connection.refreshMap(done);
+  const tableWaitMs = config.noTableWait === true ? 0 : defaultTableWaitMs;
+  const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tableWaitMs });
+  const dispatcher = createDispatcher({
+    clock, random: random.split("dispatch"), requester, follower, zone: config.zone, isSilent, outOfReach, refreshMap,
+  });
+  const services: readonly Lifecycle[] = [
+    { stop: () => requester.close() },
+    { start: () => connection.start({ peerUp: (peer) => reachability.peerUp(peer) }), stop: () => connection.stop() },
+    reachability,
+  ];
+  const cluster = { follower, controlClient, refreshMap, syncMap, catalog, dispatcher, tableWaitMs };
+  return { cluster, reachability, requester, services };
+}
+
+/** Before the first map has come: those that it was told of. */
+function nodesKnownTo(follower: MapFollower, members: readonly Member[]): Iterable<KnownNode> {
+  const nodes = [...follower.nodes()].filter((node) => node.retired !== true);
+  return nodes.length > 0 ? nodes : members;
+}

@@ -30,6 +30,6 @@ COPY services services
 COPY deploy/balancer.ts deploy/credentials.ts deploy/
 RUN mkdir /data /cache /archive /files /tls && chown node:node /data /cache /archive /files /tls
 USER node
-# packages/cli/src/installation.ts says why.
+# packages/local-cluster/src/installation.ts says why.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
 ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning"]

@@ -17,8 +17,8 @@ const layerOf: Readonly<Record<string, number>> = {
   "aws-protocol": 4, cluster: 4, operator: 4,
   partition: 5, "control-plane": 5, drills: 5, access: 5, "aws-services": 5,
   "request-router": 6, "storage-node": 6, console: 6, "host-agent": 6, explore: 6,
-  simulation: 7, cli: 7,
-  lab: 8,
+  simulation: 7, "local-cluster": 7,
+  lab: 8, cli: 8,
 };
 
 export interface Breach {

@@ -6,14 +6,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { parseCommandLine } from "@azimuth/cli/command-line.ts";
-import { planLocalCluster, type LocalChoices } from "@azimuth/cli/local-plan.ts";
 import { consoleFlags, parseConsoleArguments } from "@azimuth/console/arguments.ts";
 import { variableOf } from "@azimuth/foundation/flags.ts";
 import { parseAgentArguments } from "@azimuth/host-agent/agent-arguments.ts";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
+import { parseClusterOptions } from "@azimuth/operator/options/parse-options.ts";
 import { parseRouterArguments, routerFlags } from "@azimuth/request-router/arguments.ts";
 import { nodeFlags, parseNodeArguments } from "@azimuth/storage-node/arguments.ts";
+import { planWith } from "../../packages/local-cluster/test/sample-plan.ts";
 import { parseBalancerArguments } from "../balancer.ts";
 import { readComposeServices, root, userVariables, wordsOf } from "./compose-file.ts";
 
@@ -65,16 +65,17 @@ test("every process of docker-compose.yml reads its command line and every varia
   assert.deepEqual([node.buckets.archive, buckets.archive, [...buckets.folders.keys()]], ["archive", "archive", ["archive", "files"]]);
 });
 
-test("leaders gather only where the nodes share a machine and nobody watches limits", () => {
+test("leaders are co-located only where the nodes share a machine and nobody watches limits", () => {
   const words = ["--name", "n", "--zone", "a", "--data", "d", "--members", "n=a=127.0.0.1:7101"];
-  const gathers = (...more: string[]) => parseNodeArguments([...words, ...more], {}).config.colocatesLeaders;
-  assert.equal(gathers(), true);
-  assert.equal(gathers("--leaders", "spread"), false);
-  assert.equal(gathers("--capacity", "enforce"), false);
-  assert.equal(gathers("--partition-units", "30,10"), false);
-  assert.equal(gathers("--advertise", "node-1:7101"), false);
-  assert.equal(gathers("--advertise", "node-1:7101", "--leaders", "gather"), true);
-  assert.throws(() => gathers("--leaders", "near"), /gather, spread/);
+  const colocates = (...more: string[]) => parseNodeArguments([...words, ...more], {}).config.colocatesLeaders;
+  assert.equal(colocates(), true);
+  assert.equal(colocates("--leaders", "spread"), false);
+  assert.equal(colocates("--capacity", "enforce"), false);
+  assert.equal(colocates("--partition-units", "30,10"), false);
+  assert.equal(colocates("--advertise", "node-1:7101"), false);
+  assert.equal(colocates("--advertise", "node-1:7101", "--leaders", "colocate"), true);
+  assert.equal(colocates("--advertise", "node-1:7101", "--leaders", "gather"), true, "the former name");
+  assert.throws(() => colocates("--leaders", "near"), /colocate, spread/);
   assert.equal((readCompose().get("node-1") as ReturnType<typeof parseNodeArguments>).config.colocatesLeaders, false);
 });
 
@@ -126,7 +127,7 @@ function scraped(): readonly string[] {
 }
 
 test("an agent knows where its process answers operators", () => {
-  const { processes } = planLocalCluster(choices);
+  const { processes } = planWith({ nodesPerZone: 2 });
   const own = [...readComposeServices().values()].flatMap((service) => {
     const agent = parseAgentArguments(wordsOf(service).slice(1));
     return agent.kind === "arguments" && "processes" in agent.value.source ? agent.value.source.processes : [];
@@ -151,29 +152,23 @@ test("one service builds the image that all run, the others wait for it, and nob
   }
 });
 
-const choices: LocalChoices = {
-  sources: root, node: process.execPath, directory: "/data", cluster: "local", run: "r", region: "eu-west-1",
-  nodesPerZone: 2, auth: true, logLevel: "info",
-  ports: {
-    endpoint: 8000, console: 8080, agent: 7300, routerHttp: 7400,
-    nodes: Array.from({ length: 6 }, (_, index) => ({ grpc: 7101 + index, http: 7201 + index })),
-  },
-};
-
-test("every process of npm start reads its command line, with the least and the most that may be asked for", () => {
-  const day = 86_400_000;
-  for (const words of [
-    [], ["--no-auth", "--log-level", "debug", "--no-table-wait", "--no-record", "--recognise-retries", "--region", "eu-west-1"],
-    ["--reads", "worst", "--reads-seed", "7", "--strict-signatures"],
-    ["--capacity", "enforce", "--partition-units", "30,10", "--heat-seconds", "5"],
-    ["--ttl-sweep-ms", "0", "--ttl-update-interval-ms", "0", "--partition-mb", "0"],
-    ["--ttl-sweep-ms", "1", "--ttl-update-interval-ms", "1", "--partition-mb", "1"],
-    ["--ttl-sweep-ms", `${day}`, "--ttl-update-interval-ms", `${day}`, "--partition-mb", "10240", "--time-limit-ms", "600000"],
+test("every process of npm start accepts its command line, with the smallest and the largest values", () => {
+  const day = "86400000";
+  for (const flags of [
+    {}, { "no-auth": true, "log-level": "debug", "no-table-wait": true, "no-record": true, "deduplicate-retries": true },
+    { reads: "worst", "reads-seed": "7", "strict-signatures": true, region: "eu-west-1" },
+    { capacity: "enforce", "partition-units": "30,10", "heat-seconds": "5" },
+    { "ttl-sweep-ms": "0", "ttl-update-interval-ms": "0", "partition-mb": "0" },
+    { "ttl-sweep-ms": "1", "ttl-update-interval-ms": "1", "partition-mb": "1" },
+    { "ttl-sweep-ms": day, "ttl-update-interval-ms": day, "partition-mb": "10240", "time-limit-ms": "600000" },
   ]) {
-    const command = parseCommandLine(["start", ...words]);
-    assert.ok(command.kind === "start-cluster", command.kind === "mistake" ? command.message : command.kind);
-    const asked = Object.fromEntries(Object.entries(command.wishes).filter(([, wish]) => wish !== undefined));
-    const { processes } = planLocalCluster({ ...choices, ...asked });
+    const { processes } = planWith({ ...parseClusterOptions(flags), nodesPerZone: 2 }, { sources: root });
     assert.equal(processes.flatMap((process) => readProcess(process, {})).length, 8);
   }
+});
+
+test("a router records requests unless it has --no-record or the older --record off", () => {
+  const words = ["--name", "r", "--zone", "a", "--members", "n=a=127.0.0.1:7101"];
+  const record = (...more: string[]) => parseRouterArguments([...words, ...more], {}).config.record;
+  assert.deepEqual([record(), record("--no-record"), record("--record", "off")], ["outline", "off", "off"]);
 });

@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { recordedPids } from "@azimuth/cli/local-files.ts";
+import { recordedPids } from "@azimuth/local-cluster/local-files.ts";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 
 interface Cost {

@@ -10,8 +10,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { readLocalCluster, recordedPids } from "@azimuth/cli/local-files.ts";
-import { isFree } from "@azimuth/cli/local-ports.ts";
+import { readLocalCluster, recordedPids } from "@azimuth/local-cluster/local-files.ts";
+import { isFree } from "@azimuth/local-cluster/local-ports.ts";
 
 interface Ready {
   readonly directory: string;

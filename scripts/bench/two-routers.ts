@@ -6,8 +6,8 @@ import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
-import { readLocalCluster, recordedPids } from "@azimuth/cli/local-files.ts";
-import { localHost, routerPortsOf } from "@azimuth/cli/local-plan.ts";
+import { readLocalCluster, recordedPids } from "@azimuth/local-cluster/local-files.ts";
+import { localHost, routerPortsOf } from "@azimuth/local-cluster/local-plan.ts";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 
 interface Counts {

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { choosePorts } from "@azimuth/cli/local-ports.ts";
+import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { root } from "../source-files.ts";
 
 const oldestNode = "18.20.8";

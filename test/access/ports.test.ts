@@ -12,9 +12,9 @@ import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { IAM } from "@aws-sdk/client-iam";
-import { programWords, root } from "@azimuth/cli/installation.ts";
-import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
-import { readCredentials, readLocalCluster, tlsFolder } from "@azimuth/cli/local-files.ts";
+import { programArguments, root } from "@azimuth/local-cluster/installation.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import { readCredentials, readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { authorityFile, issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
 import { freePorts, startChild, untilReady } from "../../scripts/bench/processes.ts";
@@ -24,7 +24,7 @@ const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
 after(() => stopLocalCluster(directory).finally(() => rmSync(directory, { recursive: true })));
 const authority = authorityFile(tlsFolder(directory));
 const [vpcPort] = await freePorts(1);
-const { cluster } = await startLocalCluster({ directory, freePorts: true, vpcEndpoints: new Map([["vpce-office", `${vpcPort}`]]) });
+const { cluster } = await startLocalCluster({ directory, freePorts: true, vpcEndpoints: { "vpce-office": `${vpcPort}` } });
 const ca = readFileSync(authority);
 const [agent, node, router] = [cluster.agents[0], cluster.nodes[0]?.http, cluster.routerHttp];
 const pem = await azimuth("certificate");
@@ -176,7 +176,7 @@ test("a shared cluster serves other machines by HTTPS, and its console asks them
 
 test("an agent beyond loopback asks other machines for a login, or for a certificate", needsNetwork, async (context) => {
   const start = async (service: string, ...words: readonly string[]) => {
-    const child = startChild(process.execPath, [...programWords(service), "--listen", `${outside}:0`, ...words]);
+    const child = startChild(process.execPath, [...programArguments(service), "--listen", `${outside}:0`, ...words]);
     context.after(() => child.stop());
     await untilReady(service, 60_000, async () => child.output().includes("ready"));
     const told = (name: string) => new RegExp(`"${name}":"(.*?)"`).exec(child.output())?.[1] ?? "";

@@ -15,10 +15,10 @@ import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { STS } from "@aws-sdk/client-sts";
 import { authorizationOf, type Credentials, sha256 } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
-import { root } from "@azimuth/cli/installation.ts";
-import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
-import { readCredentials, readLocalCluster } from "@azimuth/cli/local-files.ts";
-import { routerPortsOf } from "@azimuth/cli/local-plan.ts";
+import { root } from "@azimuth/local-cluster/installation.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import { readCredentials, readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { routerPortsOf } from "@azimuth/local-cluster/local-plan.ts";
 import { freePorts } from "../../scripts/bench/processes.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
@@ -26,7 +26,7 @@ after(() => stopLocalCluster(directory).finally(() => rmSync(directory, { recurs
 const [vpcPort] = await freePorts(1) as [number];
 const [region, TableName, Key] = ["eu-west-1", "Counters", { Id: { S: "a" } }];
 const { cluster } = await startLocalCluster({
-  directory, freePorts: true, routers: 2, region, strictSignatures: true, vpcEndpoints: new Map([["vpce-office", `${vpcPort}`]]),
+  directory, freePorts: true, routers: 2, region, strictSignatures: true, vpcEndpoints: { "vpce-office": `${vpcPort}` },
 });
 const [port, secondPort] = routerPortsOf(cluster.ports).map(({ endpoint }) => endpoint) as [number, number];
 const key = readCredentials(directory)!;

@@ -17,7 +17,7 @@ test("requests are recognised by replicas that got their records from encrypted 
   const outside = mkdtempSync(join(tmpdir(), "azimuth-key-"));
   process.env["AZIMUTH_NODE_DEAD_AFTER_MS"] = "3000";
   const keyFile = join(outside, "key");
-  const cluster = await startTestCluster({ nodesPerZone: 2, partitionsPerTable: 1, recogniseRetries: true, keyFile });
+  const cluster = await startTestCluster({ nodesPerZone: 2, partitionsPerTable: 1, deduplicateRetries: true, keyFile });
   context.after(async () => {
     await cluster.stop();
     rmSync(outside, { recursive: true });

@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { DynamoDB, type KeySchemaElement } from "@aws-sdk/client-dynamodb";
 import { IAM } from "@aws-sdk/client-iam";
-import { cutPower, startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
+import { killLocalCluster, startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { isSealed, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { readClusterKey } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { tryFor } from "../try-for.ts";
@@ -21,7 +21,7 @@ import { startTestCluster } from "./test-cluster.ts";
 
 const outside = mkdtempSync(join(tmpdir(), "azimuth-key-"));
 const keyFile = join(outside, "cluster.key");
-const cluster = await startTestCluster({ partitionsPerTable: 1, buckets: new Map([["exports", outside]]) });
+const cluster = await startTestCluster({ partitionsPerTable: 1, buckets: { exports: outside } });
 const { directory, endpoint: { url, ...credentials } } = cluster;
 const settings = { endpoint: url, region: "us-east-1", credentials };
 let db = new DynamoDB(settings);
@@ -144,7 +144,7 @@ test("an unsealed object in the converted archive is refused, also after the com
 
 test("a power cut leaves no byte of a new item, nor the key", async () => {
   await store("new");
-  await cutPower(directory);
+  await killLocalCluster(directory);
   await stopLocalCluster(directory);
   assert.deepEqual(filesWith([...marksOf("new"), readFileSync(keyFile, "utf8")]), []);
 });

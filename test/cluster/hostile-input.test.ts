@@ -12,7 +12,7 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { networkOf } from "@azimuth/rpc/network-route.ts";
 import { createSigner } from "../../scripts/bench/sign.ts";
 import { absurdRaft, absurdRequests } from "./absurd-messages.ts";
-import { tlsFolder } from "@azimuth/cli/local-files.ts";
+import { tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { callPeer, open, say, statusOf } from "./raw-clients.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 import { createClient, createTable } from "./load.ts";

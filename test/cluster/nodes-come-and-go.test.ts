@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { defaultAutoadminOptions } from "@azimuth/control-plane/autoadmin/observations.ts";
 import { createClient, createTable, Load } from "./load.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";

@@ -52,7 +52,7 @@ const server = createServer((request, response) => {
 
 before(async () => {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const functions = new Map([["copy", `http://127.0.0.1:${(server.address() as AddressInfo).port}/`]]);
+  const functions = { copy: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
   cluster = await startTestCluster({ functions, routers: 2 });
   client = createClient(cluster.endpoint);
   const { url: endpoint, accessKeyId, secretAccessKey } = cluster.endpoint;

@@ -4,8 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
-import type { LocalCluster } from "@azimuth/cli/local-plan.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Endpoint } from "./load.ts";
@@ -44,18 +45,11 @@ export interface TestCluster {
   stop(): Promise<void>;
 }
 
-export async function startTestCluster(
-  options: {
-    readonly nodesPerZone?: number; readonly ttlSweepMs?: number; readonly partitionMb?: number;
-    readonly routers?: number; readonly reads?: string; readonly functions?: ReadonlyMap<string, string>;
-    readonly buckets?: ReadonlyMap<string, string>; readonly partitionsPerTable?: number; readonly heatSeconds?: number;
-    readonly recogniseRetries?: boolean; readonly keyFile?: string; readonly s3Endpoint?: string; readonly archive?: string;
-  } = {},
-): Promise<TestCluster> {
+export async function startTestCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
   // With several partitions a table has leaders on all nodes, so that each test of a failure meets some.
   const several = { partitionsPerTable: 4 };
-  const starting = startLocalCluster({ directory, freePorts: true, logLevel: "info", ...several, ...options });
+  const starting = startLocalCluster({ directory, freePorts: true, ...several, ...options });
   const { cluster, credentials } = await starting.catch(async (error: unknown) => {
     // What a start that took too long leaves running would slow down every test after it. The logs stay.
     await stopLocalCluster(directory);

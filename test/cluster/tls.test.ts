@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect } from "node:tls";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
-import { tlsFolder } from "@azimuth/cli/local-files.ts";
+import { tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { authorityFile, issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { memberName } from "@azimuth/foundation/tls/real-tls.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";

@@ -80,7 +80,7 @@ let stopChaos: (() => Promise<void>) | undefined;
 before(async () => {
   // Cases read what they have just written, often without ConsistentRead: a follower may not have it yet.
   const processes = isSimulated ? undefined
-    : await startTestCluster({ ttlSweepMs, reads: "latest", buckets: new Map([[bucket, bucketFolder]]) });
+    : await startTestCluster({ ttlSweepMs, reads: "latest", buckets: { [bucket]: bucketFolder } });
   cluster = processes ?? await startSimulatedCluster({ ttlSweepMs });
   const { url, accessKeyId, secretAccessKey } = cluster.endpoint;
   const settings = { endpoint: url, region: "us-east-1", credentials: { accessKeyId, secretAccessKey }, maxAttempts: chaos ? 20 : 3 };

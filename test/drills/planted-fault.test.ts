@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type * as LocalCluster from "@azimuth/cli/local-cluster.ts";
+import type * as LocalCluster from "@azimuth/local-cluster/local-cluster.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { copyTree } from "../../scripts/copy-tree.ts";
 import { mutate } from "../../scripts/mutation/judges.ts";

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { drillsToTry, runDrill, summaryOf } from "./drill-command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "azimuth-drills-"));

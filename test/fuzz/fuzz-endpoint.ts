@@ -55,8 +55,8 @@ export async function fuzzEndpoint(run: EndpointRun): Promise<EndpointTally> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-fuzz-"));
   const consumer = createServer((request, response) => void request.resume().on("end", () => response.end("{}"))).listen(0, "127.0.0.1");
   await once(consumer, "listening");
-  const functions = new Map([[functionName, `http://127.0.0.1:${(consumer.address() as AddressInfo).port}/`]]);
-  const cluster = await startTestCluster({ partitionsPerTable: 1, buckets: new Map([[bucket, folder]]), functions });
+  const functions = { [functionName]: `http://127.0.0.1:${(consumer.address() as AddressInfo).port}/` };
+  const cluster = await startTestCluster({ partitionsPerTable: 1, buckets: { [bucket]: folder }, functions });
   const client = new FuzzClient(cluster.endpoint.url, cluster.endpoint);
   try {
     return await new EndpointFuzzer(run, client, new ProcessWatch(cluster, run.stallMsMax), folder).run();

@@ -10,7 +10,7 @@ import { after, before, test } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { parseCommandLine } from "@azimuth/cli/command-line.ts";
-import { startLocalCluster, stopLocalCluster } from "@azimuth/cli/local-cluster.ts";
+import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { nodeFlags } from "@azimuth/storage-node/arguments.ts";
 import { routerFlags } from "@azimuth/request-router/arguments.ts";
 import { tryFor } from "../try-for.ts";

@@ -4,7 +4,7 @@
 // unless `allServices` is set.
 import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
 import { conflictingVariables } from "@azimuth/operator/programs/application-environment.ts";
-import type { Credentials } from "./local-files.ts";
+import type { Credentials } from "@azimuth/local-cluster/local-files.ts";
 
 export interface ClientCluster {
   readonly endpoint: string;

@@ -1,23 +1,22 @@
 // Carries out `azimuth start`, `stop`, `reset` and `env` on the local cluster and prints the results. `npm start`,
 // `npm run stop` and `npm run reset` are the first three. Every printed command works when it is pasted.
 import { existsSync, readdirSync } from "node:fs";
-import { resolve } from "node:path";
 import { authorityFile } from "@azimuth/foundation/tls/real-certificates.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
-import { vpcEndpointsIn } from "@azimuth/operator/vpc-endpoints.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { clientEnvironment } from "./client-environment.ts";
 import type { ClusterCommand } from "./command-line.ts";
-import { findTargets } from "./consumers/find-targets.ts";
-import { keyFileOf } from "./encryption/local-key.ts";
-import { startLocalCluster, stopLocalCluster, type StartedCluster } from "./local-cluster.ts";
+import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
+import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
+import { startLocalCluster, stopLocalCluster, type StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import {
-  credentialsFile, deleteLocalCluster, hasArchives, makeBuckets, readCredentials, readLocalCluster, tlsFolder,
-} from "./local-files.ts";
-import { namedArchive, localHost, otherEndpointsOf, type LocalPorts } from "./local-plan.ts";
-import { plainError } from "./start-failure.ts";
-import type { StartRequest } from "./start-flags.ts";
+  credentialsFile, deleteLocalCluster, hasArchives, readCredentials, readLocalCluster, tlsFolder,
+} from "@azimuth/local-cluster/local-files.ts";
+import { localHost, otherEndpointsOf, type LocalPorts } from "@azimuth/local-cluster/local-plan.ts";
+import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
+import { savedOptions } from "@azimuth/local-cluster/saved-options.ts";
 import { dataDirectory, type Invocation } from "./invocation.ts";
-import { unmetVariables, unappliedOptions } from "./unapplied-options.ts";
+import { unappliedVariables, unappliedOptions } from "@azimuth/local-cluster/unapplied-options.ts";
 
 export interface ClusterDeps {
   readonly invocation: Invocation;
@@ -37,7 +36,7 @@ export async function runClusterCommand(deps: ClusterDeps, command: ClusterComma
   try {
     return await runIn(directory, deps, command);
   } catch (error) {
-    throw plainError(error, directory);
+    throw explainFileError(error, directory);
   }
 }
 
@@ -62,11 +61,9 @@ function environment({ invocation, print, tell }: ClusterDeps, directory: string
   return 0;
 }
 
-async function start(deps: ClusterDeps, directory: string, typed: StartRequest): Promise<number> {
+async function start(deps: ClusterDeps, directory: string, typed: ClusterOptions): Promise<number> {
   const { invocation, now, print, tell } = deps;
-  const { folder } = invocation;
-  const keyFile = typed.keyFile && resolve(folder, typed.keyFile);
-  const wishes = { ...typed, keyFile, buckets: makeBuckets(typed.buckets, folder), ...findTargets(typed, folder) };
+  const wishes = resolvePaths(typed, invocation.folder);
   const began = now();
   const before = readLocalCluster(directory)?.ports;
   const started = await startLocalCluster({ directory, ...wishes, tell });
@@ -76,22 +73,22 @@ async function start(deps: ClusterDeps, directory: string, typed: StartRequest):
   print(`${news}\n${facts(started, directory, deps)}`);
   if (started.silent.length > 0) tell(`Not answering yet: ${started.silent.join(", ")}. Clients are served without.`);
   const unmet = !started.alreadyRan ? []
-    : [...unappliedOptions(wishes, started.cluster), ...unmetVariables(deps.environment, started.cluster)];
+    : [...unappliedOptions(wishes, started.cluster), ...unappliedVariables(deps.environment, started.cluster)];
   if (unmet.length > 0) {
     tell(`It runs without ${unmet.join(", ")}: to change that, first \`${stopLine}\`, then start it again.`);
   }
   return 0;
 }
 
-function alreadyRuns({ mended }: StartedCluster, stopLine: string): string {
-  const changes = mended.length === 0 ? "nothing was changed" : `this was started again: ${mended.join(", ")}`;
+function alreadyRuns({ repaired }: StartedCluster, stopLine: string): string {
+  const changes = repaired.length === 0 ? "nothing was changed" : `this was started again: ${repaired.join(", ")}`;
   return `Azimuth already runs; ${changes} (\`${stopLine}\` ends it).`;
 }
 
 function welcome(
-  { cluster, endedLeftovers }: StartedCluster,
+  { cluster, killedOrphans }: StartedCluster,
   { seconds, wishes, before }: {
-    readonly seconds: string; readonly wishes: StartRequest; readonly before: LocalPorts | undefined;
+    readonly seconds: string; readonly wishes: ClusterOptions; readonly before: LocalPorts | undefined;
   },
 ): string {
   const lines = [`Azimuth runs: ${cluster.nodes.length} storage nodes in 3 zones (${seconds} s).`];
@@ -100,8 +97,8 @@ function welcome(
   };
   compare("the endpoint", wishes.port, before?.endpoint ?? 8000, cluster.ports.endpoint);
   compare("the console", wishes.consolePort, before?.console ?? 8080, cluster.ports.console);
-  if (endedLeftovers.length > 0) {
-    lines.push(`Ended first, left over from a start whose agent died: ${endedLeftovers.join(", ")}.`);
+  if (killedOrphans.length > 0) {
+    lines.push(`Ended first, left over from a start whose agent died: ${killedOrphans.join(", ")}.`);
   }
   return lines.join("\n");
 }
@@ -126,8 +123,7 @@ function facts({ cluster, credentials }: StartedCluster, directory: string, { in
     : "  other ports take calls from this machine, also to stop nodes or for the root key,\n" +
       "              without a certificate; to close them, stop it and start with --strict-tls\n";
   const others = otherEndpointsOf(cluster.ports).map((url) => `\n              ${url}`);
-  const words = cluster.processes.flatMap((process) => process.arguments);
-  for (const [id, port] of vpcEndpointsIn(words.filter((_, at) => words[at - 1] === "--vpc-endpoint"))) {
+  for (const [id, port] of Object.entries(savedOptions(cluster).vpcEndpoints ?? {})) {
     others.push(`\n              http://${localHost}:${port}   ${id}`);
   }
   return `
@@ -158,7 +154,8 @@ async function reset(deps: ClusterDeps, directory: string, yes: boolean): Promis
     return say(`${directory} is not a cluster's directory, so it is left alone.`, 1);
   }
   const archived = hasArchives(directory);
-  const bucket = namedArchive(readLocalCluster(directory));
+  const plan = readLocalCluster(directory);
+  const bucket = plan && savedOptions(plan).archive;
   if (bucket !== undefined) say(`Backups in the bucket ${bucket} stay, but only this cluster can restore them.`, 0);
   if (!yes) {
     if (deps.ask === undefined) {

@@ -1,7 +1,10 @@
 // Parses the words after `azimuth` into a command, or into one sentence that says what is wrong with them, and has
 // the help text. It prints and starts nothing, so tests can check a command line without running it.
 import { parseArgs } from "node:util";
+import { FlagError } from "@azimuth/foundation/flags.ts";
 import { heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { parseClusterOptions } from "@azimuth/operator/options/parse-options.ts";
 import { tokenBeginningWith } from "@azimuth/placement/token.ts";
 import { accessFlags, accessVerbs, parseAccessCommand, type AccessCommand } from "./access/access-command-line.ts";
 import { drillFlags, parseDrillCommand, type DrillCommand } from "./drills/drill-command-line.ts";
@@ -13,7 +16,7 @@ import { nodeFlags, nodeFlagsOf, nodeVerbs, parseNodeCommand, type NodeCommand }
 import {
   parseReplicateCommand, replicateFlags, type ReplicateCommand,
 } from "./consumers/replicate-command-line.ts";
-import { readStartRequest, startFlags, type StartRequest } from "./start-flags.ts";
+import { startFlags } from "./start-flags.ts";
 import {
   parseTransferCommand, transferFlags, transferVerbs, type TransferCommand,
 } from "./transfer/transfer-command-line.ts";
@@ -61,7 +64,7 @@ export type Command =
 
 /** Commands on the local cluster as a whole; `data` is its directory. */
 export type ClusterCommand =
-  | { readonly kind: "start-cluster"; readonly data: string | undefined; readonly wishes: StartRequest }
+  | { readonly kind: "start-cluster"; readonly data: string | undefined; readonly wishes: ClusterOptions }
   | { readonly kind: "stop-cluster"; readonly data: string | undefined }
   | { readonly kind: "environment"; readonly data: string | undefined; readonly allServices?: true }
   | {
@@ -237,8 +240,7 @@ function parseWords(words: readonly string[]): Command {
     }
   }
   const where: Where = { console: values.console?.replace(/\/$/, ""), data: values.data };
-  const { bucket: _buckets, function: _functions, destination: _destinations, "vpc-endpoint": _, ...single } = values;
-  const fault = parseFaultCommand(verb, targets, { values: single, where });
+  const fault = parseFaultCommand(verb, targets, { values, where });
   if (fault !== undefined) return orMistake(fault);
   const node = parseNodeCommand(verb, targets, { values, where });
   if (node !== undefined) return orMistake(node);
@@ -279,9 +281,9 @@ function clusterCommand(
   if (verb === "env") return { kind: "environment", data, ...(values["all-services"] ? { allServices: true } : {}) };
   if (verb === "reset") return { kind: "reset-cluster", data, yes: values["yes"] === true };
   try {
-    return { kind: "start-cluster", data, wishes: readStartRequest(values) };
+    return { kind: "start-cluster", data, wishes: parseClusterOptions(values) };
   } catch (error) {
-    if (error instanceof RangeError) return mistake(error.message);
+    if (error instanceof FlagError) return mistake(error.message);
     throw error;
   }
 }

@@ -1,8 +1,8 @@
 // Finds where a command sends requests as a client, and with which key: to the local cluster, or, behind a console
 // elsewhere, where the shell's AWS tools are pointed; never to the real AWS by itself.
-import type { Service } from "@azimuth/drills/load/service-client.ts";
-import { readCredentials, readLocalCluster } from "./local-files.ts";
-import { otherEndpointsOf } from "./local-plan.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
+import { readCredentials, readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { otherEndpointsOf } from "@azimuth/local-cluster/local-plan.ts";
 import type { Routers } from "./transfer/table-client.ts";
 import { CommandError } from "./run-command.ts";
 import { dataDirectory, type Invocation } from "./invocation.ts";

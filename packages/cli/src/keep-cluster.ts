@@ -13,13 +13,13 @@ import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
-import { assert } from "@azimuth/foundation/assert.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
-import { parseCommandLine } from "./command-line.ts";
-import { cutPower, startLocalCluster, stopLocalCluster, type StartedCluster } from "./local-cluster.ts";
-import { findTargets } from "./consumers/find-targets.ts";
+import { parseOptionObject } from "@azimuth/operator/options/parse-options.ts";
+import {
+  killLocalCluster, startLocalCluster, stopLocalCluster, type StartedCluster,
+} from "@azimuth/local-cluster/local-cluster.ts";
+import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import type { KeptSearch, SearchRequest } from "./explore/kept-search.ts";
-import { makeBuckets } from "./local-files.ts";
 import type { VerdictOptions } from "./start-cluster.ts";
 import type { WatchedTraffic } from "./drills/watch-traffic.ts";
 
@@ -98,16 +98,11 @@ async function judge(): Promise<unknown> {
   return traffic?.judge();
 }
 
-async function start({ directory: given, ...wishes }: Readonly<Record<string, unknown>>): Promise<unknown> {
-  const parsed = parseCommandLine(["start", ...Object.entries({ reads: "latest", ...wishes }).flatMap(flagOf)]);
-  if (parsed.kind === "mistake") throw new Error(parsed.message);
-  assert(parsed.kind === "start-cluster", `"start" was read as ${parsed.kind}`);
+async function start({ directory: given, ...values }: Readonly<Record<string, unknown>>): Promise<unknown> {
+  const options = resolvePaths({ reads: "latest", ...parseOptionObject(values) }, process.cwd());
   const isTemporary = given === undefined;
   const directory = isTemporary ? mkdtempSync(join(tmpdir(), "azimuth-")) : resolve(String(given));
-  const found = {
-    buckets: makeBuckets(parsed.wishes.buckets, process.cwd()), ...findTargets(parsed.wishes, process.cwd()),
-  };
-  const started = startLocalCluster({ directory, freePorts: true, ...parsed.wishes, ...found });
+  const started = startLocalCluster({ ...options, directory, freePorts: true });
   kept = { directory, isTemporary, started };
   const { cluster, credentials, alreadyRan } = await started;
   if (alreadyRan) {
@@ -116,23 +111,6 @@ async function start({ directory: given, ...wishes }: Readonly<Record<string, un
   }
   const { endpoint, region, console } = cluster;
   return { endpoint, region, console, directory, credentials: credentials ?? anyKey };
-}
-
-/** What a cluster has unless it is told not to. */
-const usual: readonly string[] = ["auth", "record"];
-/** What a cluster keeps from its last start unless it is told otherwise. */
-const remembered: readonly string[] = ["strictTls", "strictSignatures"];
-
-/** `{ nodesPerZone: 2 }` is `--nodes-per-zone 2`, and `{ auth: false }` is `--no-auth`. */
-function flagOf([name, value]: readonly [string, unknown]): readonly string[] {
-  if (value === undefined || (value === usual.includes(name) && !remembered.includes(name))) return [];
-  const listed = ["buckets", "functions", "destinations"].includes(name) ? name.slice(0, -1) : undefined;
-  if (listed !== undefined) {
-    return Object.entries(value as object).map(([each, target]) => `--${listed}=${each}=${target}`);
-  }
-  const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  if (typeof value !== "boolean") return [`--${flag}=${value}`];
-  return [value ? `--${flag}` : `--no-${flag}`];
 }
 
 /** Throws what went wrong. */
@@ -147,7 +125,7 @@ function end(): Promise<void> {
     if (kept === undefined) return;
     const { directory, isTemporary, started } = kept;
     await started.catch(() => undefined);
-    if (isTemporary) await cutPower(directory);
+    if (isTemporary) await killLocalCluster(directory);
     await stopLocalCluster(directory);
     if (isTemporary) rmSync(directory, { recursive: true, force: true });
   })();

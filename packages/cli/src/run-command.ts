@@ -24,7 +24,7 @@ import type { DrillCommand } from "./drills/drill-command-line.ts";
 import type { ExploreCommand } from "./explore/explore-command-line.ts";
 import { isFaultCommand } from "./faults/fault-command-line.ts";
 import { runFaultCommand, type FaultManager } from "./faults/fault-commands.ts";
-import type { LocalCluster } from "./local-plan.ts";
+import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import type { NodeCommand } from "./nodes/node-command-line.ts";
 import { statusTable } from "./status-table.ts";
 import type { TransferCommand } from "./transfer/transfer-command-line.ts";

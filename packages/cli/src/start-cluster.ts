@@ -5,62 +5,84 @@
 import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
 import { startKeeper } from "./library/keeper.ts";
 
+/** The options of `azimuth start`, in camel case. */
 export interface StartClusterOptions {
-  /**
-   * Keeps the data in this directory, for a later start. Otherwise the cluster has a temporary one, which is
-   * deleted when it stops.
-   */
+  /** A data directory that is kept for later starts. The default is a temporary one, which `stop` deletes. */
   readonly directory?: string;
-  /** The region in ARNs; us-east-1 by default. */
-  readonly region?: string;
-  /** The account in ARNs, twelve digits; 000000000000 by default. A directory keeps that of its first start. */
-  readonly accountId?: string;
-  /** The endpoint's port; any free one by default. */
+  /** The port of the DynamoDB endpoint; any free port by default. */
   readonly port?: number;
-  /** Storage nodes in each of the three zones; 1 by default. */
+  /** The port of the web console; any free port by default. */
+  readonly consolePort?: number;
+  /** The number of storage nodes in each of the three zones; 1 by default. */
   readonly nodesPerZone?: number;
-  /** Request routers, each with an endpoint of its own; 1 by default. */
+  /** The number of request routers, each with its own endpoint; 1 by default. */
   readonly routers?: number;
-  /** False accepts every request, with any signature or none. */
+  /** The AWS region in ARNs; us-east-1 by default. */
+  readonly region?: string;
+  /** Set to false to accept every request without checking its signature. */
   readonly auth?: boolean;
-  /** True: only the endpoint and the console, which asks for a login, need no certificate. It is remembered. */
-  readonly strictTls?: boolean;
-  /** True: a signed request is good once, and only at the address that it names. It is remembered. */
-  readonly strictSignatures?: boolean;
-  /** Splits partitions that hold more than this many megabytes of items; 10,240 by default. */
-  readonly partitionMb?: number;
-  /** How often expired items are looked for, in milliseconds; 60,000 by default. */
-  readonly ttlSweepMs?: number;
-  /** False: the router notes nothing of the requests that it answers. */
-  readonly record?: boolean;
   /**
-   * How old eventually consistent reads may be. "kind", the default, shows every write that was answered, also in
-   * indexes; "real" shows what one replica has applied, "worst" the state of up to a second ago.
+   * The staleness of eventually consistent reads. "latest", the default, returns every acknowledged write, also from
+   * indexes. "real" returns what one replica has applied, and "worst" the state of up to a second ago. "kind" is the
+   * deprecated name of "latest".
    */
-  readonly reads?: "latest" | "kind" | "real" | "worst";
-  /** From which the ages of reads are drawn in the manner "worst"; 1 by default. */
-  readonly readsSeed?: number;
-  /** True: carries out a call once, however often the SDK repeats it. The service, and the default, may do it again. */
-  readonly recogniseRetries?: boolean;
-  /** "enforce" throttles what is more than a table or a partition may serve; by default that is only counted. */
+  readonly reads?: "latest" | "real" | "worst" | "kind";
+  /** "enforce" throttles requests that exceed a table's or a partition's limits. "count", the default, only meters. */
   readonly capacity?: "count" | "enforce";
-  /** Read and write units that one partition serves in a second; "3000,1000" by default. */
-  readonly partitionUnits?: string;
-  /** Splits a partition that has been too busy for so many seconds; 60 by default. */
-  readonly heatSeconds?: number;
-  /** How many partitions a new table begins with; 1 by default, and what its capacity needs if limits are enforced. */
-  readonly partitionsPerTable?: number;
-  /** What event source mappings can call, by name: module files and HTTP addresses. */
-  readonly functions?: Readonly<Record<string, string>>;
-  /** Files and HTTP addresses for what functions did not take, by name. */
-  readonly destinations?: Readonly<Record<string, string>>;
-  /** A call of a function that takes longer has failed; 60 by default. */
-  readonly functionSeconds?: number;
-  /** Folders for exports, imports and backups, by the names of their buckets; they are made if they are missing. */
-  readonly buckets?: Readonly<Record<string, string>>;
-  /** The data is encrypted with the key in this file, which is made if it is missing. */
+  /** Listens for other machines on the endpoint and on the console, which then requires a login. */
+  readonly shared?: boolean;
+  /** Requires a client certificate on all ports but the endpoint and the console. A directory remembers this. */
+  readonly strictTls?: boolean;
+  /** Rejects replayed requests, and signatures for another address or region. A directory remembers this. */
+  readonly strictSignatures?: boolean;
+  /** Additional ports of the first router by VPC endpoint ID, such as `{ "vpce-office": "8100" }`. */
+  readonly vpcEndpoints?: Readonly<Record<string, string | number>>;
+  /** The twelve-digit account ID in ARNs; 000000000000 by default. A directory keeps the one of its first start. */
+  readonly accountId?: string;
+  /** Encrypts the data with the key in this file, which is created if it is missing. */
   readonly keyFile?: string;
-  /** What the processes write into the directory's logs; info by default. */
+  /** Set to false to report a new table as CREATING, as DynamoDB does, instead of waiting until it is ACTIVE. */
+  readonly tableWait?: boolean;
+  /** Set to false to stop the router from recording requests. */
+  readonly record?: boolean;
+  /** The random seed for the staleness of reads with `reads: "worst"`; 1 by default. */
+  readonly readsSeed?: number;
+  /** Executes a request only once however often the SDK retries it. DynamoDB, and the default, may execute it again. */
+  readonly deduplicateRetries?: boolean;
+  /** @deprecated Use `deduplicateRetries`. */
+  readonly recogniseRetries?: boolean;
+  /** The timeout of a request in the router, including its internal retries, in milliseconds; 5,000 by default. */
+  readonly timeLimitMs?: number;
+  /** The initial number of partitions of a table: 1 by default, or as many as its capacity needs with "enforce". */
+  readonly partitionsPerTable?: number;
+  /** The size in megabytes above which a partition is split; 10,240 by default. */
+  readonly partitionMb?: number;
+  /** The read and write capacity units that one partition serves per second; "3000,1000" by default. */
+  readonly partitionUnits?: string;
+  /** The number of seconds for which a partition must be hot before it is split; 60 by default. */
+  readonly heatSeconds?: number;
+  /**
+   * "colocate" moves busy partition leaders into one zone to save CPU; "spread" balances them over all nodes. The
+   * default is "colocate", unless capacity is enforced or `partitionUnits` is set.
+   */
+  readonly leaders?: "colocate" | "spread";
+  /** The interval between scans for expired items, in milliseconds; 60,000 by default. */
+  readonly ttlSweepMs?: number;
+  /** The minimum time between two changes of a table's TTL setting, in milliseconds; 0 by default. */
+  readonly ttlUpdateIntervalMs?: number;
+  /** The functions that event source mappings can invoke, by name: module files or HTTP URLs. */
+  readonly functions?: Readonly<Record<string, string>>;
+  /** The on-failure destinations for records that a function could not process, by name: files or HTTP URLs. */
+  readonly destinations?: Readonly<Record<string, string>>;
+  /** The timeout of a function invocation, in seconds; 60 by default. */
+  readonly functionSeconds?: number;
+  /** Directories that serve as S3 buckets for exports, imports and backups, by name. Missing ones are created. */
+  readonly buckets?: Readonly<Record<string, string>>;
+  /** The URL of the S3 endpoint for all other buckets. */
+  readonly s3Endpoint?: string;
+  /** The bucket for backups and point-in-time recovery; a folder in the data directory by default. */
+  readonly archive?: string;
+  /** The minimum severity of the messages in the processes' logs; "info" by default. */
   readonly logLevel?: "debug" | "info" | "warn" | "error";
 }
 

@@ -10,7 +10,7 @@ import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import type { DrillDeps, Injected } from "./drill-deps.ts";
-import type { Service } from "./load/service-client.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "./sleep.ts";
 
 export interface OutsideDeps {

@@ -3,7 +3,8 @@
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { StartApplication } from "./application.ts";
-import type { Service, ServiceDeps } from "./load/service-client.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
+import type { ServiceDeps } from "./load/service-client.ts";
 
 export interface Injected {
   /** The faults that began. The list is empty for a fault without a duration, such as a restart. */

@@ -11,7 +11,7 @@ import { functionSecondsMax, targetsIn } from "@azimuth/consumers/functions/func
 import { FlagError, timerMsMax } from "@azimuth/foundation/flags.ts";
 import { rowOf, type OptionDeclaration, type OptionRow, type ValueOf } from "./options/declaration.ts";
 import { readModes } from "./read-mode.ts";
-import { vpcEndpointsIn } from "./vpc-endpoints.ts";
+import { vpcEndpointsIn } from "./options/vpc-endpoints.ts";
 
 const nodes = ["storage-node"] as const;
 const routers = ["request-router"] as const;
@@ -32,7 +32,7 @@ const declarations = {
     help: "Number of storage nodes in each of the three zones",
   },
   routers: {
-    type: "integer", placeholder: "COUNT", min: 1, max: 8, default: 1, group: "common", remembered: true,
+    type: "integer", placeholder: "COUNT", min: 1, max: 8, default: 1, group: "common",
     help: "Number of request routers, each with its own endpoint",
   },
   region: {

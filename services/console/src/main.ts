@@ -26,7 +26,7 @@ const statusTimeoutMs = 2_000;
 const actionTimeoutMs = 30_000;
 const labBuildLimits = { maxBuffer: 32 << 20, timeout: 120_000 };
 const pageDirectory = join(import.meta.dirname, "..", "page");
-/** In a checkout the sources are a folder deeper than in the package (packages/cli/src/installation.ts). */
+/** In a checkout the sources are a folder deeper than in the package (packages/local-cluster/src/installation.ts). */
 const drillsDirectory = join(import.meta.dirname, "..", "..", import.meta.url.endsWith(".ts") ? ".." : "", "drills");
 
 try {

@@ -1,14 +1,14 @@
 // Lets the console send requests as applications do: for tables that are opened on the page, and for built-in loads. It
 // asks a router that runs, on the router's own host, and signs with the cluster's root access key, which a router tells
 // to its own user and to callers with a certificate. It asks for the key anew each time, as it may have been replaced.
-import { authorizationOf, callHeader, sha256, signedHeaders, type Credentials } from "@azimuth/auth/sign-request.ts";
+import { authorizationOf, callHeader, sha256, type Credentials } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
-import type { Service } from "@azimuth/drills/load/service-client.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
+import { classifyResponse, sendSigned, type Service, type SignedRequest } from "@azimuth/operator/signed-client.ts";
 import { consoleAgent } from "./traffic-line.ts";
 
 export interface AccessDeps {
@@ -60,17 +60,15 @@ export class ServiceAccess {
   async call(operation: string, input: object): Promise<HttpReply> {
     const service = await this.open();
     if (typeof service === "string") return failure(503, service);
-    const now = this.#deps.clock.wallNow();
-    const call = { input, now, headers: { [callHeader]: `${now}-${++this.#calls}` } };
-    const { url, ...request } = operation === "ListEventSourceMappings" ? mappingsRequest(service, call)
-      : tableRequest(service, operation, call);
-    const headers = { ...request.headers, "user-agent": consoleAgent };
-    const result = await this.#deps.fetchJson(url, { ...request, headers, timeoutMs: requestMs, isPublic: true });
+    const { clock, fetchJson } = this.#deps;
+    const now = clock.wallNow();
+    const invocationId = `${now}-${++this.#calls}`;
+    const request = { operation, input, invocationId, userAgent: consoleAgent, now, timeoutMs: requestMs };
+    const send = operation === "ListEventSourceMappings" ? listMappings : sendSigned;
+    const result = await send(fetchJson, service, request);
     if (result.kind === "unreachable") return failure(502, `The router does not answer: ${result.reason}.`);
-    if (result.status === 200) return { status: 200, body: result.body };
-    const name = stringAt(result.body, "__type")?.split("#").at(-1) ?? `status ${result.status}`;
-    const message = stringAt(result.body, "message") ?? stringAt(result.body, "Message") ?? "";
-    return { status: result.status, body: { error: `${name}: ${message}`, answer: result.body } };
+    if (result.kind === "ok") return { status: 200, body: result.body };
+    return { status: result.status, body: { error: `${result.type}: ${result.message}`, answer: result.body } };
   }
 
   async #readCredentials({ routers }: ClusterStatus): Promise<Credentials | string> {
@@ -90,29 +88,19 @@ export class ServiceAccess {
   }
 }
 
-interface Call {
-  readonly input: object;
-  readonly now: number;
-  /** To be signed. */
-  readonly headers: Readonly<Record<string, string>>;
-}
-
-function tableRequest({ endpoint: url, region, credentials }: Service, operation: string, { input, ...call }: Call) {
-  const request = { ...call, host: new URL(url).host, region, operation, body: JSON.stringify(input) };
-  return { url, method: "POST", body: input, headers: signedHeaders(request, credentials) } as const;
-}
-
 /** Lambda's API names an operation by its path, and has the members in the query. */
-function mappingsRequest({ endpoint, region, credentials }: Service, { input, now, headers: more }: Call) {
+async function listMappings(fetchJson: FetchJson, { endpoint, region, credentials }: Service, request: SignedRequest) {
+  const { input, invocationId, now, timeoutMs } = request;
   const url = new URL("/2015-03-31/event-source-mappings", endpoint);
   url.searchParams.set("EventSourceArn", stringAt(input, "EventSourceArn") ?? "");
   const time = formatBasicTime(now);
-  const headers = { ...more, "x-amz-date": time };
+  const headers = { [callHeader]: invocationId, "x-amz-date": time };
   const authorization = authorizationOf({
     method: "GET", path: url.pathname, query: [...url.searchParams], headers: { ...headers, host: url.host },
     bodyHash: sha256(""), time, region, service: "lambda",
   }, credentials);
-  return { url: url.href, method: "GET", headers: { ...headers, authorization } } as const;
+  const sent = { ...headers, authorization, "user-agent": consoleAgent };
+  return classifyResponse(await fetchJson(url.href, { method: "GET", headers: sent, timeoutMs, isPublic: true }));
 }
 
 /** What the page needs. */

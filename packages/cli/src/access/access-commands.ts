@@ -5,9 +5,9 @@ import type { Explanation } from "@azimuth/iam/policy/explain.ts";
 import type { Denial } from "@azimuth/access/authorization/authorizer.ts";
 import type { TrailRecord } from "@azimuth/access/trail/trail-record.ts";
 import { consoleOf, findService } from "../find-service.ts";
-import { tlsFolder, writeCredentials } from "../local-files.ts";
+import { tlsFolder, writeCredentials } from "@azimuth/local-cluster/local-files.ts";
 import { CommandError } from "../run-command.ts";
-import { plainError } from "../start-failure.ts";
+import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
 import { dataDirectory, type Invocation } from "../invocation.ts";
 import { textTable } from "../text-table.ts";
 import { Refusal, TableClient } from "../transfer/table-client.ts";
@@ -33,7 +33,7 @@ export async function runAccessCommand(deps: AccessDeps, { wish, json, where }: 
     return 0;
   } catch (error) {
     if (error instanceof Refusal) throw new CommandError(error.message || error.type);
-    throw directory === undefined ? error : plainError(error, directory);
+    throw directory === undefined ? error : explainFileError(error, directory);
   }
 }
 

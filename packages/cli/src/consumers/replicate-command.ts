@@ -2,7 +2,7 @@
 // copy has everything. It may be stopped and started again at any moment, and run twice at the same time.
 import { setTimeout as wait } from "node:timers/promises";
 import { ReplicationError, TableReplica } from "@azimuth/consumers/replication/table-replica.ts";
-import type { Service } from "@azimuth/drills/load/service-client.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
 import { findService } from "../find-service.ts";
 import { CommandError } from "../run-command.ts";
 import { counted, Progress } from "../transfer/progress.ts";

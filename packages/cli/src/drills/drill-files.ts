@@ -5,7 +5,7 @@ import { basename, join, resolve } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
 import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
-import { root } from "../installation.ts";
+import { root } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../run-command.ts";
 
 const ending = ".yaml";

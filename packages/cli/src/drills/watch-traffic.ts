@@ -15,7 +15,7 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
-import type { StartedCluster } from "../local-cluster.ts";
+import type { StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 
 export interface WatchedTraffic {

@@ -7,11 +7,11 @@ import { unfinishedFolder } from "@azimuth/archive/real-folder-store.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { hasDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
-import { askAgent } from "../local-agent.ts";
-import { archiveFolder, type LocalCluster } from "../local-plan.ts";
+import { askAgent } from "@azimuth/local-cluster/local-agent.ts";
+import { archiveFolder, type LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { inPlan, type LocalDeps } from "../nodes/add-node.ts";
 import { CommandError } from "../run-command.ts";
-import { keyFileOf, nodeFolders, settleKey } from "./local-key.ts";
+import { keyFileOf, nodeFolders, settleKey } from "@azimuth/local-cluster/local-key.ts";
 
 const pollMs = 200;
 const statusMs = 2000;

@@ -2,7 +2,7 @@
 // cluster or its search when the pipe to it closes, however the caller ended.
 import { spawn, type ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
-import { compileCache, programWords } from "../installation.ts";
+import { compileCache, programArguments } from "@azimuth/local-cluster/installation.ts";
 
 export interface Keeper {
   ask(verb: string, value: unknown): Promise<unknown>;
@@ -21,7 +21,7 @@ const errorCharactersMax = 4_000;
 export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
   // What watches or instruments the test is not meant for the cluster.
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...environment } = process.env;
-  const child = spawn(process.execPath, [...programWords("keep-cluster")], {
+  const child = spawn(process.execPath, [...programArguments("keep-cluster")], {
     env: { ...environment, ...compileCache }, detached: true, stdio: ["pipe", "pipe", "pipe"],
   });
   const waiting = new Map<number, Waiting>();

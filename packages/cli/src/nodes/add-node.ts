@@ -5,15 +5,15 @@ import { join } from "node:path";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
-import { lockDirectory } from "../directory-lock.ts";
-import { readLocalCluster, writeLocalCluster } from "../local-files.ts";
-import type { LocalCluster } from "../local-plan.ts";
-import { chooseNodePorts } from "../local-ports.ts";
+import { lockDirectory } from "@azimuth/local-cluster/directory-lock.ts";
+import { readLocalCluster, writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
+import { chooseNodePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { CommandError, type NodeManager } from "../run-command.ts";
-import { StartLogs } from "../start-failure.ts";
-import { withNode } from "./change-plan.ts";
+import { StartLogs } from "@azimuth/local-cluster/start-failure.ts";
+import { withNode } from "@azimuth/local-cluster/change-plan.ts";
 import { copiesText, watchCopies, type TellingDeps } from "./drain-node.ts";
-import { nextName } from "./layout.ts";
+import { nextNodeName } from "@azimuth/model/topology.ts";
 import type { NodeCopies } from "./node-answers.ts";
 
 export interface LocalDeps extends TellingDeps {
@@ -58,7 +58,7 @@ async function start(deps: LocalDeps, cluster: LocalCluster, zone: string): Prom
   const { directory } = deps;
   const zones = [...new Set(cluster.nodes.map((node) => node.zone))];
   if (!zones.includes(zone)) throw new CommandError(`There is no zone ${zone}; there are ${zones.join(", ")}.`);
-  const name = nextName(cluster.nodes, readdirSync(directory));
+  const name = nextNodeName(cluster.nodes, readdirSync(directory));
   const logs = new StartLogs(directory, [name]);
   const { release, ...ports } = await chooseNodePorts(cluster.ports);
   try {

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
-import { writeLocalCluster } from "../local-files.ts";
-import type { LocalCluster } from "../local-plan.ts";
+import { writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { CommandError, type NodeManager } from "../run-command.ts";
 import { inPlan, reload, type LocalDeps } from "./add-node.ts";
-import { withoutNode } from "./change-plan.ts";
+import { withoutNode } from "@azimuth/local-cluster/change-plan.ts";
 import type { TellingDeps } from "./drain-node.ts";
 import { copiesOf, sentenceIn, unknownNode } from "./node-answers.ts";
 

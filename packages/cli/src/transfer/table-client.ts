@@ -3,16 +3,14 @@
 // restart of a zone.
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
-import { callHeader, signedHeaders } from "@azimuth/auth/sign-request.ts";
-import type { Service } from "@azimuth/drills/load/service-client.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { isRetryable, sendSigned, type Service } from "@azimuth/operator/signed-client.ts";
 import { CommandError } from "../run-command.ts";
 
 const patienceMs = 120_000;
 const attemptMs = 30_000;
 const pauseMsMin = 50;
 const pauseMsMax = 5_000;
-const passing = /Throttling|ThroughputExceeded|RequestLimitExceeded|InternalServerError|ServiceUnavailable/;
 const nothingListens = "nothing listens there, does the cluster run?";
 
 export interface Routers extends Service {
@@ -20,7 +18,6 @@ export interface Routers extends Service {
   readonly otherEndpoints?: readonly string[];
 }
 
-type Call = Readonly<Record<"operation" | "body", string>>;
 /** The reply, or why it is worth another attempt. */
 type Attempted<Reply> = { readonly reply: Reply } | string;
 
@@ -46,10 +43,9 @@ export class TableClient {
 
   /** Throws a Refusal, or a CommandError when there is no answer for too long. */
   async call<Reply>(operation: string, input: object): Promise<Reply> {
-    const body = JSON.stringify(input);
     const began = performance.now();
     for (let attempt = 0; ; attempt++) {
-      const failure = await this.#attempt<Reply>(operation, body);
+      const failure = await this.#attempt<Reply>(operation, input);
       if (typeof failure !== "string") return failure.reply;
       const waitedMs = performance.now() - began;
       if (waitedMs > patienceMs || this.#isStopped()) {
@@ -62,38 +58,33 @@ export class TableClient {
   }
 
   /** Only a request that no router has taken goes to the next one. */
-  async #attempt<Reply>(operation: string, body: string): Promise<Attempted<Reply>> {
+  async #attempt<Reply>(operation: string, input: object): Promise<Attempted<Reply>> {
     const { endpoint: first, otherEndpoints = [] } = this.#service;
     for (const endpoint of [first, ...otherEndpoints]) {
-      const attempted = await this.#send<Reply>(endpoint, { operation, body });
-      if (attempted !== nothingListens) return attempted;
+      const result = await sendSigned(fetchWithKeepAlive, { ...this.#service, endpoint }, {
+        operation, input, invocationId: randomUUID(), userAgent: "azimuth-transfer", now: Date.now(),
+        timeoutMs: attemptMs,
+      });
+      if (result.kind === "ok") return { reply: result.body as Reply };
+      if (result.kind === "error" && !isRetryable(result)) throw new Refusal(result.type, result.message);
+      if (result.kind === "error") return `${result.type}: ${result.message}`;
+      if (result.reason !== "ECONNREFUSED") return result.reason;
     }
     return nothingListens;
   }
-
-  async #send<Reply>(endpoint: string, { operation, body }: Call): Promise<Attempted<Reply>> {
-    const { region, credentials } = this.#service;
-    const call = { operation, body, headers: { [callHeader]: randomUUID() } };
-    const signed = signedHeaders({ ...call, host: new URL(endpoint).host, region, now: Date.now() }, credentials);
-    const headers = { ...signed, "user-agent": "azimuth-transfer" };
-    let status: number;
-    let reply: unknown;
-    try {
-      const response = await fetch(endpoint, { method: "POST", headers, body, signal: AbortSignal.timeout(attemptMs) });
-      status = response.status;
-      reply = await response.json();
-    } catch (error) {
-      const { cause, message } = error as Error & { readonly cause?: { readonly code?: string } };
-      if (cause?.code === "ECONNREFUSED") return nothingListens;
-      return cause?.code ?? message;
-    }
-    if (status === 200) return { reply: reply as Reply };
-    const type = stringAt(reply, "__type")?.split("#").at(-1) ?? `HTTP ${status}`;
-    const message = stringAt(reply, "message") ?? stringAt(reply, "Message") ?? "";
-    if (status >= 500 || passing.test(type)) return `${type}: ${message}`;
-    throw new Refusal(type, message);
-  }
 }
+
+/** Unlike operator/http-client.ts, `fetch` reuses its connections, which a long transfer needs. */
+const fetchWithKeepAlive: FetchJson = async (url, { body, headers = {}, timeoutMs }) => {
+  try {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body), signal });
+    return { kind: "reply", status: response.status, body: await response.json() };
+  } catch (error) {
+    const { cause, message } = error as Error & { readonly cause?: { readonly code?: string } };
+    return { kind: "unreachable", reason: cause?.code ?? message };
+  }
+};
 
 /** Before the attempt after number `attempt`, from 0; a random part of a time that doubles. */
 export async function pause(attempt: number): Promise<void> {

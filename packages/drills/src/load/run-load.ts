@@ -6,7 +6,8 @@ import { createBankLoad } from "./bank.ts";
 import { createCounterLoad } from "./counter.ts";
 import type { Load, LoadAudit } from "./load.ts";
 import type { LoadName } from "./load-names.ts";
-import { ServiceClient, type Service, type ServiceDeps } from "./service-client.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
+import { ServiceClient, type ServiceDeps } from "./service-client.ts";
 import { createShopLoad } from "./shop.ts";
 
 export interface RunningLoad {

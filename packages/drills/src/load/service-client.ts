@@ -1,24 +1,16 @@
 // A client of the service that behaves like an AWS SDK: it signs each attempt, numbers the attempts of one call
 // under one invocation id, and pauses between them for a random part of a time that doubles. Source: the SDKs'
 // "standard" retry mode, with three attempts.
-import { callHeader, signedHeaders, type Credentials } from "@azimuth/auth/sign-request.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { isRetryable, isThrottling, sendSigned, type Service } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "../sleep.ts";
 
 export interface ServiceDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly fetchJson: FetchJson;
-}
-
-export interface Service {
-  /** http://host:port */
-  readonly endpoint: string;
-  readonly region: string;
-  readonly credentials: Credentials;
 }
 
 export type Answer =
@@ -39,7 +31,6 @@ const backoffMs = 100;
 /** After an answer that says that there was too much. */
 const throttledBackoffMs = 500;
 const patienceMs = 1_000;
-const throttling = /Throttling|ThroughputExceeded|RequestLimitExceeded/;
 
 export class ServiceClient {
   readonly #deps: ServiceDeps;
@@ -59,7 +50,7 @@ export class ServiceClient {
     let failure = "";
     for (let attempt = 1; attempt <= attemptsMax; attempt++) {
       if (attempt > 1) {
-        const base = throttling.test(failure) ? throttledBackoffMs : backoffMs;
+        const base = isThrottling(failure) ? throttledBackoffMs : backoffMs;
         await sleep(clock, random.next() * base * 2 ** (attempt - 1));
       }
       const answer = await this.#attempt(operation, input, { invocation, attempt });
@@ -81,18 +72,15 @@ export class ServiceClient {
 
   async #attempt(operation: string, input: object, { invocation, attempt }: Attempt): Promise<Answer> {
     const { clock, fetchJson } = this.#deps;
-    const { endpoint, region, credentials } = this.#service;
-    const body = JSON.stringify(input);
-    const request = { host: new URL(endpoint).host, region, operation, body, now: clock.wallNow() };
-    const names = { [callHeader]: invocation, "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}` };
-    const signed = signedHeaders({ ...request, headers: names }, credentials);
-    const headers = { ...signed, "user-agent": `azimuth-drill ${this.name}` };
-    const result = await fetchJson(endpoint, { method: "POST", body: input, headers, timeoutMs: attemptTimeoutMs });
+    const result = await sendSigned(fetchJson, this.#service, {
+      operation, input, invocationId: invocation, userAgent: `azimuth-drill ${this.name}`,
+      headers: { "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}` },
+      now: clock.wallNow(), timeoutMs: attemptTimeoutMs,
+    });
     if (result.kind === "unreachable") return { kind: "failed", reason: result.reason };
-    if (result.status === 200) return { kind: "ok", body: result.body as Readonly<Record<string, unknown>> };
-    const error = stringAt(result.body, "__type")?.split("#").at(-1) ?? `HTTP ${result.status}`;
-    const message = stringAt(result.body, "message") ?? stringAt(result.body, "Message") ?? "";
-    if (result.status >= 500 || throttling.test(error)) return { kind: "failed", reason: `${error}: ${message}` };
-    return { kind: "refused", error, message, body: result.body };
+    if (result.kind === "ok") return { kind: "ok", body: result.body as Readonly<Record<string, unknown>> };
+    const { type: error, message, body } = result;
+    if (isRetryable(result)) return { kind: "failed", reason: `${error}: ${message}` };
+    return { kind: "refused", error, message, body };
   }
 }

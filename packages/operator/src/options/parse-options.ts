@@ -44,10 +44,7 @@ function parseOption(option: ClusterOption, flags: FlagInput): unknown {
     return false;
   }
   if (given === undefined) return undefined;
-  if (option.type === "boolean") {
-    if (given !== true) throw new FlagError(`--${flag} takes no value, but was given ${given}`);
-    return !option.default;
-  }
+  if (option.type === "boolean") return !option.default;
   if (given === true) throw new FlagError(`--${flag} needs a value`);
   if (option.type === "map") return Object.fromEntries(option.parse([given].flat().map(String)));
   return parseText(option, String(given));
@@ -84,8 +81,9 @@ function flagEntryOf(name: string, value: unknown): readonly [string, FlagInput[
   if (option.type === "map" && typeof value === "object" && value !== null) {
     return [flag, Object.entries(value).map(([key, each]) => `${key}=${each}`)];
   }
-  if (typeof value !== "boolean") return [flag, String(value)];
-  if (option.type !== "boolean" || option.name !== name) return [flag, value];
+  if (option.type !== "boolean") return [flag, typeof value === "boolean" ? true : String(value)];
+  if (typeof value !== "boolean") throw new FlagError(`${name} must be true or false, not ${value}`);
+  if (option.name !== name) return [flag, value];
   if (!value && option.negatedFlag !== undefined) return [option.negatedFlag, true];
   return [flag, value !== option.default];
 }

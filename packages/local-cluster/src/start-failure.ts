@@ -61,7 +61,7 @@ export function littleSpace(directory: string): string | undefined {
 }
 
 /** An error of the file system as one sentence; any other as it is. */
-export function plainError(error: unknown, directory: string): unknown {
+export function explainFileError(error: unknown, directory: string): unknown {
   const { code, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
   // In /proc the system reports "no such file" for folders that cannot be created there.
   const isUnmade = code === "ENOENT" && (syscall === "mkdir" || (syscall === "open" && path?.startsWith(directory)));

@@ -6,8 +6,8 @@ import {
   KeyProblem, makeClusterKey, readClusterKey, referredFile, replaceFile,
 } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { hasDataKey, readDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
-import { keyReference } from "../local-plan.ts";
-import { ClusterError } from "../start-failure.ts";
+import { keyReference } from "./local-plan.ts";
+import { ClusterError } from "./start-failure.ts";
 
 export interface KeySpec {
   readonly directory: string;

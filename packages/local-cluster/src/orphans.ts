@@ -12,7 +12,7 @@ import { agentName, forgetPids, recordedPids } from "./local-files.ts";
 const pollMs = 10;
 
 /** Names of the processes that were ended; they are gone when it returns. */
-export async function endLeftovers(directory: string, cluster: LocalCluster): Promise<readonly string[]> {
+export async function killOrphans(directory: string, cluster: LocalCluster): Promise<readonly string[]> {
   const ended: string[] = [];
   for (const { name, pid } of recordedPids(directory)) {
     // A hung agent holds its port; what marks it as this cluster's is the plan that it was given.

@@ -2,32 +2,22 @@
 import assert from "node:assert/strict";
 import { createServer, type AddressInfo } from "node:net";
 import { test } from "node:test";
-import { parseCommandLine } from "../src/command-line.ts";
-import { planLocalCluster, type LocalChoices } from "../src/local-plan.ts";
 import { choosePorts, PortTakenError } from "../src/local-ports.ts";
 import { unappliedOptions } from "../src/unapplied-options.ts";
-
-const choices = (nodesPerZone: number, auth = true): LocalChoices => ({
-  sources: "/repository", node: "/node", directory: "/data", cluster: "local", run: "r",
-  region: "eu-west-1", nodesPerZone, auth, logLevel: "info",
-  ports: {
-    endpoint: 8000, console: 8080, agent: 7300, routerHttp: 7400,
-    nodes: Array.from({ length: nodesPerZone * 3 }, (_, index) => ({ grpc: 7101 + index, http: 7201 + index })),
-  },
-});
+import { planWith } from "./sample-plan.ts";
 
 const flagOf = (words: readonly string[], flag: string) => words[words.indexOf(flag) + 1];
 
 test("nodes are dealt over three zones, and more of them leave the first where they were", () => {
-  const small = planLocalCluster(choices(1));
-  const large = planLocalCluster(choices(2));
+  const small = planWith({});
+  const large = planWith({ nodesPerZone: 2 });
   assert.deepEqual(small.nodes.map(({ zone }) => zone), ["az-1", "az-2", "az-3"]);
   assert.deepEqual(large.nodes.slice(0, 3), small.nodes);
   assert.deepEqual(large.nodes.map(({ zone }) => zone).toSorted(), ["az-1", "az-1", "az-2", "az-2", "az-3", "az-3"]);
 });
 
 test("every process is told the same members, and a node its own name, address and directory", () => {
-  const { processes } = planLocalCluster(choices(1));
+  const { processes } = planWith({});
   const told = processes.filter(({ kind }) => kind !== "console").map((process) => flagOf(process.arguments, "--members"));
   assert.equal(new Set(told).size, 1);
   assert.equal(told[0], "node-1=az-1=127.0.0.1:7101,node-2=az-2=127.0.0.1:7102,node-3=az-3=127.0.0.1:7103");
@@ -38,7 +28,7 @@ test("every process is told the same members, and a node its own name, address a
 });
 
 test("the only router belongs to no zone, so that no zone takes it along", () => {
-  const { processes } = planLocalCluster(choices(1));
+  const { processes } = planWith({});
   assert.deepEqual(processes.filter(({ zone }) => zone === null).map(({ name }) => name), ["router-1", "console"]);
 });
 
@@ -46,7 +36,7 @@ test("further routers have names and ports of their own, and the console knows a
   const wishes = { endpoint: undefined, console: undefined, nodes: 3, routers: 3, last: undefined, anyFree: true };
   const { ports, release } = await choosePorts(wishes);
   release();
-  const { processes, routers, heldPorts } = planLocalCluster({ ...choices(1), ports });
+  const { processes, routers, heldPorts } = planWith({ routers: 3 }, { ports });
   assert.deepEqual(routers.map(({ name }) => name), ["router-1", "router-2", "router-3"]);
   const own = processes.filter(({ kind }) => kind === "request-router").map((process) => process.arguments);
   assert.deepEqual(own.map((words) => flagOf(words, "--name")), ["router-1", "router-2", "router-3"]);
@@ -57,15 +47,15 @@ test("further routers have names and ports of their own, and the console knows a
 });
 
 test("authentication is off only when that was asked for", () => {
-  const router = (auth: boolean) => planLocalCluster(choices(1, auth)).processes.find(({ name }) => name === "router-1");
+  const router = (auth: boolean) => planWith({ auth }).processes.find(({ name }) => name === "router-1");
   assert.ok(router(false)?.arguments.includes("--no-auth"));
   assert.ok(!router(true)?.arguments.includes("--no-auth"));
 });
 
 test("how often nodes look for expired items is told to nodes when it was asked for", () => {
-  const [node] = planLocalCluster({ ...choices(1), ttlSweepMs: 1000 }).processes;
+  const [node] = planWith({ ttlSweepMs: 1000 }).processes;
   assert.equal(flagOf(node?.arguments ?? [], "--ttl-sweep-ms"), "1000");
-  assert.ok(!planLocalCluster(choices(1)).processes[0]?.arguments.includes("--ttl-sweep-ms"));
+  assert.ok(!planWith({}).processes[0]?.arguments.includes("--ttl-sweep-ms"));
 });
 
 test("ports are all different, and a taken one is replaced unless it was asked for", async (context) => {
@@ -73,7 +63,7 @@ test("ports are all different, and a taken one is replaced unless it was asked f
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
   const { port } = server.address() as AddressInfo;
-  const last = { ...choices(1).ports, endpoint: port };
+  const last = { ...planWith({}).ports, endpoint: port };
   const { ports, release } = await choosePorts({ endpoint: undefined, console: undefined, nodes: 6, last, anyFree: true });
   release();
   const all = [ports.endpoint, ports.console, ports.agent, ports.routerHttp, ...ports.nodes.flatMap(Object.values)];
@@ -92,32 +82,23 @@ test("two choices at the same moment have no port in common", async () => {
   assert.equal(new Set(all).size, all.length);
 });
 
-test("a start says which of its flags a running cluster does not have", () => {
-  const cluster = planLocalCluster({ ...choices(1), partitionMb: 1 });
-  const wishes = (line: string) => {
-    const command = parseCommandLine(["start", ...line.split(" ").filter(Boolean)]);
-    assert.ok(command.kind === "start-cluster");
-    return unappliedOptions(command.wishes, cluster);
-  };
-  assert.deepEqual(wishes(""), []);
-  assert.deepEqual(wishes("--port 8000 --region eu-west-1 --partition-mb 1 --ttl-sweep-ms 60000 --log-level info"), []);
-  assert.deepEqual(wishes("--port 9000 --partition-mb 10240 --no-auth"), [
-    "--port 9000 (it has 8000)", "--partition-mb 10240 (it has 1)", "--no-auth (it checks signatures)",
+test("a start reports which of its options the running cluster does not have", () => {
+  const cluster = planWith({ region: "eu-west-1", partitionMb: 1, strictSignatures: true });
+  assert.deepEqual(unappliedOptions({}, cluster), []);
+  const same = { port: 8000, region: "eu-west-1", partitionMb: 1, ttlSweepMs: 60_000, logLevel: "info", strictTls: false } as const;
+  assert.deepEqual(unappliedOptions({ ...same, partitionsPerTable: 1, keyFile: "/key" }, cluster), []);
+  assert.deepEqual(unappliedOptions({ port: 9000, partitionMb: 10_240, auth: false, strictSignatures: false }, cluster), [
+    "--port 9000 (it has 8000)", "--no-auth", "--no-strict-signatures", "--partition-mb 10240 (it has 1)",
   ]);
 });
 
 test("nodes and routers are told the buckets, and a running cluster says which it lacks", () => {
-  const buckets = new Map([["exports", "/srv/out"], ["imports", "/srv/in"]]);
-  const cluster = planLocalCluster({ ...choices(1), buckets, s3Endpoint: "http://127.0.0.1:9000" });
+  const buckets = { exports: "/srv/out", imports: "/srv/in" };
+  const cluster = planWith({ buckets, s3Endpoint: "http://127.0.0.1:9000" });
   const words = ["--bucket", "exports=/srv/out", "--bucket", "imports=/srv/in", "--s3-endpoint", "http://127.0.0.1:9000"];
   for (const process of cluster.processes.filter(({ kind }) => kind !== "console")) {
     assert.equal(process.arguments.join(" ").includes(words.join(" ")), true, process.name);
   }
-  const wished = parseCommandLine(["start", "--bucket", "exports=/srv/out", "--bucket", "others=/srv"]);
-  assert.ok(wished.kind === "start-cluster");
-  assert.deepEqual(unappliedOptions(wished.wishes, cluster), ["--bucket others=/srv (it has no such bucket)"]);
-  assert.deepEqual(parseCommandLine(["start", "--bucket", "exports"]), {
-    kind: "mistake",
-    message: '--bucket is NAME=DIR, where NAME has 3 to 63 small letters, digits, dots and hyphens, not "exports".',
-  });
+  const requested = { buckets: { exports: "/srv/out", others: "/srv" } };
+  assert.deepEqual(unappliedOptions(requested, cluster), ["--bucket others=/srv (it has no such bucket)"]);
 });

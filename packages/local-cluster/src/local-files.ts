@@ -6,7 +6,6 @@ import {
 import { join, resolve } from "node:path";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { archiveFolder, type LocalCluster } from "./local-plan.ts";
-import type { StartRequest } from "./start-flags.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -115,17 +114,4 @@ export function logTail(directory: string, name: string, lines: number): string 
   const path = join(directory, "logs", `${name}.log`);
   if (!existsSync(path)) return "";
   return readFileSync(path, "utf8").trimEnd().split("\n").slice(-lines).join("\n");
-}
-
-/**
- * Makes the folders that a start names as buckets, which its processes do not: one that was moved away later must not
- * be taken for an empty one. Returns them with their whole paths; relative ones begin in `within`.
- */
-export function makeBuckets(buckets: StartRequest["buckets"], within: string): StartRequest["buckets"] {
-  if (buckets === undefined) return undefined;
-  return new Map(Array.from(buckets, ([name, given]) => {
-    const folder = resolve(within, given);
-    makeFolders(folder);
-    return [name, folder];
-  }));
 }

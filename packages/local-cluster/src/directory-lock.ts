@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
-import { commandLineOf } from "./leftovers.ts";
+import { commandLineOf } from "./orphans.ts";
 
 const pollMs = 50;
 /** A file that has been empty for longer was left by a process that died before it had written its name. */

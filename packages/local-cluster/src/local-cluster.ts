@@ -8,66 +8,33 @@ import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { openLocalSockets } from "@azimuth/rpc/grpc-local-sockets.ts";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
+import { nodesPerZoneOf } from "@azimuth/model/topology.ts";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { optionDefaults, type ClusterOptions } from "@azimuth/operator/options.ts";
 import { loadRocksDb } from "@azimuth/storage/rocksdb-binding.ts";
 import { ensureAuthority } from "@azimuth/foundation/tls/real-certificates.ts";
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
 import { awaitService } from "./await-service.ts";
 import { lockDirectory } from "./directory-lock.ts";
-import { settleKeyOfStart } from "./encryption/local-key.ts";
+import { settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
-import { endLeftovers } from "./leftovers.ts";
+import { killOrphans } from "./orphans.ts";
 import { agentReport, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
   agentName, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster, type Credentials,
 } from "./local-files.ts";
-import { keptArchive, namedAccount, planLocalCluster, type LocalCluster } from "./local-plan.ts";
+import { localTopology, planLocalCluster, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
-import { layoutOf, nodesPerZoneOf } from "./nodes/layout.ts";
-import { ClusterError, littleSpace, plainError, ProcessEnded, StartLogs } from "./start-failure.ts";
+import { savedOptions, withRememberedOptions } from "./saved-options.ts";
+import { ClusterError, littleSpace, explainFileError, ProcessEnded, StartLogs } from "./start-failure.ts";
 
-export interface StartOptions {
+export interface StartOptions extends ClusterOptions {
   readonly directory: string;
-  readonly region?: string | undefined;
-  /** Of a new cluster, which keeps it. */
-  readonly accountId?: string | undefined;
-  /** Kept from the last start when left out; one at first. */
-  readonly nodesPerZone?: number | undefined;
-  readonly routers?: number | undefined;
-  readonly auth?: boolean;
-  readonly shared?: boolean;
-  /** Both are kept from the last start when left out. */
-  readonly strictTls?: boolean | undefined;
-  readonly strictSignatures?: boolean | undefined;
-  readonly port?: number | undefined;
-  readonly consolePort?: number | undefined;
+  /** Chooses random free ports instead of the well-known ones. */
   readonly freePorts?: boolean;
-  /** Tests that look at what has ended say "never". */
+  /** Disables the automatic restart of processes, for tests that inspect a process that has exited. */
   readonly restart?: "never";
-  readonly logLevel?: string | undefined;
-  readonly ttlSweepMs?: number | undefined;
-  readonly ttlUpdateIntervalMs?: number | undefined;
-  readonly partitionMb?: number | undefined;
-  readonly noTableWait?: boolean | undefined;
-  readonly noRecord?: boolean | undefined;
-  readonly recogniseRetries?: boolean | undefined;
-  readonly reads?: string | undefined;
-  readonly readsSeed?: number | undefined;
-  readonly capacity?: string | undefined;
-  readonly partitionUnits?: string | undefined;
-  readonly heatSeconds?: number | undefined;
-  readonly partitionsPerTable?: number | undefined;
-  readonly buckets?: ReadonlyMap<string, string> | undefined;
-  readonly vpcEndpoints?: ReadonlyMap<string, string> | undefined;
-  readonly functions?: ReadonlyMap<string, string> | undefined;
-  readonly destinations?: ReadonlyMap<string, string> | undefined;
-  readonly functionSeconds?: number | undefined;
-  readonly s3Endpoint?: string | undefined;
-  readonly archive?: string | undefined;
-  /** Has a new cluster encrypted. Kept from the last start when left out. */
-  readonly keyFile?: string | undefined;
-  readonly timeLimitMs?: number | undefined;
   /** How long it waits while nothing moves. */
   readonly quietMs?: number;
   /** Told every few seconds what a long start waits for. */
@@ -84,9 +51,9 @@ export interface StartedCluster {
   readonly silent: readonly string[];
   readonly alreadyRan: boolean;
   /** Names of processes that had ended or been broken, and were started again because clients missed them. */
-  readonly mended: readonly string[];
+  readonly repaired: readonly string[];
   /** Names of processes of an earlier start that had lost their agent. */
-  readonly endedLeftovers: readonly string[];
+  readonly killedOrphans: readonly string[];
 }
 
 const pollMs = 15;
@@ -118,23 +85,24 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
       const report = last === undefined ? undefined : await agentReport(fetchJson, last);
       if (last === undefined || report === undefined) return await startAfresh(options, last);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
-      const mended = nodes.every(({ state }) => state === "exited") ? undefined
+      const repaired = nodes.every(({ state }) => state === "exited") ? undefined
         : await repairRunning(fetchJson, options, last);
-      if (mended !== undefined) return mended;
+      if (repaired !== undefined) return repaired;
       await shutDown(fetchJson, last);
       return await startAfresh(options, last);
     } finally {
       release();
     }
   } catch (error) {
-    throw plainError(error, directory);
+    throw explainFileError(error, directory);
   }
 }
 
 /** Users, policies and keys refer to each other by ARNs, so in another account their denials would not hold. */
 function refuseOtherAccount({ accountId, directory }: StartOptions, last: LocalCluster | undefined): void {
-  const kept = namedAccount(last) ?? "000000000000";
-  if (last === undefined || accountId === undefined || accountId === kept) return;
+  if (last === undefined || accountId === undefined) return;
+  const kept = savedOptions(last).accountId ?? optionDefaults.accountId;
+  if (accountId === kept) return;
   throw new ClusterError(`The cluster in ${directory} has the account ${kept}, which cannot be changed: ` +
     `start a new one with --account-id ${accountId}, after a reset or in another directory.`);
 }
@@ -143,13 +111,15 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   const { directory } = options;
   // Where it does not load every node would end; so that is said before any is started.
   await loadRocksDb();
-  const endedLeftovers = last === undefined ? [] : await endLeftovers(directory, last);
+  const killedOrphans = last === undefined ? [] : await killOrphans(directory, last);
   if (last !== undefined && last.tls === undefined && options.auth !== false) {
     options.tell?.("An older version made this cluster's root key, which can be guessed. It goes on working; " +
       "before others can reach the cluster, run `azimuth replace-root-key`.");
   }
   const variables = parseFlags(inheritedFlags, [], process.env);
-  const isStrict = variables["strict-tls"] !== "" || (options.strictTls ?? last?.tls?.isStrict ?? false);
+  const merged = withRememberedOptions(options, last);
+  const isStrict = variables["strict-tls"] !== "" || merged.strictTls === true;
+  const strictSignatures = variables["strict-signatures"] || merged.strictSignatures;
   const inherited = { certificate: variables["tls-cert"], hasLogin: variables.login !== "" };
   if (last?.inherited?.hasLogin && !inherited.hasLogin) {
     options.tell?.("The last start had AZIMUTH_LOGIN and this one has not, so the console no longer asks for it.");
@@ -157,33 +127,30 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   if (last?.inherited?.certificate && !inherited.certificate) {
     options.tell?.("The last start had AZIMUTH_TLS_CERT and this one has not, so HTTPS has the cluster's certificate.");
   }
+  const topology = localTopology(merged, last?.nodes);
+  const { nodes, routers } = topology;
+  if (options.nodesPerZone !== undefined && nodesPerZoneOf(nodes) > options.nodesPerZone) {
+    options.tell?.(`Keeping all ${nodes.length} nodes, which hold data. To remove one, use drain and remove-node.`);
+  }
   for (let tries = 1; ; tries++) {
-    const layout = layoutOf(last?.nodes ?? [], options.nodesPerZone ?? (last === undefined ? 1 : 0));
-    const nodesPerZone = nodesPerZoneOf(layout);
-    if (nodesPerZone > (options.nodesPerZone ?? nodesPerZone)) {
-      options.tell?.(`It keeps its ${layout.length} nodes, which hold data: drain and remove-node take one away.`);
-    }
     const { ports, release } = await choosePorts({
-      endpoint: options.port, console: options.consolePort, nodes: layout.length, routers: options.routers,
+      endpoint: options.port, console: options.consolePort, nodes: nodes.length, routers: routers.length,
       last: last?.ports, anyFree: options.freePorts === true,
-      more: Array.from(options.vpcEndpoints?.values() ?? [], Number),
+      more: Object.values(options.vpcEndpoints ?? {}).map(Number),
     });
     try {
       const cluster = planLocalCluster({
-        ...options, ...keptArchive(last, options), nodesPerZone, layout, ports, inherited,
+        directory, topology, ports, inherited,
+        options: { ...merged, strictSignatures },
         sources: options.sources ?? root,
         node: process.execPath,
         cluster: "local",
         run: instanceWithAuthority(randomUUID(), tlsFolder(directory)),
-        region: options.region ?? last?.region ?? "us-east-1",
-        accountId: last === undefined ? options.accountId : namedAccount(last),
-        auth: options.auth ?? true,
         tls: { folder: tlsFolder(directory), isStrict },
-        strictSignatures: variables["strict-signatures"] || (options.strictSignatures ?? last?.strictSignatures),
-        logLevel: options.logLevel ?? "info",
+        restart: options.restart,
       });
       const service = await launch(cluster, options);
-      return { cluster, ...service, alreadyRan: false, mended: [], endedLeftovers };
+      return { cluster, ...service, alreadyRan: false, repaired: [], killedOrphans };
     } catch (error) {
       // Some other program took a port after it had been found free.
       if (!(error instanceof ProcessEnded && error.lostPort) || tries === portTries) throw error;
@@ -224,26 +191,26 @@ async function repairRunning(
   fetchJson: FetchJson, options: StartOptions, cluster: LocalCluster,
 ): Promise<StartedCluster | undefined> {
   const logs = new StartLogs(options.directory, cluster.processes.map(({ name }) => name));
-  const mended = new Set<string>();
+  const repaired = new Set<string>();
   const began = performance.now();
   const mend = async (isServed: boolean): Promise<void> => {
     const isPatient = isServed || performance.now() - began < patienceMs;
     for (const { name, kind, state, lastExit, cutFrom } of (await agentReport(fetchJson, cluster))?.processes ?? []) {
       if (!isPatient && cutFrom.length > 0) {
-        mended.add(name);
+        repaired.add(name);
         await askAgent(fetchJson, cluster, "heal", name);
       }
       const isMissed = state === "exited" || (kind === "request-router" && !isServed) || !isPatient;
       if (state === "running" || !isMissed) continue;
-      if (state === "exited" && mended.has(name)) throw logs.failure(name, lastExit ?? "");
-      mended.add(name);
+      if (state === "exited" && repaired.has(name)) throw logs.failure(name, lastExit ?? "");
+      repaired.add(name);
       await askAgent(fetchJson, cluster, state === "paused" ? "resume" : "start", name);
     }
   };
   try {
     await mend(false);
     const service = await untilServed(fetchJson, cluster, options, mend);
-    return { cluster, ...service, alreadyRan: true, mended: [...mended], endedLeftovers: [] };
+    return { cluster, ...service, alreadyRan: true, repaired: [...repaired], killedOrphans: [] };
   } catch (error) {
     if (error instanceof ProcessEnded && error.lostPort) return undefined;
     throw error;
@@ -289,7 +256,7 @@ export async function stopLocalCluster(directory: string): Promise<readonly stri
   const release = await lockDirectory(directory, () => undefined);
   try {
     const cluster = readLocalCluster(directory);
-    const ended = cluster === undefined ? [] : (await stop()) ?? (await endLeftovers(directory, cluster));
+    const ended = cluster === undefined ? [] : (await stop()) ?? (await killOrphans(directory, cluster));
     return ended.length === 0 ? undefined : ended;
   } finally {
     release();
@@ -297,7 +264,7 @@ export async function stopLocalCluster(directory: string): Promise<readonly stri
 }
 
 /** Ends every process of a cluster as a power cut would, for callers that then delete its data. */
-export async function cutPower(directory: string): Promise<void> {
+export async function killLocalCluster(directory: string): Promise<void> {
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) return;
   const fetchJson = fetchJsonOf(directory);

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { formatMembers, type Member } from "@azimuth/operator/members.ts";
-import { allPorts, localHost, membersFlag, type LocalCluster } from "../local-plan.ts";
-import { nodesPerZoneOf, type PlacedNode } from "./layout.ts";
+import { allPorts, localAddress, localHost, type LocalCluster } from "./local-plan.ts";
+import { membersFlag } from "./process-specs.ts";
+import { nodesPerZoneOf, type PlacedProcess } from "@azimuth/model/topology.ts";
 
 export interface NodePorts {
   readonly grpc: number;
@@ -14,7 +15,7 @@ export interface NodePorts {
 
 /** The new node is started like the others: with the first one's flags, but its own name, places and ports. */
 export function withNode(
-  cluster: LocalCluster, directory: string, { name, zone, grpc, http }: PlacedNode & NodePorts,
+  cluster: LocalCluster, directory: string, { name, zone, grpc, http }: PlacedProcess & NodePorts,
 ): LocalCluster {
   const model = cluster.processes.find(({ kind }) => kind === "storage-node");
   assert(model !== undefined, "a cluster has nodes");
@@ -23,7 +24,7 @@ export function withNode(
   const process: ProcessSpec = {
     ...model, name, zone, admin,
     arguments: withFlags(model.arguments, {
-      "--name": name, "--zone": zone ?? "", "--listen": address, "--advertise": address, "--http": admin,
+      "--name": name, "--zone": zone, "--listen": address, "--advertise": address, "--http": admin,
       "--data": join(directory, name),
     }),
     logFile: join(directory, "logs", `${name}.log`),
@@ -43,7 +44,8 @@ export function withoutNode(cluster: LocalCluster, name: string): LocalCluster {
 
 function planned(cluster: LocalCluster, nodes: readonly Member[], nodePorts: readonly NodePorts[]): LocalCluster {
   const ports = { ...cluster.ports, nodes: nodePorts };
-  const membersOf = (kind: string): string => kind === "console" ? formatMembers(nodes) : membersFlag(nodes, ports);
+  const membersOf = (kind: string): string =>
+    kind === "console" ? formatMembers(nodes) : membersFlag(nodes, (index) => localAddress(nodePorts[index]?.grpc));
   const processes = cluster.processes.map((process): ProcessSpec =>
     ({ ...process, arguments: withFlags(process.arguments, { "--members": membersOf(process.kind) }) }));
   return { ...cluster, nodes, ports, nodesPerZone: nodesPerZoneOf(nodes), heldPorts: allPorts(ports), processes };

@@ -31,7 +31,7 @@ const heapFlags = [
 ];
 
 /** The words after `node` that start a service or `keep-cluster`; `folder` is where it is, if not here. */
-export function programWords(program: string, folder: string = root): readonly string[] {
+export function programArguments(program: string, folder: string = root): readonly string[] {
   const flags = program === "storage-node" || program === "request-router" ? heapFlags : [];
   if (isCheckout) {
     const file = program === "keep-cluster" ? ["packages", "cli", "src", "keep-cluster.ts"]

@@ -7,7 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
-import { compileCache, programWords } from "./installation.ts";
+import { compileCache, programArguments } from "./installation.ts";
 import { agentName, readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
 import { tlsFlag, type LocalCluster } from "./local-plan.ts";
 
@@ -58,7 +58,7 @@ export interface AgentProcess {
 export function spawnAgent(directory: string, cluster: LocalCluster): AgentProcess {
   const output = openSync(join(directory, "logs", `${agentName}.log`), "a");
   const child = spawn(process.execPath, [
-    ...programWords("host-agent"), "--name", cluster.cluster, "--listen", cluster.agents[0] ?? "",
+    ...programArguments("host-agent"), "--name", cluster.cluster, "--listen", cluster.agents[0] ?? "",
     "--manifest", join(directory, "cluster.json"), ...tlsFlag(cluster.tls),
   ], {
     cwd: parse(directory).root, detached: true, windowsHide: true, stdio: ["ignore", output, output],

@@ -38,7 +38,7 @@ function setUp(context: TestContext, programs: Readonly<Record<string, string>> 
 }
 
 function azimuth(directory: string, ...words: string[]) {
-  const bin = join(import.meta.dirname, "..", "bin", "azimuth.js");
+  const bin = join(import.meta.dirname, "..", "..", "cli", "bin", "azimuth.js");
   const { stdout, stderr, status } =
     spawnSync(process.execPath, [bin, ...words, "--data", directory], { encoding: "utf8" });
   return { stdout, stderr, status };
@@ -108,7 +108,7 @@ test("what a killed agent left behind is ended by the next start", linuxOnly, as
   const fetchJson = createFetchJson();
   while ((await agentReport(fetchJson, first.cluster)) !== undefined);
   const second = await startLocalCluster(options);
-  assert.deepEqual(second.endedLeftovers.toSorted(), ["console", "node-1", "node-2", "node-3", "router-1"]);
+  assert.deepEqual(second.killedOrphans.toSorted(), ["console", "node-1", "node-2", "node-3", "router-1"]);
   assert.equal(existsSync(`/proc/${nodePid}/cmdline`) ? readFileSync(`/proc/${nodePid}/cmdline`, "utf8") : "", "");
 });
 
@@ -119,7 +119,7 @@ test("a start leaves broken on purpose what clients can do without, and writes t
   azimuth(directory, "kill", "az-2", "router-1");
   rmSync(credentialsFile(directory));
   const second = await startLocalCluster(options);
-  assert.deepEqual([second.alreadyRan, second.mended], [true, ["router-1"]]);
+  assert.deepEqual([second.alreadyRan, second.repaired], [true, ["router-1"]]);
   assert.deepEqual(readCredentials(directory), first.credentials);
   const report = await agentReport(createFetchJson(), first.cluster);
   const states = report?.processes.map(({ name, state }) => `${name} ${state}`);
@@ -207,7 +207,7 @@ test("a service that ends while starting is named, with what it said, and nothin
 
 test("a later start keeps the archive that was named, and a reset warns of its backups", async (context) => {
   const options = setUp(context);
-  await startLocalCluster({ ...options, archive: "backups", buckets: new Map([["backups", "/srv/backups"]]) });
+  await startLocalCluster({ ...options, archive: "backups", buckets: { backups: "/srv/backups" } });
   await stopLocalCluster(options.directory);
   const { cluster } = await startLocalCluster(options);
   const words = cluster.processes.find(({ kind }) => kind === "storage-node")?.arguments.join(" ");

@@ -3,11 +3,10 @@
 // It waits as long as there is progress, and says what it waits for.
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
-import { callHeader, signedHeaders } from "@azimuth/auth/sign-request.ts";
-import { request } from "@azimuth/foundation/real-http.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { sendSigned } from "@azimuth/operator/signed-client.ts";
 import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
 
@@ -84,7 +83,9 @@ async function judge(fetchJson: FetchJson, cluster: LocalCluster): Promise<Verdi
   if (health.status !== 200) return { kind: "waiting", for: "the router to reach nodes in two zones" };
   const credentials = cluster.auth ? await rootCredentials(fetchJson, router) : undefined;
   if (cluster.auth && credentials === undefined) return { kind: "waiting", for: "the root access key" };
-  if (!(await answersClient(cluster, credentials))) return { kind: "waiting", for: "the control plane to answer" };
+  if (!(await servesRequests(fetchJson, cluster, credentials))) {
+    return { kind: "waiting", for: "the control plane to answer" };
+  }
   const status = await statusOf(fetchJson, cluster);
   const { partitions, others } = status;
   const leaderless = partitions.filter(({ leader }) => leader === null).length;
@@ -103,18 +104,14 @@ async function rootCredentials(fetchJson: FetchJson, router: string): Promise<Cr
 }
 
 /** ListTables is answered by the leader of the control plane, after it has made sure that it leads. */
-async function answersClient({ endpoint, region }: LocalCluster, known: Credentials | undefined): Promise<boolean> {
-  const { host } = new URL(endpoint);
-  const body = "{}";
-  const credentials = known ?? { accessKeyId: "any", secretAccessKey: "any" };
-  const call = { operation: "ListTables", body, headers: { [callHeader]: randomUUID() } };
-  const headers = signedHeaders({ ...call, host, region, now: Date.now() }, credentials);
-  // Not by `fetch`, whose first call loads and compiles an HTTP client.
-  return new Promise((resolve) => {
-    const options = { method: "POST", headers, agent: false, signal: AbortSignal.timeout(requestMs) };
-    request(endpoint, options, (reply) => resolve(reply.resume().statusCode === 200))
-      .on("error", () => resolve(false)).end(body);
+async function servesRequests(
+  fetchJson: FetchJson, { endpoint, region }: LocalCluster, rootKey: Credentials | undefined,
+): Promise<boolean> {
+  const credentials = rootKey ?? { accessKeyId: "any", secretAccessKey: "any" };
+  const result = await sendSigned(fetchJson, { endpoint, region, credentials }, {
+    operation: "ListTables", input: {}, invocationId: randomUUID(), now: Date.now(), timeoutMs: requestMs,
   });
+  return result.kind === "ok";
 }
 
 function statusOf(fetchJson: FetchJson, { cluster, nodes, routers, agents }: LocalCluster): Promise<ClusterStatus> {

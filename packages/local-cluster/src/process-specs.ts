@@ -1,0 +1,101 @@
+// Builds the command lines of a cluster's storage nodes, routers and console from its topology and its start options.
+// It knows nothing of the machine: the caller supplies addresses and paths (local-plan.ts).
+import type { PlacedProcess, RegionTopology } from "@azimuth/model/topology.ts";
+import { formatMembers, type Member } from "@azimuth/operator/members.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { optionArguments } from "@azimuth/operator/options/process-options.ts";
+
+/** Where a storage node listens and stores its data. Addresses are host:port. */
+export interface NodeLocation {
+  readonly grpc: string;
+  readonly http: string;
+  readonly data: string;
+}
+
+/** Where a router listens for clients (`listen`) and for the admin API (`http`). */
+export interface RouterLocation {
+  readonly listen: string;
+  readonly http: string;
+}
+
+export interface Deployment {
+  readonly cluster: string;
+  /** Identifies one start of the cluster. Processes of different instances do not talk to each other. */
+  readonly instance: string;
+  readonly topology: RegionTopology;
+  readonly options: ClusterOptions;
+  /** Locates the node at a position in the topology. */
+  locateNode(index: number): NodeLocation;
+  locateRouter(index: number): RouterLocation;
+  /** Additional arguments that tell nodes and routers where the key and the archive are. */
+  readonly storageArguments: readonly string[];
+  readonly console: { readonly listen: string; readonly agent: string; readonly plan: string };
+}
+
+export interface ServiceSpec {
+  readonly name: string;
+  /** The zone whose failure takes the process down; null if there is none. */
+  readonly zone: string | null;
+  readonly kind: "storage-node" | "request-router" | "console";
+  /** The address of its admin API. The console has none. */
+  readonly admin?: string;
+  readonly arguments: readonly string[];
+}
+
+export function serviceSpecs(deployment: Deployment): readonly ServiceSpec[] {
+  const { topology, locateNode } = deployment;
+  const members = membersFlag(topology.nodes, (index) => locateNode(index).grpc);
+  const shared = ["--cluster", deployment.cluster, "--instance", deployment.instance, "--members", members];
+  const nodes = topology.nodes.map((node, index) => nodeSpec(deployment, node, index, shared));
+  const routers = topology.routers.map((router, index) => routerSpec(deployment, router, index, shared));
+  return [...nodes, ...routers, consoleSpec(deployment, membersOf(nodes), membersOf(routers))];
+}
+
+/** Formats the value of `--members`, from which nodes and routers learn the gRPC addresses of all nodes. */
+export function membersFlag(nodes: readonly Omit<Member, "http">[], grpcOf: (index: number) => string): string {
+  return nodes.map(({ name, zone }, index) => `${name}=${zone}=${grpcOf(index)}`).join(",");
+}
+
+export function membersOf(specs: readonly ServiceSpec[]): readonly Member[] {
+  return specs.map(({ name, zone, admin = "" }) => ({ name, zone, http: admin }));
+}
+
+function nodeSpec(
+  deployment: Deployment, { name, zone }: PlacedProcess, index: number, shared: readonly string[],
+): ServiceSpec {
+  const { grpc, http, data } = deployment.locateNode(index);
+  return {
+    name, zone, kind: "storage-node", admin: http,
+    arguments: [
+      "--name", name, "--zone", zone, "--listen", grpc, "--advertise", grpc, "--data", data, "--http", http, ...shared,
+      ...optionArguments("storage-node", deployment.options), ...deployment.storageArguments,
+    ],
+  };
+}
+
+/** A router reads from its zone's replicas, but does not fail with the zone, because it may be the only router. */
+function routerSpec(
+  deployment: Deployment, { name, zone }: PlacedProcess, index: number, shared: readonly string[],
+): ServiceSpec {
+  const { listen, http } = deployment.locateRouter(index);
+  const vpcEndpoints = index === 0 ? deployment.options.vpcEndpoints : undefined;
+  const options = { ...deployment.options, region: deployment.topology.name, vpcEndpoints };
+  return {
+    name, zone: null, kind: "request-router", admin: http,
+    arguments: [
+      "--name", name, "--zone", zone, "--listen", listen, "--http", http, ...shared,
+      ...optionArguments("request-router", options), ...deployment.storageArguments,
+    ],
+  };
+}
+
+function consoleSpec(deployment: Deployment, nodes: readonly Member[], routers: readonly Member[]): ServiceSpec {
+  const { listen, agent, plan } = deployment.console;
+  return {
+    name: "console", zone: null, kind: "console",
+    arguments: [
+      "--listen", listen, "--cluster", deployment.cluster, "--members", formatMembers(nodes),
+      "--routers", formatMembers(routers), "--agents", agent, "--plan", plan,
+    ],
+  };
+}

@@ -1,0 +1,55 @@
+// Reads from cluster.json the options with which a local cluster was last started, and merges the remembered ones into
+// a new start. Plans of older versions have no `options`, so theirs are recovered from the processes' arguments.
+import { clusterOptions, type ClusterOptions } from "@azimuth/operator/options.ts";
+import { flagsOf } from "@azimuth/operator/options/declaration.ts";
+import { parseRows } from "@azimuth/operator/options/parse-options.ts";
+import { defaultArchiveBucket, type LocalCluster } from "./local-plan.ts";
+
+/** Returns all options of the last start except `keyFile`, which local-key.ts stores. */
+export function savedOptions(cluster: LocalCluster): ClusterOptions {
+  const { ports, nodesPerZone, routers, region, auth, shared, tls, strictSignatures } = cluster;
+  return {
+    ...(cluster.options ?? optionsInArguments(cluster)),
+    port: ports.endpoint, consolePort: ports.console, nodesPerZone, routers: routers.length,
+    region, auth, shared, strictTls: tls?.isStrict, strictSignatures,
+  };
+}
+
+/**
+ * Fills in the remembered options that a start omits. Ports and nodes are left out: a remembered port is only preferred
+ * (local-ports.ts), and the existing nodes are kept as they are (`localTopology`).
+ */
+export function withRememberedOptions(options: ClusterOptions, last: LocalCluster | undefined): ClusterOptions {
+  if (last === undefined) return options;
+  const { port: _port, consolePort: _consolePort, nodesPerZone: _nodesPerZone, ...saved } = savedOptions(last);
+  const remembered = clusterOptions.filter((option) => option.remembered)
+    .map(({ name }) => [name, options[name] ?? (saved as ClusterOptions)[name]]);
+  return { ...options, ...Object.fromEntries(remembered), ...archiveLocation(options, saved) };
+}
+
+/** Keeps the location of a remembered archive. With another one, the cluster would list backups it cannot restore. */
+function archiveLocation(options: ClusterOptions, { archive, buckets, s3Endpoint }: ClusterOptions): ClusterOptions {
+  if (archive === undefined || options.archive !== undefined) return {};
+  const folder = new Map(Object.entries(buckets ?? {})).get(archive);
+  return folder === undefined ? { s3Endpoint: options.s3Endpoint ?? s3Endpoint }
+    : { buckets: { [archive]: folder, ...options.buckets } };
+}
+
+function optionsInArguments({ processes }: LocalCluster): ClusterOptions {
+  const argumentsOf = (wanted: string | undefined): readonly string[] =>
+    processes.find(({ kind }) => kind === wanted)?.arguments ?? [];
+  const rows = clusterOptions.filter((option) => option.processes.length > 0);
+  const flags = rows.flatMap((option) => flagsOf(option).map((flag) => {
+    const words = argumentsOf(option.processes[0]);
+    if (option.type === "boolean") return [flag, words.includes(`--${flag}`)];
+    const values = words.filter((word, at) => words[at - 1] === `--${flag}` && !isDefaultArchive(word));
+    return [flag, option.type === "map" && values.length > 0 ? values : values[0]];
+  }));
+  // Older versions passed --no-record to the router as `--record off`.
+  const isUnrecorded = argumentsOf("request-router").includes("--record");
+  return parseRows(rows, { ...Object.fromEntries(flags), "no-record": isUnrecorded });
+}
+
+function isDefaultArchive(value: string): boolean {
+  return value === defaultArchiveBucket || value.startsWith(`${defaultArchiveBucket}=`);
+}

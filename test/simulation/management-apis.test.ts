@@ -131,6 +131,55 @@ scenario("a mapping may call an alias, is found through the other router at once
   assert.deepEqual([(await send(1, "GET", tags)).Tags, (await send(1, "GET", `${path}/${UUID}`)).BatchSize], [{ c: "3" }, 7]);
 });
 
+const mappingsPath = "/2015-03-31/event-source-mappings";
+
+/** Asserts that exactly one of the calls succeeds, and that exactly one mapping calls the function afterwards. */
+async function assertOneWins(FunctionName: string, calls: readonly Promise<{ UUID: string }>[]): Promise<void> {
+  const results = await Promise.allSettled(calls);
+  const winners = results.flatMap((result) => (result.status === "fulfilled" ? result.value.UUID : []));
+  assert.equal(winners.length, 1);
+  for (const result of results) {
+    if (result.status === "rejected") assert.match(result.reason.message, new RegExp(`^409 .*already exists.* UUID ${winners[0]}`));
+  }
+  const { EventSourceMappings } = await send(2, "GET", `${mappingsPath}?FunctionName=${FunctionName}`);
+  assert.deepEqual(EventSourceMappings.map(({ UUID }: { UUID: string }) => UUID), winners);
+}
+
+for (const routers of [[1, 1], [1, 2], [2, 1, 2, 1]]) {
+  scenario(`one of several identical concurrent CreateEventSourceMapping calls succeeds, on routers ${routers}`, async () => {
+    const name = `race${routers.join("")}`;
+    const { LatestStreamArn: EventSourceArn } = await newTable(name, withStream);
+    for (const StartingPosition of ["TRIM_HORIZON", "LATEST"]) {
+      const FunctionName = `copy:${name}${StartingPosition}`;
+      await assertOneWins(FunctionName,
+        routers.map((router) => send(router, "POST", mappingsPath, { FunctionName, EventSourceArn, StartingPosition })));
+    }
+  });
+}
+
+scenario("concurrent updates cannot give two mappings the same stream and function", async () => {
+  const { LatestStreamArn: EventSourceArn } = await newTable("renamed", withStream);
+  const mappings = await Promise.all(["copy:one", "copy:two"].map((FunctionName) =>
+    send(1, "POST", mappingsPath, { FunctionName, EventSourceArn, StartingPosition: "TRIM_HORIZON" })));
+  const FunctionName = "copy:same";
+  await assertOneWins(FunctionName, mappings.map(({ UUID }, at) => send(at + 1, "PUT", `${mappingsPath}/${UUID}`, { FunctionName })));
+});
+
+scenario("a router that pauses at any point of CreateEventSourceMapping neither blocks nor duplicates the mapping", async () => {
+  const { LatestStreamArn: EventSourceArn } = await newTable("paused", withStream);
+  for (let afterMs = 0, isFinished = false; !isFinished; afterMs += 15) {
+    const input = { FunctionName: `copy:paused${afterMs}`, EventSourceArn, StartingPosition: "TRIM_HORIZON", Enabled: false };
+    const first = send(1, "POST", mappingsPath, input);
+    const isDone = first.then(() => true, () => true);
+    isFinished = await Promise.race([isDone, world.sleep(afterMs).then(() => false)]);
+    world.pause("router-1");
+    const second = send(2, "POST", mappingsPath, input);
+    await Promise.allSettled([second]);
+    world.resume("router-1");
+    await assertOneWins(input.FunctionName, [first, second]);
+  }
+});
+
 scenario("new streams and insights are listed through the other router at once", async () => {
   await newTable("listed", withStream);
   assert.match(JSON.stringify(await dynamoDb(2, "ListStreams", {})), /table\/listed\/stream/);

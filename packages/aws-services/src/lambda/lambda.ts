@@ -16,6 +16,7 @@ import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import {
   changeTags, readTagKeys, readTags, type TagChange, type TagError,
 } from "@azimuth/aws-protocol/resource-tags.ts";
+import { mappingInUse, MappingLocks } from "./mapping-locks.ts";
 import { lambdaPermissions } from "./permissions.ts";
 import { restCall, restPaths } from "./rest-call.ts";
 
@@ -63,13 +64,15 @@ type LambdaParts = LambdaDeps & { readonly mappings: FunctionMappings };
 
 class Lambda {
   readonly #deps: LambdaParts;
+  readonly #locks: MappingLocks;
 
   constructor(deps: LambdaParts) {
     this.#deps = deps;
+    this.#locks = new MappingLocks({ clock: deps.clock, random: deps.random.split("locks"), table: deps.readers.table });
   }
 
   async create(input: Members): Promise<object> {
-    const { clock, random, readers, mappings } = this.#deps;
+    const { clock, random, readers } = this.#deps;
     const settings = readSettings(input);
     const streamArn = input["EventSourceArn"];
     if (typeof streamArn !== "string" || !streamForm.test(streamArn)) throw invalidValue("Unrecognized event source.");
@@ -83,10 +86,7 @@ class Lambda {
     const mapping: Mapping = {
       ...defaults, ...settings, ...called, uuid: newUuid(random), streamArn, startsAt, tags, changedAt: clock.wallNow(),
     };
-    await this.#checkUnique(mapping);
-    // Whatever is written after the answer reaches the function.
-    if (startsAt === "LATEST") await mappings.beginNewest(mapping);
-    await mappings.keep(mapping, undefined);
+    await this.#storeUnique(mapping, undefined);
     return this.#described(mapping, mapping.isEnabled ? "Creating" : "Disabled", nothingYet.result);
   }
 
@@ -114,12 +114,10 @@ class Lambda {
 
   async update(input: Members): Promise<object> {
     const settings = readSettings(input);
-    const { before, mapping } = await this.#change(input, async (stored) => {
+    const { before, mapping } = await this.#change(input, (stored) => {
       this.#checkDestination(settings);
       const called = (input["FunctionName"] ?? undefined) === undefined ? undefined : this.#functionIn(input);
-      const changed = { ...stored, ...settings, ...called, changedAt: this.#deps.clock.wallNow() };
-      if (called !== undefined) await this.#checkUnique(changed);
-      return changed;
+      return { ...stored, ...settings, ...called, changedAt: this.#deps.clock.wallNow() };
     });
     const state = mapping.isEnabled ? before.isEnabled ? "Updating" : "Enabling"
       : before.isEnabled ? "Disabling" : "Disabled";
@@ -134,7 +132,7 @@ class Lambda {
   }
 
   async changeTags(input: Members, change: TagChange): Promise<object> {
-    await this.#change(input, async (stored) => ({ ...stored, tags: changeTags(stored.tags, change, tagError) }));
+    await this.#change(input, (stored) => ({ ...stored, tags: changeTags(stored.tags, change, tagError) }));
     return {};
   }
 
@@ -155,23 +153,47 @@ class Lambda {
   }
 
   /** Runs `change` again if another request changed the mapping meanwhile. */
-  async #change(input: Members, change: (stored: Mapping) => Promise<Mapping>) {
+  async #change(input: Members, change: (stored: Mapping) => Mapping) {
     const { clock, mappings } = this.#deps;
     for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {
       const before = await this.find(input);
-      const mapping = await change(before);
-      if (await mappings.keep(mapping, before)) return { before, mapping };
+      const mapping = change(before);
+      const isStored = isSameTarget(mapping, before) ? mappings.keep(mapping, before)
+        : this.#storeUnique(mapping, before);
+      if (await isStored) return { before, mapping };
     }
-    throw new DynamoDbException("ResourceInUseException", "The mapping is being changed by another request.");
+    throw mappingInUse();
   }
 
-  async #checkUnique({ uuid, streamArn, functionName, qualifier }: Mapping): Promise<void> {
-    const twin = (await this.#all()).find((each) => each.uuid !== uuid && each.streamArn === streamArn
-      && each.functionName === functionName && each.qualifier === qualifier);
-    if (twin === undefined) return;
-    throw new DynamoDbException("ResourceConflictException", `The event source arn (" ${streamArn} ") and function `
-      + `(" ${functionName} ") provided mapping already exists. Please update or delete the existing mapping with `
-      + `UUID ${twin.uuid}`, 409);
+  /**
+   * Stores the mapping, or throws if another one has the same stream and function. `before` is the version that it
+   * replaces, if any. Returns false if another request changed that version meanwhile.
+   */
+  async #storeUnique(mapping: Mapping, before: Mapping | undefined): Promise<boolean> {
+    const { mappings } = this.#deps;
+    let isStored = false;
+    let wasExclusive = await this.#locks.hold(mapping, async () => {
+      const duplicate = await this.#duplicateOf(mapping);
+      if (duplicate !== undefined) throw conflictWith(duplicate);
+      // Every change that is written after the response must reach the function.
+      if (before === undefined && mapping.startsAt === "LATEST") await mappings.beginNewest(mapping);
+      isStored = await mappings.keep(mapping, before);
+    });
+    if (!isStored) return false;
+    // The request that took the lock over may have checked before this one wrote. If it did, this one is undone.
+    while (!wasExclusive) {
+      wasExclusive = await this.#locks.hold(mapping, async () => {
+        const duplicate = await this.#duplicateOf(mapping);
+        if (duplicate === undefined) return;
+        await (before === undefined ? mappings.delete(mapping) : mappings.keep(before, mapping));
+        throw conflictWith(duplicate);
+      });
+    }
+    return true;
+  }
+
+  async #duplicateOf(mapping: Mapping): Promise<Mapping | undefined> {
+    return (await this.#all()).find((each) => each.uuid !== mapping.uuid && isSameTarget(each, mapping));
   }
 
   async #describe(mapping: Mapping): Promise<object> {
@@ -200,6 +222,17 @@ class Lambda {
     throw invalidValue(`The destination ${onFailure} does not exist (destinations are named when the cluster starts: `
       + "--destination NAME=FILE_OR_URL)");
   }
+}
+
+function isSameTarget(one: Mapping, other: Mapping): boolean {
+  return one.streamArn === other.streamArn && one.functionName === other.functionName
+    && one.qualifier === other.qualifier;
+}
+
+function conflictWith({ uuid, streamArn, functionName }: Mapping): DynamoDbException {
+  return new DynamoDbException("ResourceConflictException", `The event source arn (" ${streamArn} ") and function `
+    + `(" ${functionName} ") provided mapping already exists. Please update or delete the existing mapping with `
+    + `UUID ${uuid}`, 409);
 }
 
 function readStart(given: unknown, streamArn: string): Mapping["startsAt"] {

@@ -65,8 +65,8 @@ export class ConsumersTable implements KeptItems {
     await this.#items.put(of, at, attributes, condition);
   }
 
-  async delete(of: string, at: string): Promise<void> {
-    if (this.isThere) await this.#items.delete(of, at);
+  async delete(of: string, at: string, condition?: object): Promise<void> {
+    if (this.isThere) await this.#items.delete(of, at, condition);
   }
 
   async read(of: string): Promise<readonly Attributes[]> {

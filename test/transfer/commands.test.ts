@@ -8,7 +8,6 @@ import { after, before, test } from "node:test";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { parseCommandLine } from "@azimuth/cli/command-line.ts";
 import { findInvocation } from "@azimuth/cli/invocation.ts";
-import { isTransferCommand } from "@azimuth/cli/transfer/transfer-command-line.ts";
 import { runTransferCommand } from "@azimuth/cli/transfer/transfer-commands.ts";
 import { root } from "../../scripts/source-files.ts";
 import { startTestCluster, type TestCluster } from "../cluster/test-cluster.ts";
@@ -27,7 +26,7 @@ process.once("SIGTERM", () => void cluster?.stop().finally(() => process.exit(1)
 /** What the command prints; an exit code other than 0 is in front. */
 async function azimuth(...words: string[]): Promise<string> {
   const command = parseCommandLine([...words, "--data", cluster?.directory ?? ""]);
-  assert.ok(isTransferCommand(command), JSON.stringify(command));
+  assert.ok(command.kind === "export-table" || command.kind === "import-table", JSON.stringify(command));
   const invocation = findInvocation({ root, isCheckout: true, workingDirectory: folder, environment: {} });
   let printed = "";
   const code = await runTransferCommand({ invocation, environment: {}, print: (text) => void (printed += text) }, command);

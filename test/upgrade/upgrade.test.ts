@@ -94,5 +94,5 @@ test("every flag is still read", () => {
   assert.deepEqual(processFlags.node.filter((flag) => !(flag in nodeFlags)), []);
   assert.deepEqual(processFlags.router.filter((flag) => !(flag in routerFlags)), []);
   const command = parseCommandLine(startCommand);
-  assert.notEqual(command.kind, "mistake", JSON.stringify(command));
+  assert.equal(command.kind, "start-cluster", JSON.stringify(command));
 });

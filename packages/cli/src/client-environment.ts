@@ -13,12 +13,15 @@ export interface ClientCluster {
   readonly credentials: Credentials | undefined;
 }
 
-/** For `eval "$(azimuth env)"` in sh, bash, zsh and their like. */
-export function clientEnvironment(
-  { endpoint, region, credentials }: ClientCluster, { allServices = false } = {},
-): string {
-  const host = new URL(endpoint).hostname;
-  const values = {
+export interface EnvironmentOptions {
+  readonly allServices?: boolean;
+}
+
+/** Returns the variables to set, by name. */
+export function clientVariables(
+  { endpoint, region, credentials }: ClientCluster, { allServices = false }: EnvironmentOptions = {},
+): Readonly<Record<string, string>> {
+  return {
     ...endpointVariables(endpoint),
     ...(allServices ? { AWS_ENDPOINT_URL: endpoint } : {}),
     AWS_ACCESS_KEY_ID: credentials?.accessKeyId ?? "any",
@@ -26,9 +29,14 @@ export function clientEnvironment(
     AWS_REGION: region,
     AWS_DEFAULT_REGION: region,
   };
+}
+
+/** Returns the script for `eval "$(azimuth env)"` in a POSIX shell. */
+export function clientEnvironment(cluster: ClientCluster, options: EnvironmentOptions = {}): string {
+  const host = new URL(cluster.endpoint).hostname;
   return [
     `unset ${conflictingVariables.join(" ")}`,
-    ...Object.entries(values).map(([name, value]) => `export ${name}='${value}'`),
+    ...Object.entries(clientVariables(cluster, options)).map(([name, value]) => `export ${name}='${value}'`),
     `export NO_PROXY="${host}\${NO_PROXY:+,$NO_PROXY}" no_proxy="${host}\${no_proxy:+,$no_proxy}"`,
     "",
   ].join("\n");

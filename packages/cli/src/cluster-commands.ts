@@ -4,8 +4,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { authorityFile } from "@azimuth/foundation/tls/real-certificates.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
-import { clientEnvironment } from "./client-environment.ts";
-import type { ClusterCommand } from "./command-line.ts";
+import { clientEnvironment, clientVariables } from "./client-environment.ts";
+import { CommandError } from "./command-error.ts";
+import { jsonText, type CommandContext } from "./context.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
 import { startLocalCluster, stopLocalCluster, type StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
@@ -15,67 +16,74 @@ import {
 import { localHost, otherEndpointsOf, type LocalPorts } from "@azimuth/local-cluster/local-plan.ts";
 import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
 import { savedOptions } from "@azimuth/local-cluster/saved-options.ts";
-import { dataDirectory, type Invocation } from "./invocation.ts";
+import { dataDirectory } from "./invocation.ts";
 import { unappliedVariables, unappliedOptions } from "@azimuth/local-cluster/unapplied-options.ts";
 
-export interface ClusterDeps {
-  readonly invocation: Invocation;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-  readonly print: (text: string) => void;
-  /** One more line for the person, which is no part of the output. */
-  readonly tell: (sentence: string) => void;
-  /** Undefined when there is no terminal at which a person could answer. */
-  readonly ask: ((question: string) => Promise<string>) | undefined;
-  /** Milliseconds. */
-  readonly now: () => number;
+interface StartCommand {
+  readonly kind: "start-cluster";
+  readonly options: ClusterOptions;
+  readonly json: boolean;
 }
 
+interface EnvCommand {
+  readonly kind: "environment";
+  readonly allServices: boolean;
+  readonly json: boolean;
+}
+
+/** A command for the local cluster whose directory is `data`. */
+export type ClusterCommand = { readonly data: string | undefined } & (
+  | StartCommand
+  | EnvCommand
+  | { readonly kind: "stop-cluster" }
+  | { readonly kind: "reset-cluster"; readonly yes: boolean });
+
 /** The exit code. */
-export async function runClusterCommand(deps: ClusterDeps, command: ClusterCommand): Promise<number> {
-  const directory = dataDirectory(deps.invocation, command.data);
+export async function runClusterCommand(context: CommandContext, command: ClusterCommand): Promise<number> {
+  const directory = dataDirectory(context.invocation, command.data);
   try {
-    return await runIn(directory, deps, command);
+    return await runIn(directory, context, command);
   } catch (error) {
     throw explainFileError(error, directory);
   }
 }
 
-async function runIn(directory: string, deps: ClusterDeps, command: ClusterCommand): Promise<number> {
-  if (command.kind === "start-cluster") return start(deps, directory, command.wishes);
-  if (command.kind === "reset-cluster") return reset(deps, directory, command.yes);
-  if (command.kind === "environment") return environment(deps, directory, command.allServices === true);
+async function runIn(directory: string, context: CommandContext, command: ClusterCommand): Promise<number> {
+  if (command.kind === "start-cluster") return start(context, directory, command);
+  if (command.kind === "reset-cluster") return reset(context, directory, command.yes);
+  if (command.kind === "environment") return environment(context, directory, command);
   const stopped = await stopLocalCluster(directory);
-  deps.print(stopped === undefined ? "Azimuth does not run.\n" : `Stopped ${stopped.join(", ")}. The data stays.\n`);
+  context.print(stopped === undefined ? "Azimuth does not run.\n" : `Stopped ${stopped.join(", ")}. The data stays.\n`);
   return 0;
 }
 
 /** Only what a shell is to evaluate is printed; whether the cluster runs at the moment makes no difference. */
-function environment({ invocation, print, tell }: ClusterDeps, directory: string, allServices: boolean): number {
+function environment({ invocation, print }: CommandContext, directory: string, command: EnvCommand): number {
   const cluster = readLocalCluster(directory);
   const credentials = readCredentials(directory);
   if (cluster === undefined || (cluster.auth && credentials === undefined)) {
-    tell(`No cluster was started here; \`${invocation.line("start", directory)}\` does it.`);
-    return 1;
+    throw new CommandError(`No cluster was started here; \`${invocation.line("start", directory)}\` does it.`);
   }
-  print(clientEnvironment({ ...cluster, credentials: cluster.auth ? credentials : undefined }, { allServices }));
+  const client = { ...cluster, credentials: cluster.auth ? credentials : undefined };
+  print(command.json ? jsonText(clientVariables(client, command)) : clientEnvironment(client, command));
   return 0;
 }
 
-async function start(deps: ClusterDeps, directory: string, typed: ClusterOptions): Promise<number> {
-  const { invocation, now, print, tell } = deps;
-  const wishes = resolvePaths(typed, invocation.folder);
+async function start(context: CommandContext, directory: string, command: StartCommand): Promise<number> {
+  const { invocation, now, print, warn } = context;
+  const options = resolvePaths(command.options, invocation.folder);
   const began = now();
   const before = readLocalCluster(directory)?.ports;
-  const started = await startLocalCluster({ directory, ...wishes, tell });
+  const started = await startLocalCluster({ directory, ...options, tell: warn });
   const seconds = ((now() - began) / 1000).toFixed(1);
   const stopLine = invocation.line("stop", directory);
-  const news = started.alreadyRan ? alreadyRuns(started, stopLine) : welcome(started, { seconds, wishes, before });
-  print(`${news}\n${facts(started, directory, deps)}`);
-  if (started.silent.length > 0) tell(`Not answering yet: ${started.silent.join(", ")}. Clients are served without.`);
+  const news = started.alreadyRan ? alreadyRuns(started, stopLine) : welcome(started, { seconds, options, before });
+  print(command.json ? jsonText(factsJson(started, directory)) : `${news}\n${facts(started, directory, context)}`);
+  if (started.silent.length > 0) warn(`Not answering yet: ${started.silent.join(", ")}. Clients are served without.`);
   const unmet = !started.alreadyRan ? []
-    : [...unappliedOptions(wishes, started.cluster), ...unappliedVariables(deps.environment, started.cluster)];
+    : [...unappliedOptions(options, started.cluster), ...unappliedVariables(context.environment, started.cluster)];
   if (unmet.length > 0) {
-    tell(`It runs without ${unmet.join(", ")}: to change that, first \`${stopLine}\`, then start it again.`);
+    warn(`It runs without ${unmet.join(", ")}: to change that, first \`${stopLine}\`, then start it again.`);
   }
   return 0;
 }
@@ -87,23 +95,29 @@ function alreadyRuns({ repaired }: StartedCluster, stopLine: string): string {
 
 function welcome(
   { cluster, killedOrphans }: StartedCluster,
-  { seconds, wishes, before }: {
-    readonly seconds: string; readonly wishes: ClusterOptions; readonly before: LocalPorts | undefined;
+  { seconds, options, before }: {
+    readonly seconds: string; readonly options: ClusterOptions; readonly before: LocalPorts | undefined;
   },
 ): string {
   const lines = [`Azimuth runs: ${cluster.nodes.length} storage nodes in 3 zones (${seconds} s).`];
   const compare = (what: string, asked: number | undefined, wished: number, got: number): void => {
     if (asked === undefined && got !== wished) lines.push(`Port ${wished} is taken, so ${what} is elsewhere.`);
   };
-  compare("the endpoint", wishes.port, before?.endpoint ?? 8000, cluster.ports.endpoint);
-  compare("the console", wishes.consolePort, before?.console ?? 8080, cluster.ports.console);
+  compare("the endpoint", options.port, before?.endpoint ?? 8000, cluster.ports.endpoint);
+  compare("the console", options.consolePort, before?.console ?? 8080, cluster.ports.console);
   if (killedOrphans.length > 0) {
     lines.push(`Ended first, left over from a start whose agent died: ${killedOrphans.join(", ")}.`);
   }
   return lines.join("\n");
 }
 
-function facts({ cluster, credentials }: StartedCluster, directory: string, { invocation }: ClusterDeps): string {
+function factsJson({ cluster, credentials, alreadyRan }: StartedCluster, directory: string): object {
+  const { endpoint, region, console } = cluster;
+  const endpoints = [endpoint, ...otherEndpointsOf(cluster.ports)];
+  return { endpoint, endpoints, region, console, credentials: credentials ?? null, directory, wasRunning: alreadyRan };
+}
+
+function facts({ cluster, credentials }: StartedCluster, directory: string, { invocation }: CommandContext): string {
   const ownCertificate = cluster.inherited?.certificate;
   const login = cluster.inherited?.hasLogin ? "   asks for your own login, AZIMUTH_LOGIN"
     : cluster.tls?.isStrict || cluster.shared ? `   login ${makeLogin(tlsFolder(directory))}` : "";
@@ -144,9 +158,9 @@ Delete it:    ${line("reset")}     (stops it first)
 `;
 }
 
-async function reset(deps: ClusterDeps, directory: string, yes: boolean): Promise<number> {
+async function reset(context: CommandContext, directory: string, yes: boolean): Promise<number> {
   const say = (sentence: string, code: number): number => {
-    deps.print(`${sentence}\n`);
+    context.print(`${sentence}\n`);
     return code;
   };
   if (!existsSync(directory)) return say("There is nothing to delete.", 0);
@@ -158,12 +172,12 @@ async function reset(deps: ClusterDeps, directory: string, yes: boolean): Promis
   const bucket = plan && savedOptions(plan).archive;
   if (bucket !== undefined) say(`Backups in the bucket ${bucket} stay, but only this cluster can restore them.`, 0);
   if (!yes) {
-    if (deps.ask === undefined) {
+    if (context.ask === undefined) {
       say("Pass --yes to delete without being asked.", 1);
       return say("Nothing was deleted.", 1);
     }
     const what = `all its data in ${directory}${archived ? ", backups included" : ""}`;
-    const answer = await deps.ask(`Stop the cluster and delete ${what}? [y/N] `);
+    const answer = await context.ask(`Stop the cluster and delete ${what}? [y/N] `);
     if (!/^y(es)?$/i.test(answer.trim())) return say("Nothing was deleted.", 1);
   }
   await stopLocalCluster(directory);

@@ -4,15 +4,10 @@ import type { Service } from "@azimuth/operator/signed-client.ts";
 import { readCredentials, readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { otherEndpointsOf } from "@azimuth/local-cluster/local-plan.ts";
 import type { Routers } from "./transfer/table-client.ts";
-import { CommandError } from "./run-command.ts";
+import { CommandError } from "./command-error.ts";
 import { dataDirectory, type Invocation } from "./invocation.ts";
-import type { Where } from "./where.ts";
-
-type Environment = Readonly<Record<string, string | undefined>>;
-
-export function consoleOf(where: Where, environment: Environment): string | undefined {
-  return where.console ?? (where.data === undefined ? environment["AZIMUTH_CONSOLE"] : undefined);
-}
+import type { Environment } from "./context.ts";
+import { consoleOf, type Where } from "./where.ts";
 
 export function findService(invocation: Invocation, environment: Environment, where: Where): Routers {
   if (consoleOf(where, environment) !== undefined) return serviceBehindConsole(environment);

@@ -40,7 +40,8 @@ test("a cluster without authentication still gets signed requests", () => {
 });
 
 test("with --all-services every other AWS service is sent to the cluster too", () => {
-  assert.deepEqual(parseCommandLine(["env", "--all-services"]), { kind: "environment", data: undefined, allServices: true });
+  assert.deepEqual(parseCommandLine(["env", "--all-services"]),
+    { kind: "environment", data: undefined, allServices: true, json: false });
   assert.equal(shellWith({}, clientEnvironment(cluster, { allServices: true }))["AWS_ENDPOINT_URL"], cluster.endpoint);
   assert.equal(shellWith({}, clientEnvironment(cluster))["AWS_ENDPOINT_URL"], undefined);
 });

@@ -1,7 +1,8 @@
-// Tests how the words after `azimuth` are parsed, and the sentence about each mistake.
+// Tests how the words after `azimuth` are parsed, and the message for each usage error.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseCommandLine } from "../src/command-line.ts";
+import { commandSet } from "../src/commands/all-commands.ts";
 
 const parse = (line: string) => parseCommandLine(line.split(" ").filter((word) => word !== ""));
 const nowhere = { console: undefined, data: undefined };
@@ -16,12 +17,12 @@ test("each command is read with its targets", () => {
   assert.deepEqual(parse("capacity"), { kind: "capacity", json: false, where: nowhere });
   assert.deepEqual(parse("capacity --heat Orders/ByDate --minutes 60"),
     { kind: "heat", table: "Orders/ByDate", minutes: 60, json: false, where: nowhere });
-  assert.deepEqual(parse("env --data x"), { kind: "environment", data: "x" });
-  assert.deepEqual(parse("--help"), { kind: "help" });
+  assert.deepEqual(parse("env --data x"), { kind: "environment", data: "x", allServices: false, json: false });
+  assert.deepEqual(parse("--help"), { kind: "help", topic: "" });
 });
 
-test("each fault is read by its name in the vocabulary, with its strength and its end", () => {
-  for (const [line, ...wishes] of [
+test("each fault is parsed by its name in the catalog, with its parameters and its duration", () => {
+  for (const [line, ...specs] of [
     ["delay az-1 node-2 --ms 50 --jitter-ms 10 --from az-3 --for 30s",
       { kind: "delay", target: "az-1", ms: 50, jitterMs: 10, from: "az-3", forMs: 30_000 },
       { kind: "delay", target: "node-2", ms: 50, jitterMs: 10, from: "az-3", forMs: 30_000 }],
@@ -32,9 +33,12 @@ test("each fault is read by its name in the vocabulary, with its strength and it
     ["clock-jump --ms -500 node-1", { kind: "clock-jump", target: "node-1", ms: -500 }],
     ["answers --disturbance lost --percent 5 --table Orders",
       { kind: "answers", disturbance: "lost", percent: 5, table: "Orders" }],
+    ["fault responses --effect lost", { kind: "answers", disturbance: "lost" }],
+    ["--ms 5 fault delay az-1", { kind: "delay", target: "az-1", ms: 5 }],
+    ["stop node-1 --for 5s", { kind: "stop", target: "node-1", forMs: 5_000 }],
     ["stale-reads", { kind: "stale-reads" }],
   ] as const) {
-    assert.deepEqual(parse(line), { kind: "strike", wishes, where: nowhere }, line);
+    assert.deepEqual(parse(line), { kind: "inject", specs, where: nowhere }, line);
   }
   assert.deepEqual(parse("faults --json"), { kind: "list-faults", json: true, where: nowhere });
   assert.deepEqual(parse("heal"), { kind: "heal-all", where: nowhere });
@@ -43,7 +47,7 @@ test("each fault is read by its name in the vocabulary, with its strength and it
 test("start, stop and reset without a target are about the whole cluster", () => {
   const start = parse("start --port 9000 --no-auth --data x");
   assert.ok(start.kind === "start-cluster");
-  assert.deepEqual([start.data, start.wishes.port, start.wishes.auth, start.wishes.region], ["x", 9000, false, undefined]);
+  assert.deepEqual([start.data, start.options.port, start.options.auth, start.options.region], ["x", 9000, false, undefined]);
   assert.deepEqual(parse("stop"), { kind: "stop-cluster", data: undefined });
   assert.deepEqual(parse("reset -y"), { kind: "reset-cluster", data: undefined, yes: true });
 });
@@ -59,7 +63,7 @@ test("a console's URL may end in a slash", () => {
   assert.deepEqual(parse("kill az-1 --console http://127.0.0.1:8080/"), { ...kill, where });
 });
 
-test("every mistake is answered with one sentence", () => {
+test("every usage error is reported in one line", () => {
   for (const line of [
     "", "explode az-1", "kill", "status az-1", "kill --force az-1", "status --console 8080", "status --console",
     "status --console http://a:1 --data x", "split", "split music", "split 1 2", "split -1", "split 1 --at x",
@@ -69,11 +73,14 @@ test("every mistake is answered with one sentence", () => {
     "stop --console http://a:1", "stop --port 1", "reset az-1", "status --yes",
     "delay az-1", "delay --ms 5", "delay az-1 --ms x", "delay az-1 --ms=", "delay az-1 --ms 5 --percent 1",
     "kill az-1 --for soon", "status --for 5s", "start --for 5s", "faults az-1", "answers --disturbance loud",
-    "heal --for 5s", "resume az-1 --for 5s", "kill --for 5s",
+    "heal --for 5s", "resume az-1 --for 5s", "kill --for 5s", "stop --for 5s", "heal --from az-1", "fault stop",
+    "status --data --json", "status --json=1", "start --strict-tls --no-strict-tls", "drill", "drill list x", "drill list --seed 1",
+    "drill run", "explore", "explore app", "explore --debug -- app", "explore --data x -- app", "logs --console http://a:1",
+    "logs -n x", "completion", "completion csh", "completion bash --json", "replicate Music", "add-node", "drain a b",
   ]) {
     const command = parse(line);
-    assert.equal(command.kind, "mistake", line);
-    assert.match(command.kind === "mistake" ? command.message : "", /^[^\n]+\.$/, line);
+    assert.equal(command.kind, "usage-error", line);
+    assert.match(command.kind === "usage-error" ? command.message : "", /^[^\n]+[.?]$/, line);
   }
 });
 
@@ -85,12 +92,55 @@ test("export and import name a table and a file, each in its order", () => {
     ...common, kind: "import-table", table: "Music", file: "-", allText: false, encoding: undefined,
     key: [{ name: "Artist", type: undefined }, { name: "Year", type: "N" }], types: new Map([["Zip", "S"]]),
   });
-  for (const [line, sentence] of [
-    ["import in.csv", /import FILE TABLE/], ["export Music out.csv --key Id", /--key goes with import/],
-    ["status --key Id", /--key goes with export and import/], ["import in.csv Music --key Id:BOOL", /each S, N or B/],
+  for (const [line, message] of [
+    ["import in.csv", /import \[options\] FILE TABLE/], ["export Music out.csv --key Id", /--key is an option of import, not of export/],
+    ["status --key Id", /--key is an option of import, not of status/], ["import in.csv Music --key Id:BOOL", /each S, N or B/],
     ["export Music out.csv --decimal ,", /another separator/], ["import in.csv Music --types Zip", /Zip:S/],
   ] as const) {
     const command = parse(line);
-    assert.match(command.kind === "mistake" ? command.message : "", sentence, line);
+    assert.match(command.kind === "usage-error" ? command.message : "", message, line);
+  }
+});
+
+test("flags may stand before, between and after the other words", () => {
+  for (const [usual, ...others] of [
+    ["status --json --data x", "--data x status --json", "--json --data=x status", "--data y --data x --json -- status"],
+    ["start --port 9000 --no-auth", "--port 9000 --no-auth start"],
+    ["drill run a --data x -- app -v", "--data x drill run a -- app -v", "drill --data x run a -- app -v"],
+    ["drill run a", "drill run -- a"],
+    ["kill az-1 --data status", "--data status kill az-1"],
+    ["reset --yes", "-y reset"],
+    ["logs --follow --tail 5", "logs -f -n 5", "logs -fn5"],
+  ] as const) {
+    assert.notEqual(parse(usual).kind, "usage-error", usual);
+    for (const other of others) assert.deepEqual(parse(other), parse(usual), other);
+  }
+});
+
+test("the words after -- are the program of explore and drill run, and arguments of any other command", () => {
+  assert.partialDeepStrictEqual(parse("explore --json out.json -- app --help -- x"),
+    { files: { json: "out.json" }, options: { command: ["app", "--help", "--", "x"] } });
+  assert.partialDeepStrictEqual(parseCommandLine(["drill", "run", "a", "--", "x && y"]), { file: "a", run: "x && y" });
+  assert.partialDeepStrictEqual(parse("export Music -- -odd.csv"), { table: "Music", file: "-odd.csv" });
+});
+
+test("a mistyped command or flag gets a suggestion", () => {
+  for (const [line, message] of Object.entries({
+    "stauts": 'Unknown command "stauts". Did you mean status?',
+    "drill lsit": 'Unknown command "drill lsit". Did you mean list?',
+    "dealy az-1 --ms 5": 'Unknown command "dealy". Did you mean delay?',
+    "dance": 'Unknown command "dance". See `azimuth --help`.',
+    "start --prot 9000": "Unknown option --prot. Did you mean --port?",
+    "--dta x status": "Unknown option --dta. Did you mean --data?",
+  })) assert.deepEqual(parse(line), { kind: "usage-error", message });
+});
+
+test("every example in the help is a valid command line", () => {
+  for (const { name, examples } of commandSet.commands) {
+    assert.ok(examples.length > 0, name);
+    for (const [example] of examples) {
+      const command = parse(/azimuth ([^|>)]*)/.exec(example)?.[1] ?? "");
+      assert.notEqual(command.kind, "usage-error", `${example}: ${JSON.stringify(command)}`);
+    }
   }
 });

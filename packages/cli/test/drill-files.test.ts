@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { findDrill, readyDrills, writeNewDrill } from "../src/drills/drill-files.ts";
+import { findDrill, builtInDrills, writeNewDrill } from "../src/drills/drill-files.ts";
 
 let folder: string;
 
@@ -32,7 +32,7 @@ test("a wrong file is told with its line and the document that helps", () => {
 });
 
 test("a ready drill is found by its name, and an unknown one is told with those that there are", () => {
-  assert.ok(readyDrills().length >= 8);
+  assert.ok(builtInDrills().length >= 8);
   assert.equal(findDrill(folder, "slow-disk").name, "slow-disk");
   assert.throws(() => findDrill(folder, "slow-dsik"), /no ready drill of that name; there are .*slow-disk/);
 });

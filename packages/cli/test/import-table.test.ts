@@ -11,7 +11,7 @@ import { ImportSource } from "@azimuth/aws-services/transfers/import-source.ts";
 import { parseCommandLine } from "../src/command-line.ts";
 import { importTable } from "../src/transfer/import-table.ts";
 import { Refusal, type TableClient } from "../src/transfer/table-client.ts";
-import type { ImportCommand } from "../src/transfer/transfer-command-line.ts";
+import type { ImportCommand } from "../src/transfer/transfer-input.ts";
 
 interface Writes {
   readonly RequestItems: Readonly<Record<string, readonly { readonly PutRequest: { readonly Item: object } }[]>>;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type {
   ClusterStatus, NodeView, PartitionView, RouterView, ZoneView,
 } from "@azimuth/operator/cluster-status.ts";
-import { statusTable } from "../src/status-table.ts";
+import { statusTable } from "../src/cluster/status-table.ts";
 
 const whole = { cutOffFrom: [], isCut: false, isDraining: false };
 

@@ -20,7 +20,7 @@ export interface DrillManagerDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly fetchJson: FetchJson;
-  readonly readyDrills: () => readonly DrillText[];
+  readonly builtInDrills: () => readonly DrillText[];
 }
 
 /** A drill file. */
@@ -171,7 +171,7 @@ export class DrillManager {
 
   async #ready(): Promise<readonly { readonly name: string; readonly drill: Drill }[]> {
     const { readDrillFile } = await import("@azimuth/drills/file/drill-file.ts");
-    return this.#deps.readyDrills().flatMap(({ name, text }) => {
+    return this.#deps.builtInDrills().flatMap(({ name, text }) => {
       const read = readDrillFile(text);
       return read.kind === "drill" ? [{ name, drill: read.drill }] : [];
     });

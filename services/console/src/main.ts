@@ -53,7 +53,7 @@ async function run(): Promise<void> {
     return createPrometheusMetrics({ labels: { process: "console" }, processMetrics: true });
   }, () => []);
   const handler = createConsole({
-    clock, random: createRealRandom(), fetchJson: openFetchJson(told), pageFile, labFiles, readyDrills,
+    clock, random: createRealRandom(), fetchJson: openFetchJson(told), pageFile, labFiles, builtInDrills,
     metrics: () => metrics.expose(),
   }, config);
   const server = await startHttpServer({
@@ -125,7 +125,7 @@ async function labFiles(): Promise<Record<string, string>> {
   return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]));
 }
 
-function readyDrills(): readonly DrillText[] {
+function builtInDrills(): readonly DrillText[] {
   if (!existsSync(drillsDirectory)) return [];
   return readdirSync(drillsDirectory).filter((file) => file.endsWith(".yaml")).sort()
     .map((file) => ({ name: basename(file, ".yaml"), text: readFileSync(join(drillsDirectory, file), "utf8") }));

@@ -10,7 +10,7 @@ import type { DrillView } from "../src/drill-manager.ts";
 import { formatMembers, parseMembers } from "@azimuth/operator/members.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 
-const deps = { clock: createRealClock(), random: createSeededRandom("1"), readyDrills: () => [] };
+const deps = { clock: createRealClock(), random: createSeededRandom("1"), builtInDrills: () => [] };
 
 /** Two agents as in containers: each knows one process. */
 function setUp() {
@@ -155,7 +155,7 @@ test("a drill by hand runs until its verdict is asked for, one at a time, and it
   };
   const handler = createConsole({
     ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined,
-    readyDrills: () => [{ name: "one", text: "name: one\ndescription: It rests." }, { name: "wrong", text: "name: 1: 2" }],
+    builtInDrills: () => [{ name: "one", text: "name: one\ndescription: It rests." }, { name: "wrong", text: "name: 1: 2" }],
   }, {
     cluster: "c", nodes: [], agents: ["agent:1"], routers: parseMembers("router-1==router:1"), timeoutMs: 100,
     actionTimeoutMs: 100,

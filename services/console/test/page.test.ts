@@ -80,7 +80,7 @@ async function openPage(context: TestContext) {
   const server = await startHttpServer({
     listen: "127.0.0.1:0", port: "console", headers: pageHeaders, failed: (error) => assert.fail(String(error)),
     handler: createConsole({
-      clock: createRealClock(), random: createSeededRandom("1"), readyDrills: () => [], fetchJson, metrics: async () => "",
+      clock: createRealClock(), random: createSeededRandom("1"), builtInDrills: () => [], fetchJson, metrics: async () => "",
       pageFile: (name) => readFileSync(join(import.meta.dirname, "..", "page", name)),
     }, {
       cluster: "test", nodes: parseMembers("node-1=az-1=node-1:1,node-2=az-2=node-2:1,node-3=az-3=node-3:1"),

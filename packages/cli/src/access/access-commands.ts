@@ -4,33 +4,46 @@ import { issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
 import type { Denial } from "@azimuth/access/authorization/authorizer.ts";
 import type { TrailRecord } from "@azimuth/access/trail/trail-record.ts";
-import { consoleOf, findService } from "../find-service.ts";
+import { findService } from "../find-service.ts";
 import { tlsFolder, writeCredentials } from "@azimuth/local-cluster/local-files.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
 import { dataDirectory, type Invocation } from "../invocation.ts";
 import { textTable } from "../text-table.ts";
 import { Refusal, TableClient } from "../transfer/table-client.ts";
-import type { AccessCommand } from "./access-command-line.ts";
+import type { CommandContext } from "../context.ts";
+import { printable } from "../terminal/style.ts";
+import { consoleOf, type Where } from "../where.ts";
 
-export interface AccessDeps {
-  readonly invocation: Invocation;
-  readonly print: (text: string) => void;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+export type AccessRequest =
+  | { readonly show: "certificate" }
+  | { readonly show: "new root key" }
+  | { readonly show: "denials" }
+  /** `input` is the request for the router's ExplainAccess operation. */
+  | { readonly show: "explanation"; readonly input: object }
+  /** `input` is the request for CloudTrail's LookupEvents operation. */
+  | { readonly show: "trail"; readonly input: object; readonly last: number };
+
+export interface AccessCommand {
+  readonly kind: "access";
+  readonly request: AccessRequest;
+  readonly json: boolean;
+  readonly where: Where;
 }
 
-export async function runAccessCommand(deps: AccessDeps, { wish, json, where }: AccessCommand): Promise<number> {
-  const { invocation, environment } = deps;
+export async function runAccessCommand(context: CommandContext, command: AccessCommand): Promise<void> {
+  const { request, json, where } = command;
+  const { invocation, environment } = context;
   const directory = consoleOf(where, environment) === undefined ? dataDirectory(invocation, where.data) : undefined;
-  if (wish.show === "certificate" && directory === undefined) {
+  if (request.show === "certificate" && directory === undefined) {
     throw new CommandError("A certificate is made from a local cluster's directory, not through a console.");
   }
   const client = new TableClient(findService(invocation, environment, where), () => true);
   try {
-    const { found, text } = wish.show === "certificate" ? certificate(directory!)
-      : wish.show === "new root key" ? await replaceRootKey(client, invocation, directory) : await ask(client, wish);
-    deps.print(`${json ? JSON.stringify(found, undefined, 2) : text}\n`);
-    return 0;
+    const { found, text } = request.show === "certificate" ? certificate(directory!)
+      : request.show === "new root key" ? await replaceRootKey(client, invocation, directory)
+      : await query(client, request);
+    context.print(`${json ? JSON.stringify(found, undefined, 2) : text}\n`);
   } catch (error) {
     if (error instanceof Refusal) throw new CommandError(error.message || error.type);
     throw directory === undefined ? error : explainFileError(error, directory);
@@ -53,13 +66,13 @@ async function replaceRootKey(client: TableClient, invocation: Invocation, direc
   return { found, text: `${text}\n\nFor this shell: eval "$(${invocation.line("env", directory)})"` };
 }
 
-async function ask(client: TableClient, wish: AccessCommand["wish"]): Promise<{ found: unknown; text: string }> {
-  if (wish.show === "trail") {
-    const found = await lastRecords(client, wish.input, wish.last);
+async function query(client: TableClient, request: AccessRequest): Promise<{ found: unknown; text: string }> {
+  if (request.show === "trail") {
+    const found = await lastRecords(client, request.input, request.last);
     return { found, text: found.length === 0 ? "The trail has no such calls." : trailText(found) };
   }
-  if (wish.show === "explanation") {
-    const { Explanations: found } = await client.call<{ Explanations: Explanation[] }>("ExplainAccess", wish.input);
+  if (request.show === "explanation") {
+    const { Explanations: found } = await client.call<{ Explanations: Explanation[] }>("ExplainAccess", request.input);
     return { found, text: found.map(explanationText).join("\n\n") };
   }
   const found = (await client.call<{ Denials: Denial[] }>("DescribeAccess", {})).Denials.toReversed();
@@ -95,9 +108,4 @@ function trailText(records: readonly TrailRecord[]): string {
 
 function shortName(arn: string): string {
   return arn.split(":").slice(5).join(":");
-}
-
-/** Callers choose these texts, and must not be able to forge a line or steer the terminal with them. */
-function printable(text: string): string {
-  return text.replace(/[\p{Cc}\p{Cf}]/gu, "?");
 }

@@ -6,13 +6,21 @@ import type { Drill } from "@azimuth/drills/drill.ts";
 import { readDrillFile } from "@azimuth/drills/file/drill-file.ts";
 import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
+import { jsonText, type CommandContext } from "../context.ts";
 
 const ending = ".yaml";
 const readyFolder = join(root, "drills");
 
-/** By the names under which they are run. */
-export function readyDrills(): readonly { readonly name: string; readonly drill: Drill }[] {
+export function listDrills({ print }: CommandContext, json: boolean): void {
+  const drills = builtInDrills().map(({ name, drill: { description } }) => ({ name, description }));
+  if (json) return print(jsonText(drills));
+  const width = Math.max(...drills.map(({ name }) => name.length));
+  print(drills.map(({ name, description }) => `${name.padEnd(width)}  ${description}\n`).join(""));
+}
+
+/** Returns the built-in drills with the names by which they are run. */
+export function builtInDrills(): readonly { readonly name: string; readonly drill: Drill }[] {
   return readdirSync(readyFolder).filter((file) => file.endsWith(ending)).sort()
     .map((file) => ({ name: basename(file, ending), drill: parseAt(join(readyFolder, file), file) }));
 }
@@ -25,7 +33,7 @@ export function findDrill(folder: string, file: string): Drill {
   if (current !== undefined) return { ...parseAt(join(readyFolder, `${current}${ending}`), file), name: file };
   const ready = join(readyFolder, `${file}${ending}`);
   if (/^[\w-]+$/.test(file) && existsSync(ready)) return parseAt(ready, file);
-  const names = readyDrills().map(({ name }) => name);
+  const names = builtInDrills().map(({ name }) => name);
   throw new CommandError(`There is no file ${file}, and no ready drill of that name; there are ${names.join(", ")}.`);
 }
 

@@ -10,7 +10,7 @@ import { hasDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
 import { askAgent } from "@azimuth/local-cluster/local-agent.ts";
 import { archiveFolder, type LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { inPlan, type LocalDeps } from "../nodes/add-node.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import { keyFileOf, nodeFolders, settleKey } from "@azimuth/local-cluster/local-key.ts";
 
 const pollMs = 200;

@@ -3,41 +3,37 @@
 import { join, resolve } from "node:path";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
-import type { ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
+import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
 import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
 import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { acceptedFileDefault } from "@azimuth/explore/search/accepted-file.ts";
-import { commandText, type Environment } from "@azimuth/operator/programs/program.ts";
+import { commandText } from "@azimuth/operator/programs/program.ts";
+import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
-import type { ExploreCommand } from "./explore-command-line.ts";
 import { realExploreDeps } from "./real-explore-deps.ts";
 
-export interface ExploreTerminal {
-  readonly invocation: Invocation;
-  readonly environment: Environment;
-  readonly print: (text: string) => void;
-  /** Writes one sentence to standard error. */
-  readonly tell: (sentence: string) => void;
-  readonly colour: boolean;
-  /** The width of the terminal; undefined if the output is not one. */
-  readonly columns: number | undefined;
+export interface ExploreCommand {
+  readonly kind: "explore";
+  readonly options: ExploreOptions & { readonly debug: boolean };
+  /** The folder for the reports; undefined for the default. */
+  readonly reports: string | undefined;
+  /** The paths of single reports, which take precedence over the folder. */
+  readonly files: { readonly json?: string; readonly html?: string; readonly junit?: string };
 }
-
-type Search = Extract<ExploreCommand, { readonly kind: "explore" }>;
 
 const barWidth = 20;
 /** Without a terminal, progress is printed this often. */
 const progressEveryMs = 15_000;
 
 /** Returns the exit code. */
-export async function runExploreCommand(terminal: ExploreTerminal, command: Search): Promise<number> {
-  const { invocation, environment, print, tell, colour } = terminal;
+export async function runExploreCommand(context: CommandContext, command: ExploreCommand): Promise<number> {
+  const { invocation, environment, print, warn, colour } = context;
   const { options } = command;
   const textOptions: TextOptions = { colour, replayCommand: (id) => replayCommand(invocation, options, id) };
-  const progress = progressLine(terminal);
+  const progress = progressLine(context);
   const interrupt = new AbortController();
   const forget = onInterrupt(() => interrupt.abort());
   const deps = realExploreDeps(environment);
@@ -58,7 +54,7 @@ export async function runExploreCommand(terminal: ExploreTerminal, command: Sear
     const shown = options.replay === undefined ? report : { ...report, masked: [], notes: [] };
     print(`\n${summaryText(shown, textOptions)}`);
   }
-  if (report.error !== null) tell(report.error);
+  if (report.error !== null) warn(report.error);
   if (options.accept === true && report.error === null) {
     print(`The differences are recorded in ${options.acceptedFile ?? acceptedFileDefault}.\n`);
   }
@@ -68,14 +64,14 @@ export async function runExploreCommand(terminal: ExploreTerminal, command: Sear
     if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
   } catch (error) {
     if (!(error instanceof ExploreError)) throw error;
-    tell(error.message);
+    warn(error.message);
     return report.exitCode === 0 ? 2 : report.exitCode;
   }
   return report.exitCode;
 }
 
 /** A replay, and a search that never ran its command, write only the files that were asked for. */
-function reportFiles({ options, reports, files }: Search, report: ExploreReport, text: TextOptions) {
+function reportFiles({ options, reports, files }: ExploreCommand, report: ExploreReport, text: TextOptions) {
   const folder = reports ?? (options.replay === undefined && report.runs > 0 ? "explore-reports" : undefined);
   const place = (given: string | undefined, name: string): string | undefined =>
     given ?? (folder === undefined ? undefined : join(folder, name));
@@ -86,7 +82,7 @@ function reportFiles({ options, reports, files }: Search, report: ExploreReport,
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
 }
 
-function replayCommand({ line, defaultData }: Invocation, options: Search["options"], id: string): string {
+function replayCommand({ line, defaultData }: Invocation, options: ExploreCommand["options"], id: string): string {
   const { setup, check, setupEachRun, timeoutMs, command } = options;
   const words = [
     "--replay", id, ...(setup === undefined ? [] : ["--setup", setup]),
@@ -98,7 +94,7 @@ function replayCommand({ line, defaultData }: Invocation, options: Search["optio
   return line(`explore ${commandText(words)}`, defaultData);
 }
 
-function progressLine({ print, columns }: ExploreTerminal) {
+function progressLine({ print, columns }: CommandContext) {
   const erase = columns === undefined ? "" : "\r\u001b[K";
   let printedAt = -Infinity;
   return {

@@ -9,12 +9,13 @@ import { lockDirectory } from "@azimuth/local-cluster/directory-lock.ts";
 import { readLocalCluster, writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { chooseNodePorts } from "@azimuth/local-cluster/local-ports.ts";
-import { CommandError, type NodeManager } from "../run-command.ts";
+import type { NodeManager } from "../cluster/cluster-client.ts";
+import { CommandError } from "../command-error.ts";
 import { StartLogs } from "@azimuth/local-cluster/start-failure.ts";
 import { withNode } from "@azimuth/local-cluster/change-plan.ts";
 import { copiesText, watchCopies, type TellingDeps } from "./drain-node.ts";
 import { nextNodeName } from "@azimuth/model/topology.ts";
-import type { NodeCopies } from "./node-answers.ts";
+import type { NodeCopies } from "./replica-counts.ts";
 
 export interface LocalDeps extends TellingDeps {
   readonly fetchJson: FetchJson;

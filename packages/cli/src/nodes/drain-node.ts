@@ -1,7 +1,8 @@
 // Carries out `azimuth drain`: asks the cluster to empty a node, and tells how many copies are left until there are
 // none. The cluster does the work; whoever ends the command ends only the telling.
-import { CommandError, type NodeManager } from "../run-command.ts";
-import { copiesOf, sentenceIn, unknownNode, type NodeCopies } from "./node-answers.ts";
+import type { NodeManager } from "../cluster/cluster-client.ts";
+import { CommandError } from "../command-error.ts";
+import { copiesOf, sentenceIn, unknownNode, type NodeCopies } from "./replica-counts.ts";
 
 export interface TellingDeps {
   readonly print: (text: string) => void;
@@ -26,7 +27,7 @@ export async function drainNode(
   const before = await copiesOf(manager);
   const node = before.find((one) => one.name === name);
   if (node === undefined) throw unknownNode(name, before);
-  const answer = await manager.wish(name, "drain");
+  const answer = await manager.request(name, "drain");
   if (answer.status !== 200) {
     const addLine = line(`add-node --zone ${node.zone}`);
     const advice = answer.status === 409 && deps.canAdd ? ` \`${addLine}\` adds one.` : "";
@@ -45,7 +46,7 @@ export async function drainNode(
 }
 
 export async function undoDrain({ print }: TellingDeps, manager: NodeManager, name: string): Promise<void> {
-  const answer = await manager.wish(name, "use");
+  const answer = await manager.request(name, "use");
   if (answer.status === 404) throw unknownNode(name, await copiesOf(manager));
   if (answer.status !== 200) throw new CommandError(sentenceIn(answer));
   const { already } = answer.body as { readonly already?: unknown };

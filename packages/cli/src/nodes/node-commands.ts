@@ -2,30 +2,33 @@
 // processes ended only on the local cluster, because elsewhere the processes belong to others
 // (docs/guides/containers.md).
 import { resolve } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
+import { connect } from "../cluster/cluster-client.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
 import { encryptCluster } from "../encryption/encrypt-cluster.ts";
-import { CommandError, findCluster, type CommandDeps } from "../run-command.ts";
+import { dataDirectory } from "../invocation.ts";
+import type { Where } from "../where.ts";
 import { addNode, type LocalDeps } from "./add-node.ts";
 import { drainNode, undoDrain, type TellingDeps } from "./drain-node.ts";
-import type { NodeCommand } from "./node-command-line.ts";
 import { removeElsewhere, removeNode } from "./remove-node.ts";
 
-export interface NodeDeps extends CommandDeps {
-  readonly wait: TellingDeps["wait"];
-  /** Where relative paths begin. */
-  readonly folder: string;
-  /** Of the local cluster that `--data` means. */
-  readonly directory: (data: string | undefined) => string;
-  /** What to type for a verb with its words, for the cluster in that directory. */
-  readonly line: (words: string, data: string | undefined) => string;
-}
+export type NodeCommand =
+  | { readonly kind: "add-node"; readonly zone: string; readonly where: Where }
+  | { readonly kind: "drain-node"; readonly name: string; readonly undo: boolean; readonly where: Where }
+  | { readonly kind: "encrypt"; readonly keyFile: string | undefined; readonly where: Where }
+  | { readonly kind: "remove-node"; readonly name: string; readonly where: Where };
 
-export async function runNodeCommand(deps: NodeDeps, command: NodeCommand): Promise<void> {
+export async function runNodeCommand(context: CommandContext, command: NodeCommand): Promise<void> {
+  const { invocation, print, now } = context;
   const { where } = command;
-  const { cluster: { nodes: manager }, isLocal } = findCluster(deps, where);
+  const { nodes: manager, isLocal } = connect(context, where);
+  const directory = dataDirectory(invocation, where.data);
   const line = (words: string): string =>
-    `${deps.line(words, where.data)}${where.console === undefined ? "" : ` --console ${where.console}`}`;
-  const telling: TellingDeps = { ...deps, line };
-  const local: LocalDeps = { ...telling, fetchJson: deps.fetchJson, directory: deps.directory(where.data) };
+    `${invocation.line(words, directory)}${where.console === undefined ? "" : ` --console ${where.console}`}`;
+  const telling: TellingDeps = { print, now, wait, line };
+  const local: LocalDeps = { ...telling, fetchJson: fetchJsonOf(directory), directory };
   switch (command.kind) {
     case "drain-node":
       return command.undo ? undoDrain(telling, manager, command.name)
@@ -33,12 +36,12 @@ export async function runNodeCommand(deps: NodeDeps, command: NodeCommand): Prom
     case "add-node":
       if (!isLocal) throw new CommandError(notOurs);
       // Says so when the cluster does not run.
-      await manager.copies();
+      await manager.listReplicas();
       return addNode(local, manager, command.zone);
-    case "encrypt-each-node":
+    case "encrypt":
       if (!isLocal) throw new CommandError("Nodes elsewhere are encrypted by restarting each with --key-file.");
-      await manager.copies();
-      return encryptCluster(local, command.keyFile && resolve(deps.folder, command.keyFile));
+      await manager.listReplicas();
+      return encryptCluster(local, command.keyFile && resolve(invocation.folder, command.keyFile));
     case "remove-node":
       return isLocal ? removeNode(local, manager, command.name) : removeElsewhere(telling, manager, command.name);
   }

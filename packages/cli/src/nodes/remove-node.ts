@@ -8,11 +8,12 @@ import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import { writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
-import { CommandError, type NodeManager } from "../run-command.ts";
+import type { NodeManager } from "../cluster/cluster-client.ts";
+import { CommandError } from "../command-error.ts";
 import { inPlan, reload, type LocalDeps } from "./add-node.ts";
 import { withoutNode } from "@azimuth/local-cluster/change-plan.ts";
 import type { TellingDeps } from "./drain-node.ts";
-import { copiesOf, sentenceIn, unknownNode } from "./node-answers.ts";
+import { copiesOf, sentenceIn, unknownNode } from "./replica-counts.ts";
 
 const askMs = 1_000;
 const lookMs = 100;
@@ -45,7 +46,7 @@ async function forget(
   { line }: TellingDeps, manager: NodeManager,
   { name, isPlanned }: { readonly name: string; readonly isPlanned: boolean },
 ): Promise<void> {
-  const answer = await manager.wish(name, "remove");
+  const answer = await manager.request(name, "remove");
   if (answer.status === 200 || (answer.status === 404 && isPlanned)) return;
   if (answer.status === 404) throw unknownNode(name, await copiesOf(manager));
   const advice = answer.status === 409 ? ` \`${line(`drain ${name}`)}\` does it.` : "";

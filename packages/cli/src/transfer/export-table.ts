@@ -15,13 +15,13 @@ import { formatOfName, isSheet, type Compression, type Format } from "@azimuth/t
 import { ionMarker, ionStruct } from "@azimuth/transfer/ion/write-ion.ts";
 import { jsonTexts } from "@azimuth/transfer/json/json-texts.ts";
 import { plainItemText } from "@azimuth/transfer/json/plain-json.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import type { Outcome } from "./import-table.ts";
 import { noZstd } from "./input-file.ts";
 import { counted, Progress } from "./progress.ts";
 import type { TableClient } from "./table-client.ts";
 import { keyOfTable } from "./table-key.ts";
-import type { ExportCommand } from "./transfer-command-line.ts";
+import type { ExportCommand } from "./transfer-input.ts";
 
 interface Page {
   readonly Items: readonly JsonObject[];

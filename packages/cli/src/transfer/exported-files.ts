@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { dataFileKeysIn } from "@azimuth/transfer/service-export.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 
 export interface DataFilePath {
   /** For people: as in the folder. */

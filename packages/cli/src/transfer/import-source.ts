@@ -10,10 +10,10 @@ import { ionItems } from "@azimuth/transfer/ion/read-ion.ts";
 import { jsonItems } from "@azimuth/transfer/json/read-json.ts";
 import { readTableDocument, type DocumentTable } from "@azimuth/transfer/json/table-documents.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import type { InputFile } from "./input-file.ts";
 import type { Progress } from "./progress.ts";
-import type { ImportCommand } from "./transfer-command-line.ts";
+import type { ImportCommand } from "./transfer-input.ts";
 
 export class Source {
   readonly #input: InputFile;

@@ -11,14 +11,14 @@ import type { KeySchema } from "@azimuth/model/table.ts";
 import { isEncoding } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import { Source } from "./import-source.ts";
 import { openInput, type InputFile } from "./input-file.ts";
 import { counted, Progress, type ProgressOutput } from "./progress.ts";
 import { SeenKeys } from "./seen-keys.ts";
 import type { TableClient } from "./table-client.ts";
 import { keyOfTable, makeTable, refuseOtherKey } from "./table-key.ts";
-import type { ImportCommand } from "./transfer-command-line.ts";
+import type { ImportCommand } from "./transfer-input.ts";
 import { BatchWriter, type Row } from "./write-batches.ts";
 
 /** Sentences, the last of which counts what was done; and whether all of it was done. */

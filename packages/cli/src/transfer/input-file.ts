@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createZstdDecompress } from "node:zlib";
 import { compressionOfBytes } from "@azimuth/transfer/formats.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import { exportedFiles } from "./exported-files.ts";
 
 export interface InputFile {

@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { isRetryable, sendSigned, type Service } from "@azimuth/operator/signed-client.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 
 const patienceMs = 120_000;
 const attemptMs = 30_000;

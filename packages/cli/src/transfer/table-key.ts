@@ -2,9 +2,9 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
-import { CommandError } from "../run-command.ts";
+import { CommandError } from "../command-error.ts";
 import { Refusal, type TableClient } from "./table-client.ts";
-import type { KeyAttributeSpec } from "./transfer-command-line.ts";
+import type { KeyAttributeSpec } from "./transfer-input.ts";
 
 interface Description {
   readonly Table: {

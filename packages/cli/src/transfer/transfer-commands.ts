@@ -1,21 +1,17 @@
 // Carries out `azimuth export` and `azimuth import`. The last sentence counts what was done; it goes to the standard
 // error when the items go to the standard output.
+import type { CommandContext } from "../context.ts";
 import { findService } from "../find-service.ts";
-import type { Invocation } from "../invocation.ts";
 import { exportTable } from "./export-table.ts";
 import { importTable } from "./import-table.ts";
 import { TableClient } from "./table-client.ts";
-import type { TransferCommand } from "./transfer-command-line.ts";
-
-export interface TransferInvocation {
-  readonly invocation: Invocation;
-  readonly print: (text: string) => void;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-}
+import type { ExportCommand, ImportCommand } from "./transfer-input.ts";
 
 /** The exit code: 1 when something was left out. */
-export async function runTransferCommand(outside: TransferInvocation, command: TransferCommand): Promise<number> {
-  const { invocation, environment, print } = outside;
+export async function runTransferCommand(
+  context: Pick<CommandContext, "invocation" | "environment" | "print">, command: ExportCommand | ImportCommand,
+): Promise<number> {
+  const { invocation, environment, print } = context;
   const client = new TableClient(findService(invocation, environment, command.where));
   const { sentence, isWhole } = command.kind === "export-table"
     ? await exportTable(client, command, invocation.folder)

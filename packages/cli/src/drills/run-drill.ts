@@ -18,64 +18,49 @@ import { startDrill } from "@azimuth/drills/run-drill.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
 import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
-import type { DrillCommand } from "./drill-command-line.ts";
-import { findDrill, readyDrills, writeNewDrill } from "./drill-files.ts";
-import { consoleOf, findService, serviceBehindConsole } from "../find-service.ts";
+import { findDrill } from "./drill-files.ts";
+import { findService, serviceBehindConsole } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
-import { CommandError } from "../run-command.ts";
-import { dataDirectory, type Invocation } from "../invocation.ts";
+import { CommandError } from "../command-error.ts";
+import { dataDirectory } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
+import type { CommandContext } from "../context.ts";
+import { consoleOf, type Where } from "../where.ts";
 
-export interface DrillInvocation {
-  readonly invocation: Invocation;
-  readonly print: (text: string) => void;
-  readonly colour: boolean;
-  /** Whether a line can be written over. */
-  readonly isTerminal: boolean;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+export interface RunDrill {
+  /** A path, or the name of a built-in drill. */
+  readonly file: string;
+  /** The folder for the reports; undefined for the default. */
+  readonly reports: string | undefined;
+  /** The application to run instead of the drill's own workload. */
+  readonly run: string | readonly string[] | undefined;
+  /** This field and the next two override those of the same name in the file. */
+  readonly setup: string | undefined;
+  readonly seed: number | undefined;
+  readonly mayExit: boolean | undefined;
+  readonly where: Where;
 }
-
-type RunDrill = Extract<DrillCommand, { kind: "run-drill" }>;
 
 const reportsDefault = "drill-reports";
 const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { passed: 0, failed: 1, none: 2 };
 const outputCharactersMax = 500;
 const askMs = 6_000;
 
-/** The exit code. */
-export async function runDrillCommand(outside: DrillInvocation, command: DrillCommand): Promise<number> {
-  const { invocation, print } = outside;
-  switch (command.kind) {
-    case "list-drills":
-      print(listText());
-      return 0;
-    case "new-drill": {
-      const file = writeNewDrill(invocation.folder, command.name);
-      print(`Wrote ${file}. Run it with \`${invocation.line(`drill run ${file}`, invocation.defaultData)}\`; ` +
-        "docs/guides/drills.md explains its words.\n");
-      return 0;
-    }
-    case "run-drill": {
-      const drill = withFlags(findDrill(invocation.folder, command.file), command);
-      const deps = withCommands(await openDeps(outside, command), drill, outside);
-      const verdict = await watchDrill(outside, deps, drill);
-      print(verdictText(verdict, outside));
-      const folder = resolve(invocation.folder, command.reports ?? reportsDefault);
-      print(`Report: ${invocation.shown(writeReports(folder, verdict))}\n`);
-      return exitCodes[verdict.outcome];
-    }
-  }
-}
-
-function listText(): string {
-  const drills = readyDrills();
-  const width = Math.max(...drills.map(({ name }) => name.length));
-  return drills.map(({ name, drill }) => `${name.padEnd(width)}  ${drill.description}\n`).join("");
+/** Returns the exit code. */
+export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
+  const { invocation, print } = context;
+  const drill = withFlags(findDrill(invocation.folder, command.file), command);
+  const deps = withCommands(await openDeps(context, command), drill, context);
+  const verdict = await watchDrill(context, deps, drill);
+  print(verdictText(verdict, context));
+  const folder = resolve(invocation.folder, command.reports ?? reportsDefault);
+  print(`Report: ${invocation.shown(writeReports(folder, verdict))}\n`);
+  return exitCodes[verdict.outcome];
 }
 
 async function openDeps(
-  { invocation, environment }: DrillInvocation, { where }: RunDrill,
+  { invocation, environment }: CommandContext, { where }: RunDrill,
 ): Promise<DrillDeps> {
   const directory = dataDirectory(invocation, where.data);
   const own: OutsideDeps = {
@@ -98,8 +83,9 @@ async function openDeps(
 }
 
 async function watchDrill(
-  { print, isTerminal }: DrillInvocation, deps: DrillDeps, drill: Drill,
+  { print, columns }: CommandContext, deps: DrillDeps, drill: Drill,
 ): Promise<DrillVerdict> {
+  const isTerminal = columns !== undefined;
   const began = deps.clock.wallNow();
   const watch = ({ at, event }: TimedEvent): void => {
     const time = `${((at - began) / 1_000).toFixed(0).padStart(4)} s  `;
@@ -142,7 +128,7 @@ function withFlags(drill: Drill, { run, setup, seed, mayExit }: RunDrill): Drill
 }
 
 /** Lets the drill run the user's commands. If it runs the application, its assertions get the AWS variables too. */
-function withCommands(deps: DrillDeps, drill: Drill, { invocation, environment }: DrillInvocation): DrillDeps {
+function withCommands(deps: DrillDeps, drill: Drill, { invocation, environment }: CommandContext): DrillDeps {
   const { folder } = invocation;
   const forCluster = applicationEnvironment(environment, deps.service);
   const startsCommands = drill.run !== undefined || drill.setup !== undefined;

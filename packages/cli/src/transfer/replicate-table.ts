@@ -4,20 +4,28 @@ import { setTimeout as wait } from "node:timers/promises";
 import { ReplicationError, TableReplica } from "@azimuth/consumers/replication/table-replica.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { findService } from "../find-service.ts";
-import { CommandError } from "../run-command.ts";
-import { counted, Progress } from "../transfer/progress.ts";
-import { Refusal, TableClient } from "../transfer/table-client.ts";
-import type { TransferInvocation } from "../transfer/transfer-commands.ts";
-import type { ReplicateCommand } from "./replicate-command-line.ts";
+import { CommandError } from "../command-error.ts";
+import { counted, Progress } from "./progress.ts";
+import { Refusal, TableClient } from "./table-client.ts";
+import type { CommandContext } from "../context.ts";
+import type { Where } from "../where.ts";
+
+export interface ReplicateCommand {
+  readonly table: string;
+  /** The URL of an endpoint, or the data directory of a local cluster. */
+  readonly to: string;
+  /** Whether to exit when the copy has caught up. */
+  readonly once: boolean;
+  readonly where: Where;
+}
 
 const quietMs = 500;
 const pauseMs = 200;
 
-/** The exit code. */
-export async function runReplicateCommand(outside: TransferInvocation, command: ReplicateCommand): Promise<number> {
-  const { invocation, environment, print } = outside;
+export async function replicateTable(context: CommandContext, command: ReplicateCommand): Promise<void> {
+  const { invocation, environment, print } = context;
   const { table, to, once } = command;
-  const services = [findService(invocation, environment, command.where), targetService(outside, to)] as const;
+  const services = [findService(invocation, environment, command.where), targetService(context, to)] as const;
   const progress = new Progress();
   const [source, target] = services.map((service) => new TableClient(service, () => progress.isStopped)) as
     [TableClient, TableClient];
@@ -45,7 +53,6 @@ export async function runReplicateCommand(outside: TransferInvocation, command: 
     progress.end();
   }
   print(`${counted(changes, "change")} of ${table} made at ${to}.\n`);
-  return 0;
 }
 
 /** Undefined when an end did not answer for long: a copy has to outlive that. */
@@ -60,7 +67,7 @@ async function follow(replica: TableReplica, progress: Progress): Promise<number
 }
 
 /** Keys for an address come by the environment, because command lines are seen by everybody on a machine. */
-function targetService({ invocation, environment }: TransferInvocation, to: string): Service {
+function targetService({ invocation, environment }: CommandContext, to: string): Service {
   if (!/^https?:\/\//.test(to)) return findService(invocation, {}, { console: undefined, data: to });
   const { AZIMUTH_TO_ACCESS_KEY_ID: accessKeyId, AZIMUTH_TO_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (accessKeyId === undefined || secretAccessKey === undefined) {

@@ -1,27 +1,32 @@
-// Tests what a command on a running cluster prints when it changed nothing.
+// Tests what the commands on processes and faults print, against a mock console.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { test } from "node:test";
-import type { FetchJson } from "@azimuth/operator/http.ts";
-import { parseCommandLine } from "../src/command-line.ts";
-import { CommandError, runCommand } from "../src/run-command.ts";
+import { azimuth, type Result } from "./run-azimuth.ts";
 
 const process = (name: string, zone: string, more: object = {}) =>
   ({ name, zone, state: "running", cutOffFrom: [], isCut: false, ...more });
 
-/** What is printed for a command when a console gives this answer to it, and this status. */
+async function withConsole(words: string, status: number, bodyFor: (path: string) => object): Promise<Result> {
+  const server = createServer((request, response) =>
+    response.writeHead(status, { "content-type": "application/json", connection: "close" })
+      .end(JSON.stringify(bodyFor(request.url ?? ""))));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  try {
+    return await azimuth(`${words} --console http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  } finally {
+    server.close();
+  }
+}
+
+/** Returns the output of a command when the console reports these processes, and these nodes in its status. */
 async function say(words: string, processes: readonly object[], nodes: readonly object[] = []): Promise<string> {
-  const fetchJson: FetchJson = async (url) => ({
-    kind: "reply", status: 200,
-    body: url.endsWith("/api/status") ? { cluster: "c", zones: [], nodes, routers: [], others: [] } : { processes, problems: [] },
-  });
-  const command = parseCommandLine([...words.split(" "), "--console", "http://console:1"]);
-  assert.equal(command.kind, "act");
-  let printed = "";
-  await runCommand({
-    fetchJson, print: (text) => void (printed += text), now: () => 0, colour: false, readLocalCluster: () => undefined,
-    startLine: () => "", consoleFromEnvironment: undefined,
-  }, command as Extract<typeof command, { kind: "act" }>);
-  return printed;
+  const { code, out } = await withConsole(words, 200, (path) =>
+    path === "/api/status" ? { cluster: "c", zones: [], nodes, routers: [], others: [] } : { processes, problems: [] });
+  assert.equal(code, 0);
+  return out;
 }
 
 test("a command that changed nothing says so", async () => {
@@ -39,7 +44,7 @@ test("a command that changed nothing says so", async () => {
   }
 });
 
-test("a heal that joined nothing names what does", async () => {
+test("a heal that joined nothing suggests what would", async () => {
   const idle = [{ name: "node-2", state: "running", cutFrom: [], changed: false }];
   const adviceFor = async (nodes: readonly object[]) => (await say("heal az-2", idle, nodes)).split("\n")[1];
   const apart = process("node-2", "az-2", { cutOffFrom: ["az-1", "az-3"] });
@@ -50,25 +55,25 @@ test("a heal that joined nothing names what does", async () => {
   assert.equal(await adviceFor([process("node-2", "az-2")]), "");
 });
 
-test("faults are told in sentences, with their end, and a refusal is an error", async () => {
+test("faults are listed with their end, and a rejection is an error", async () => {
   const since = 0;
   const kill = { id: "kill az-2", fault: { kind: "kill", target: "az-2" }, processes: ["node-2"], since, until: 12_000 };
   const cut = { id: "cut node-1", fault: { kind: "cut", target: "node-1" }, processes: ["node-1"], since, until: null };
   const run = async (words: string, status: number, body: object): Promise<string> => {
-    const command = parseCommandLine([...words.split(" "), "--console", "http://console:1"]);
-    assert.ok(["strike", "list-faults", "heal-all"].includes(command.kind));
-    let printed = "";
-    await runCommand({
-      fetchJson: async () => ({ kind: "reply", status, body }), print: (text) => void (printed += text), now: () => 0,
-      colour: false, readLocalCluster: () => undefined, startLine: () => "", consoleFromEnvironment: undefined,
-    }, command as Extract<typeof command, { kind: "strike" }>);
-    return printed;
+    const { code, out, warnings } = await withConsole(words, status, () => body);
+    return code === 0 ? out : `${code}: ${warnings.join()}`;
   };
   assert.equal(await run("faults", 200, { faults: [kill, cut], problems: [] }),
     "az-2 is killed (node-2), for another 12 s\nnode-1 is cut off from the others, until it is healed\n");
-  assert.equal(await run("faults", 200, { faults: [], problems: [] }), "Nothing is broken by command.\n");
+  assert.equal(await run("faults", 200, { faults: [], problems: [] }), "No faults are active.\n");
   assert.equal(await run("heal", 200, { faults: [kill], processes: [process("node-2", "az-2")], problems: [] }),
     "ended: az-2 is killed\nnode-2 running\n");
-  await assert.rejects(run("full-disk az-9", 404, { error: "There is no az-9." }), new CommandError("There is no az-9."));
-  await assert.rejects(run("faults", 200, { faults: [], problems: ["One is silent."] }), new CommandError("One is silent."));
+  assert.equal(await run("full-disk az-9", 404, { error: "There is no az-9." }), "1: There is no az-9.");
+  assert.equal(await run("faults", 200, { faults: [], problems: ["One is silent."] }), "1: One is silent.");
+});
+
+test("a flag that earlier versions ignored gets a warning, and the command still runs", async () => {
+  const body = { processes: [process("node-2", "az-2", { state: "killed" })], problems: [] };
+  assert.deepEqual(await withConsole("kill az-2 --json", 200, () => body),
+    { code: 0, out: "node-2 killed\n", warnings: ["--json has no effect on `kill`."] });
 });

@@ -1,6 +1,7 @@
 // Reads what a cluster answers to the commands on nodes, and puts its refusals into sentences.
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
-import { CommandError, type NodeManager } from "../run-command.ts";
+import type { NodeManager } from "../cluster/cluster-client.ts";
+import { CommandError } from "../command-error.ts";
 
 /** A node by the cluster's map. */
 export interface NodeCopies {
@@ -14,7 +15,7 @@ export interface NodeCopies {
 }
 
 export async function copiesOf(manager: NodeManager): Promise<readonly NodeCopies[]> {
-  const { status, body } = await manager.copies();
+  const { status, body } = await manager.listReplicas();
   if (status !== 200) throw new CommandError(sentenceIn({ status, body }));
   return listAt(body, "nodes").map((node) => ({
     name: stringAt(node, "name") ?? "",
@@ -26,7 +27,7 @@ export async function copiesOf(manager: NodeManager): Promise<readonly NodeCopie
   }));
 }
 
-export function sentenceIn({ status, body }: Awaited<ReturnType<NodeManager["copies"]>>): string {
+export function sentenceIn({ status, body }: Awaited<ReturnType<NodeManager["listReplicas"]>>): string {
   return stringAt(body, "error") ?? `The answer was ${status}.`;
 }
 

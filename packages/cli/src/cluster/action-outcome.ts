@@ -3,13 +3,13 @@
 // may have been made on the other side, or in the network itself, which no command of the cluster can mend.
 import type { ClusterStatus, ProcessView } from "@azimuth/operator/cluster-status.ts";
 import { stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
-import type { TargetAction } from "./command-line.ts";
+import type { ProcessAction } from "./cluster-client.ts";
 
 /** `process`: an ActedReport of the host agent. */
-export function outcomeOf(action: TargetAction, process: unknown): string {
+export function outcomeOf(action: ProcessAction, process: unknown): string {
   const name = stringAt(process, "name") ?? "?";
   const state = stringAt(process, "state") ?? "?";
-  const isNew = !hasChangedNothing(process);
+  const isNew = !isUnchanged(process);
   if (action === "cut" || action === "heal") {
     return linkText(name, action, { from: textsAt(process, "cutFrom", ""), isNew });
   }
@@ -18,7 +18,7 @@ export function outcomeOf(action: TargetAction, process: unknown): string {
   return `${name} ended by itself (${stringAt(process, "lastExit")})${lastWords === null ? "" : `: ${lastWords}`}`;
 }
 
-export function hasChangedNothing(process: unknown): boolean {
+export function isUnchanged(process: unknown): boolean {
   return (process as { readonly changed?: unknown } | null)?.changed === false;
 }
 
@@ -34,7 +34,7 @@ function linkText(
 }
 
 /** What joins a target that is cut off although no command has cut it; undefined for one that is not. */
-export function whatJoins(target: string, { nodes, routers }: ClusterStatus): string | undefined {
+export function healAdvice(target: string, { nodes, routers }: ClusterStatus): string | undefined {
   const processes = [...nodes, ...routers];
   const within = (place: string): readonly ProcessView[] =>
     processes.filter(({ name, zone }) => name === place || zone === place);

@@ -3,7 +3,7 @@
 import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView,
 } from "@azimuth/operator/cluster-status.ts";
-import { textTable } from "./text-table.ts";
+import { textTable } from "../text-table.ts";
 
 export interface TableOptions {
   readonly colour: boolean;

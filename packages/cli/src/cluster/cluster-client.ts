@@ -1,0 +1,150 @@
+// One interface to a running cluster for all commands. For a local cluster it calls the host agent and the nodes
+// directly, which works even when the console has been killed. For a remote cluster it calls the console's routes.
+import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
+import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
+import { collectCapacity, type CapacityReport } from "@azimuth/operator/capacity-report.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
+import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
+import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
+import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
+import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
+import { splitPartition } from "@azimuth/operator/split-partition.ts";
+import { heatRowsMax } from "../capacity/heat-text.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import { dataDirectory } from "../invocation.ts";
+import { consoleOf, type Where } from "../where.ts";
+
+export type ProcessAction = "kill" | "restart" | "pause" | "resume" | "start" | "stop" | "cut" | "heal";
+
+export interface ProcessCommand {
+  readonly kind: "act";
+  readonly action: ProcessAction;
+  readonly targets: readonly string[];
+  /** The other side of a network partition; undefined for all other processes. */
+  readonly from: string | undefined;
+  /** Whether to print the affected processes as JSON. */
+  readonly json?: boolean;
+  readonly where: Where;
+}
+
+/** A response in the form of the console's routes, whichever way the cluster is reached. */
+export interface Response {
+  readonly status: number;
+  readonly body: unknown;
+}
+
+export interface NodeManager {
+  request(name: string, action: NodeAction): Promise<Response>;
+  listReplicas(): Promise<Response>;
+}
+
+export interface ClusterClient {
+  readonly isLocal: boolean;
+  status(): Promise<ClusterStatus>;
+  capacity(): Promise<CapacityReport>;
+  heat(table: string, minutes: number | undefined): Promise<HeatMap>;
+  act(command: ProcessCommand, target: string): Promise<Response>;
+  split(partition: number, at: string | undefined): Promise<Response>;
+  injectFault(spec: FaultSpec): Promise<Response>;
+  listFaults(): Promise<Response>;
+  healAll(): Promise<Response>;
+  readonly nodes: NodeManager;
+}
+
+const queryTimeoutMs = 6_000;
+const statusTimeoutMs = 2_000;
+const actionTimeoutMs = 30_000;
+
+export function connect(context: CommandContext, where: Where): ClusterClient {
+  const directory = dataDirectory(context.invocation, where.data);
+  const fetchJson = fetchJsonOf(directory);
+  const console = consoleOf(where, context.environment);
+  return console === undefined ? localClient(context, fetchJson, directory) : remoteClient(fetchJson, console);
+}
+
+/** Returns the error message of a failed response. */
+export function errorOf({ status, body }: Response): string {
+  return stringAt(body, "error") ?? `The cluster responded with status ${status}.`;
+}
+
+function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, directory: string): ClusterClient {
+  const cluster = readLocalCluster(directory);
+  const start = invocation.line("start", directory);
+  if (cluster === undefined) {
+    throw new CommandError(`No local cluster was started here: run \`${start}\`, or use --console for a remote one.`);
+  }
+  const { nodes, routers, agents } = cluster;
+  const sources: Sources = { cluster: cluster.cluster, nodes, routers, agents, timeoutMs: statusTimeoutMs };
+  const actionSources = { ...sources, timeoutMs: actionTimeoutMs };
+  const nodeSources = { nodes, healthTimeoutMs: statusTimeoutMs, timeoutMs: actionTimeoutMs };
+  const whenRunning = async <Result>(call: () => Promise<Result>): Promise<Result> => {
+    const reply = await fetchJson(`http://${agents[0]}/processes`, { timeoutMs: queryTimeoutMs });
+    if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
+      throw new CommandError(`The local cluster is not running; \`${start}\` starts it.`);
+    }
+    return call();
+  };
+  const status = (): Promise<ClusterStatus> => whenRunning(() => collectStatus(fetchJson, sources, now()));
+  return {
+    isLocal: true,
+    status,
+    capacity: () => whenRunning(() => collectCapacity(fetchJson, sources)),
+    heat: (table, minutes) => whenRunning(async () =>
+      heatMap(await collectHeat(fetchJson, sources, table), { now: now(), rowsMax: heatRowsMax, minutes })),
+    act: ({ action, from }, target) => whenRunning(() => actOnProcesses(fetchJson, {
+      agents, members: [...nodes, ...routers], action, target, from, timeoutMs: actionTimeoutMs,
+    })),
+    split: (partition, at) => whenRunning(() => splitPartition(fetchJson, { ...nodeSources, partition, at })),
+    injectFault: (spec) => whenRunning(() => sendFault({ fetchJson, status }, actionSources, spec)),
+    listFaults: () => whenRunning(() => listFaults({ fetchJson }, sources)),
+    healAll: () => whenRunning(() => endFaults({ fetchJson }, actionSources)),
+    nodes: {
+      request: (name, action) => whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, wish: action })),
+      listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
+    },
+  };
+}
+
+function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
+  const responseOf = (result: FetchResult): Response => {
+    if (result.kind === "reply") return result;
+    throw new CommandError(`No console responds at ${console}: ${result.reason}.`);
+  };
+  const get = async (path: string): Promise<Response> =>
+    responseOf(await fetchJson(`${console}/api/${path}`, { timeoutMs: queryTimeoutMs }));
+  const post = async (path: string, body: unknown): Promise<Response> =>
+    responseOf(await fetchJson(`${console}/api/${path}`, { method: "POST", body, timeoutMs: actionTimeoutMs }));
+  const failure = ({ status, body }: Response, guess: string): CommandError =>
+    new CommandError(`${console} responded with ${status}: ${stringAt(body, "error") ?? guess}`);
+  const bodyWithList = <Body>(response: Response, list: keyof Body): Body => {
+    if (response.status === 200 && Array.isArray((response.body as Body)[list])) return response.body as Body;
+    throw failure(response, "it is an older console");
+  };
+  return {
+    isLocal: false,
+    async status() {
+      const response = await get("status");
+      if (response.status === 200 && stringAt(response.body, "cluster") !== null) return response.body as ClusterStatus;
+      throw failure(response, "it is not a console");
+    },
+    capacity: async () => bodyWithList<CapacityReport>(await get("capacity"), "tables"),
+    heat: async (table, minutes) => bodyWithList<HeatMap>(await post("heat", { table, minutes }), "blocks"),
+    act: ({ action, from }, target) => post(action, { target, from }),
+    split: (partition, at) => post("split", { partition, at }),
+    injectFault: (spec) => post("faults", spec),
+    listFaults: () => get("faults"),
+    healAll: () => post("heal", {}),
+    nodes: {
+      // Consoles of every version accept the action under this member name.
+      request: (name, action) => post("nodes", { name, wish: action }),
+      listReplicas: () => get("nodes"),
+    },
+  };
+}

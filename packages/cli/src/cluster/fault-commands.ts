@@ -1,0 +1,74 @@
+// Injects, lists and ends faults, and prints a line for each fault with the time at which it ends.
+import { durationText } from "@azimuth/drills/file/duration.ts";
+import { describeFault } from "@azimuth/faults/fault-names.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
+import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { Where } from "../where.ts";
+import { connect, errorOf, type ClusterClient, type Response } from "./cluster-client.ts";
+
+export type FaultCommand =
+  | { readonly kind: "inject"; readonly specs: readonly FaultSpec[]; readonly where: Where }
+  | { readonly kind: "list-faults"; readonly json: boolean; readonly where: Where }
+  | { readonly kind: "heal-all"; readonly where: Where };
+
+interface Outcome {
+  readonly text: string;
+  /** Whether the request was rejected, or a host agent failed to apply it. */
+  readonly isFailure: boolean;
+}
+
+export async function runFaultCommand(context: CommandContext, command: FaultCommand): Promise<void> {
+  const { text, isFailure } = await execute(connect(context, command.where), command, context.now);
+  if (isFailure) throw new CommandError(text);
+  context.print(`${text}\n`);
+}
+
+async function execute(cluster: ClusterClient, command: FaultCommand, now: () => number): Promise<Outcome> {
+  const linesOf = (response: Response): readonly string[] => faultsIn(response).map((fault) => lineOf(fault, now()));
+  switch (command.kind) {
+    case "inject": {
+      const outcomes: Outcome[] = [];
+      for (const spec of command.specs) {
+        const response = await cluster.injectFault(spec);
+        // A fault that ends immediately is not listed in the response.
+        outcomes.push(outcomeOf(response, linesOf(response), `${describeFault(spec)}.`));
+      }
+      return { text: outcomes.map(({ text }) => text).join("\n"), isFailure: outcomes.some((one) => one.isFailure) };
+    }
+    case "list-faults": {
+      const response = await cluster.listFaults();
+      if (!command.json) return outcomeOf(response, linesOf(response), "No faults are active.");
+      return { text: JSON.stringify(response.body, undefined, 2), isFailure: response.status !== 200 };
+    }
+    case "heal-all": {
+      const response = await cluster.healAll();
+      const ended = faultsIn(response).map(({ fault }) => `ended: ${describeFault(fault)}`);
+      const restarted = listAt(response.body, "processes").map((process) =>
+        `${stringAt(process, "name")} ${stringAt(process, "state")}`);
+      return outcomeOf(response, [...ended, ...restarted], "No faults were active: nothing changed.");
+    }
+  }
+}
+
+function outcomeOf(response: Response, lines: readonly string[], whenEmpty: string): Outcome {
+  const error = stringAt(response.body, "error");
+  const problems = error === null ? textsAt(response.body, "problems", "") : [error];
+  const text = [...lines, ...problems];
+  const isFailure = problems.length > 0 || response.status !== 200;
+  if (text.length === 0) text.push(isFailure ? errorOf(response) : whenEmpty);
+  return { text: text.join("\n"), isFailure };
+}
+
+function faultsIn({ body }: Response): readonly CurrentFault[] {
+  return listAt(body, "faults") as readonly CurrentFault[];
+}
+
+/** Returns a line such as "az-2 is killed (node-2), for another 12 s". */
+function lineOf({ fault, processes, until }: CurrentFault, now: number): string {
+  const names = processes.join(", ");
+  const affected = names === fault.target ? "" : ` (${names})`;
+  const end = until === null ? "until it is healed" : `for another ${durationText(Math.max(0, until - now))}`;
+  return `${describeFault(fault)}${affected}, ${end}`;
+}

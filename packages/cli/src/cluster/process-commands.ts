@@ -1,0 +1,60 @@
+// Runs an action on processes (kill, restart, pause, resume, start, stop, cut, heal) and reports the result for each.
+import { setTimeout as wait } from "node:timers/promises";
+import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import { CommandError } from "../command-error.ts";
+import { jsonText, type CommandContext } from "../context.ts";
+import { healAdvice, isUnchanged, outcomeOf } from "./action-outcome.ts";
+import { connect, errorOf, type ClusterClient, type ProcessCommand } from "./cluster-client.ts";
+
+const pollMs = 200;
+/** The number of polls for which a started process may stay unresponsive. */
+const pollsMax = 100;
+
+export async function runProcessCommand(context: CommandContext, command: ProcessCommand): Promise<void> {
+  const cluster = connect(context, command.where);
+  const affected: unknown[] = [];
+  for (const target of command.targets) {
+    const { processes, text } = await actOn(cluster, command, target);
+    affected.push(...processes);
+    if (!command.json) context.print(`${text}\n`);
+  }
+  if (command.json) context.print(jsonText({ processes: affected }));
+}
+
+async function actOn(cluster: ClusterClient, command: ProcessCommand, target: string) {
+  const response = await cluster.act(command, target);
+  const processes = listAt(response.body, "processes");
+  const problems = textsAt(response.body, "problems", "").join(" ");
+  if (response.status === 404) throw new CommandError(await unknownTarget(cluster, command, target));
+  if (processes.length === 0) throw new CommandError(problems || errorOf(response));
+  const isStart = command.action === "start" || command.action === "restart";
+  const unresponsive = isStart ? await untilResponding(cluster, processes) : [];
+  const lines = processes.map((process) => outcomeOf(command.action, process));
+  for (const name of unresponsive) lines.push(`${name} is not responding yet`);
+  const hasExited = processes.some((process) => stringAt(process, "state") === "exited");
+  const isIdleHeal = command.action === "heal" && processes.every(isUnchanged);
+  const advice = isIdleHeal ? healAdvice(target, await cluster.status()) : undefined;
+  const text = [...lines, problems, advice ?? ""].filter((line) => line !== "").join("\n");
+  if (hasExited && isStart) throw new CommandError(text);
+  return { processes, text };
+}
+
+/** Waits for started processes, so that a script can use them next. Returns those that still do not respond. */
+async function untilResponding(cluster: ClusterClient, processes: readonly unknown[]): Promise<readonly string[]> {
+  const started = processes.map((process) => stringAt(process, "name"));
+  for (let polls = 0; ; polls++) {
+    const { nodes, routers } = await cluster.status();
+    const silent = [...nodes, ...routers].filter(({ name, state }) => state === "silent" && started.includes(name));
+    if (silent.length === 0 || polls === pollsMax) return silent.map(({ name }) => name);
+    await wait(pollMs);
+  }
+}
+
+async function unknownTarget(cluster: ClusterClient, { from }: ProcessCommand, target: string): Promise<string> {
+  const known = await cluster.status();
+  const names = [...known.zones, ...known.nodes, ...known.routers, ...known.others].map(({ name }) => name);
+  const there = `there are ${names.join(", ")}`;
+  if (!names.includes(target)) return `There is no node or zone ${target}; ${there}.`;
+  if (from === undefined) return `${target} cannot be cut off: it has no connections to nodes or routers.`;
+  return `There is no process or zone ${from} outside ${target}; ${there}.`;
+}

@@ -1,0 +1,55 @@
+// The list of all commands. To add one, declare it in this folder, and name it in `commands` and `groups` below.
+import type { CommandSet } from "../parser/definition.ts";
+import { certificate, explainAccess, replaceRootKey, trail } from "./access.ts";
+import { env, reset, start, stop } from "./cluster.ts";
+import { whereFlags } from "./common.ts";
+import { completionCommand } from "./completion.ts";
+import { drill, drillList, drillNew, drillRun } from "./drill.ts";
+import { explore } from "./explore.ts";
+import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
+import { capacity, cost, logs, status } from "./inspect.ts";
+import { addNode, drain, encrypt, removeNode, split } from "./operate.ts";
+import { exportTable, importTable, replicate } from "./transfer.ts";
+
+// Before the command's name, a flag is read as its first declaration says. `explore` comes last for that reason: its
+// --json takes a file.
+const commands = [
+  start, stop, reset, env, status, logs, capacity, cost, resume, heal, faults,
+  ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
+  split, addNode, drain, removeNode, encrypt, exportTable, importTable, replicate,
+  explainAccess, trail, certificate, replaceRootKey, drillList, drillRun, drillNew,
+  completionCommand((): CommandSet => commandSet), explore,
+] as const;
+
+export type CommandInput = ReturnType<(typeof commands)[number]["parse"]>;
+
+const withoutReport = [
+  "stop", "reset", "split", "add-node", "drain", "remove-node", "encrypt", "export", "import", "replicate",
+  "drill run", "drill new",
+];
+
+export const commandSet: CommandSet = {
+  commands,
+  parents: [fault, drill],
+  groups: {
+    "Run a cluster": ["start", "stop", "reset", "env"],
+    "Inspect": ["status", "logs", "capacity", "cost"],
+    "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
+    "Test an application": ["explore", "drill"],
+    "Move data": ["import", "export", "replicate"],
+    "Operate": ["split", "add-node", "drain", "remove-node", "encrypt"],
+    "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],
+    "Set up the shell": ["completion"],
+  },
+  commonFlags: whereFlags,
+  // Earlier versions accepted these flags here, so scripts that pass them must not fail.
+  ignoredFlags: {
+    "--json": [...withoutReport, "resume", "heal", ...faultShortcuts.map(({ name }) => name)],
+    "--from": [
+      ...withoutReport, "start", "env", "status", "capacity", "cost", "explain-access", "trail", "certificate",
+      "replace-root-key", "drill list",
+    ],
+    "--data": ["drill list", "drill new"],
+    "--console": ["drill list", "drill new"],
+  },
+};

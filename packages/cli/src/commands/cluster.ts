@@ -1,0 +1,120 @@
+// Declares the commands for the local cluster as a whole: start, stop, reset and env. With a target, `start` and `stop`
+// act on single processes instead. The flags of `start` come from the table of start options, so a new option needs no
+// change here.
+import { FlagError } from "@azimuth/foundation/flags.ts";
+import { clusterOptions, type ClusterOption } from "@azimuth/operator/options.ts";
+import { parseClusterOptions } from "@azimuth/operator/options/parse-options.ts";
+import type { ProcessCommand } from "../cluster/cluster-client.ts";
+import type { ClusterCommand } from "../cluster-commands.ts";
+import { UsageError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { FaultCommand } from "../cluster/fault-commands.ts";
+import { defineCommand, type Flag, type FlagValues } from "../parser/definition.ts";
+import { dataFlag, jsonFlag, targetArgument, whereFlags } from "./common.ts";
+import { faultShortcuts, processCommand, runOnCluster } from "./fault.ts";
+
+type Input = ClusterCommand | ProcessCommand | FaultCommand;
+
+const advanced = "Advanced options";
+const optionFlags = Object.fromEntries(clusterOptions.flatMap(flagsOfOption));
+const optionalTarget = { ...targetArgument, optional: true } as const;
+const targetFlags = {
+  ...dataFlag, console: { ...whereFlags.console, description: "With TARGET: the console of a remote cluster" },
+} as const;
+
+export const start = defineCommand({
+  name: "start",
+  summary: "Start the local cluster, or a stopped process",
+  details: "The cluster keeps running in the background. If it is already running, processes are restarted only " +
+    "if clients cannot be served without them. docs/reference/options.md has the ranges of the options.",
+  arguments: [optionalTarget],
+  flags: { ...optionFlags, json: { description: "Print the addresses and the access key as JSON" }, ...targetFlags },
+  examples: [
+    ["azimuth start", "Start three storage nodes, a router and the console"],
+    ["azimuth start --data ./other --port 9000 --console-port 9080", "Start a second cluster"],
+    ["azimuth start --capacity enforce --reads worst", "Throttle like DynamoDB, and make stale reads likely"],
+    ["azimuth start node-2", "Start one process"],
+  ],
+  parse({ flags, args }): Input {
+    if (args.length > 0) {
+      const misplaced = Object.keys(optionFlags).find((name) => name in flags);
+      if (misplaced !== undefined) throw new UsageError(`--${misplaced} is for the whole cluster, not for ${args[0]}`);
+      return { ...processCommand("start", args, flags), ...(flags.json ? { json: true } : {}) };
+    }
+    rejectWithoutTarget(flags, ["console"]);
+    try {
+      const options = parseClusterOptions(flags);
+      return { kind: "start-cluster", data: flags.data, options, json: flags.json === true };
+    } catch (error) {
+      throw error instanceof FlagError ? new UsageError(error.message) : error;
+    }
+  },
+  run,
+});
+
+const stopFault = faultShortcuts.find(({ name }) => name === "stop") as (typeof faultShortcuts)[number];
+
+export const stop = defineCommand({
+  name: "stop",
+  summary: "Stop the local cluster, or shut a process down gracefully",
+  details: "The data is kept. A node transfers its leaderships before it exits.",
+  arguments: [optionalTarget],
+  flags: {
+    ...stopFault.flags, ...targetFlags, for: { value: "DURATION", description: "Start TARGET again after this time" },
+  },
+  examples: [["azimuth stop", "Stop the cluster"], ["azimuth stop node-2 --for 30s", "Stop one node for 30 seconds"]],
+  parse(words): Input {
+    if (words.args.length > 0) return stopFault.parse(words);
+    rejectWithoutTarget(words.flags, Object.keys(stopFault.flags).filter((name) => name !== "data"));
+    return { kind: "stop-cluster", data: words.flags.data };
+  },
+  run,
+});
+
+export const reset = defineCommand({
+  name: "reset",
+  summary: "Stop the local cluster and delete its data",
+  flags: { yes: { short: "y", description: "Do not ask for confirmation" }, ...dataFlag },
+  examples: [["azimuth reset --yes", "Delete all tables, credentials and logs"]],
+  parse: ({ flags }): Input => ({ kind: "reset-cluster", data: flags.data, yes: flags.yes === true }),
+  run,
+});
+
+export const env = defineCommand({
+  name: "env",
+  summary: "Print the variables that point AWS tools at the cluster",
+  flags: {
+    "all-services": { description: "Redirect every AWS service, so that no call reaches AWS" },
+    ...jsonFlag, ...dataFlag,
+  },
+  examples: [
+    ['eval "$(azimuth env)"', "Configure this shell"],
+    ["azimuth env --json", "Print an object of names and values"],
+  ],
+  parse: ({ flags }): Input =>
+    ({ kind: "environment", data: flags.data, allServices: flags["all-services"] === true, json: flags.json === true }),
+  run,
+});
+
+function flagsOfOption(option: ClusterOption): readonly (readonly [string, Flag])[] {
+  const { flag, negatedFlag, help, defaultText, aliases } = option;
+  const section = option.group === "common" ? {} : { section: advanced };
+  const own: Flag = {
+    description: defaultText === undefined ? help : `${help} (default: ${defaultText})`, aliases, ...section,
+    ...(option.type === "boolean" ? {} : { value: option.placeholder }),
+    ...(option.type === "choice" ? { choices: option.choices } : {}),
+    ...(option.type === "map" ? { repeatable: true } : {}),
+  };
+  if (negatedFlag === undefined) return [[flag, own]];
+  return [[flag, own], [negatedFlag, { description: `Turn off --${flag}, which is remembered`, ...section }]];
+}
+
+function rejectWithoutTarget(flags: FlagValues, names: readonly string[]): void {
+  const given = names.find((name) => name in flags);
+  if (given !== undefined) throw new UsageError(`--${given} needs a target, such as node-1 or az-1`);
+}
+
+async function run(context: CommandContext, input: Input): Promise<number | void> {
+  if ("where" in input) return runOnCluster(context, input);
+  return (await import("../cluster-commands.ts")).runClusterCommand(context, input);
+}

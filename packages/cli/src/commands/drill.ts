@@ -1,0 +1,63 @@
+// Declares `azimuth drill list`, `drill run` and `drill new`.
+import { seedMax } from "@azimuth/faults/catalog.ts";
+import { defineCommand, type ParentCommand } from "../parser/definition.ts";
+import { jsonFlag, parseProgram, parseWhere, parseWholeNumber, whereFlags } from "./common.ts";
+
+export const drill: ParentCommand = {
+  name: "drill",
+  summary: "Run a chaos experiment that passes or fails",
+  details: "A drill is a YAML file with a workload, a schedule of faults and assertions. See docs/guides/drills.md.",
+};
+
+export const drillList = defineCommand({
+  name: "drill list",
+  summary: "List the built-in drills",
+  flags: jsonFlag,
+  examples: [["azimuth drill list", "Show the name and purpose of each built-in drill"]],
+  parse: ({ flags }) => ({ kind: "list-drills", json: flags.json === true }),
+  run: async (context, { json }) => (await import("../drills/drill-files.ts")).listDrills(context, json),
+});
+
+export const drillRun = defineCommand({
+  name: "drill run",
+  summary: "Run a drill against a running cluster",
+  details: "PROGRAM, your application, replaces the drill's workload. Ctrl-C ends the drill and heals its faults.\n\n" +
+    "Exit codes: 0 passed, 1 failed, 2 no verdict.",
+  arguments: [{
+    name: "DRILL", description: "A drill file, or the name of a built-in drill",
+    complete: async () => (await import("../drills/drill-files.ts")).builtInDrills().map(({ name }) => name),
+  }],
+  program: "optional",
+  flags: {
+    setup: { value: "COMMAND", description: "A shell command that creates the application's tables" },
+    "may-exit": { description: "Allow the application to exit before the drill ends" },
+    seed: { value: "N", description: "The seed that makes random faults repeatable" },
+    reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
+    ...whereFlags,
+  },
+  examples: [
+    ["azimuth drill run zone-loses-power", "Run a built-in drill"],
+    ["azimuth drill run zone-loses-power --setup ./create-tables.sh -- python app.py", "Run it with your application"],
+  ],
+  errorExitCode: 2,
+  parse: ({ flags, args: [file = ""], program }) => ({
+    kind: "run-drill", file, reports: flags.reports, where: parseWhere(flags),
+    run: program.length === 0 ? undefined : parseProgram(program), setup: flags.setup, mayExit: flags["may-exit"],
+    seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
+  }),
+  run: async (context, input) => (await import("../drills/run-drill.ts")).runDrill(context, input),
+});
+
+export const drillNew = defineCommand({
+  name: "drill new",
+  summary: "Create a drill file from a template",
+  arguments: [{ name: "NAME", description: "The name of the drill; the file is NAME.yaml" }],
+  flags: {},
+  examples: [["azimuth drill new checkout", "Write checkout.yaml"]],
+  parse: ({ args: [name = ""] }) => ({ kind: "new-drill", name }),
+  async run({ invocation, print }, { name }) {
+    const file = (await import("../drills/drill-files.ts")).writeNewDrill(invocation.folder, name);
+    print(`Wrote ${file}. Run it with \`${invocation.line(`drill run ${file}`, invocation.defaultData)}\`; ` +
+      "docs/guides/drills.md describes the format.\n");
+  },
+});

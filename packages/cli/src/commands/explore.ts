@@ -1,0 +1,62 @@
+// Declares `azimuth explore`.
+import type { ExploreFaultKind } from "@azimuth/explore/explore-types.ts";
+import { UsageError } from "../command-error.ts";
+import type { ExploreCommand } from "../explore/explore-command.ts";
+import { defineCommand } from "../parser/definition.ts";
+import { parseDurationFlag, parseProgram } from "./common.ts";
+
+const findings = "Findings";
+const reports = "Reports";
+
+export const explore = defineCommand({
+  name: "explore",
+  summary: "Find bugs in a program by injecting a fault at each call",
+  details: "Runs PROGRAM many times on a temporary cluster, each time with one fault at one DynamoDB call, and " +
+    "reports the runs whose outcome differs from that of fault-free runs. See docs/guides/explore.md.\n\n" +
+    "Exit codes: 0 nothing found, 1 a violation (a failed check or a hang), 2 the search could not run, " +
+    "3 differences only.",
+  program: "required",
+  flags: {
+    setup: { value: "COMMAND", description: "Creates the tables and their first items; it runs once" },
+    check: { value: "COMMAND", description: "Exits with 0 if the data is correct; it runs after each run" },
+    budget: { value: "DURATION", description: "Stop after this time and list the untested faults (default: 2min)" },
+    jobs: { value: "N", description: "The number of concurrent runs, each on its own cluster (default: 1)" },
+    faults: { value: "KIND,...", description: "Inject only these faults, for example lost-response,kill" },
+    timeout: {
+      value: "DURATION", description: "Report a hang if a run has not exited this long after its fault (default: 30s)",
+    },
+    "setup-each-run": { description: "Run the setup before every run, for programs that keep state in files" },
+    replay: { section: findings, value: "ID", description: "Repeat the run of one finding on this terminal" },
+    debug: { section: findings, description: "With --replay: start the program only once and without a time limit" },
+    accept: { section: findings, description: "Record the differences, so that later searches report only new ones" },
+    accepted: {
+      section: findings, value: "FILE", description: "The file for --accept (default: azimuth-accepted.json)",
+    },
+    reports: { section: reports, value: "DIR", description: "The folder for all reports (default: explore-reports)" },
+    html: { section: reports, value: "FILE", description: "Write the HTML report to FILE" },
+    json: { section: reports, value: "FILE", description: "Write the JSON report to FILE" },
+    junit: { section: reports, value: "FILE", description: "Write the JUnit report to FILE" },
+  },
+  examples: [
+    ["azimuth explore --setup ./create-tables.sh --check ./books-balance.sh -- python checkout.py",
+      "Check an invariant after every fault"],
+    ["azimuth explore --budget 5min -- pytest -k checkout", "Inject faults into an existing test"],
+  ],
+  errorExitCode: 2,
+  parse({ flags, program }): ExploreCommand {
+    const { setup, check, replay, accept, html, json, junit } = flags;
+    if (flags.debug && replay === undefined) throw new UsageError("--debug needs --replay ID");
+    return {
+      kind: "explore", reports: flags.reports,
+      files: Object.fromEntries(Object.entries({ html, json, junit }).filter(([, file]) => file !== undefined)),
+      options: {
+        command: parseProgram(program), setup, check, replay, accept, acceptedFile: flags.accepted,
+        setupEachRun: flags["setup-each-run"], debug: flags.debug === true,
+        budgetMs: parseDurationFlag("budget", flags.budget), timeoutMs: parseDurationFlag("timeout", flags.timeout),
+        jobs: flags.jobs === undefined ? undefined : Number(flags.jobs),
+        faults: flags.faults?.split(",").map((kind) => kind.trim() as ExploreFaultKind),
+      },
+    };
+  },
+  run: async (context, input) => (await import("../explore/explore-command.ts")).runExploreCommand(context, input),
+});

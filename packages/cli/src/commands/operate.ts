@@ -1,0 +1,88 @@
+// Declares the commands that change the layout of a cluster: split, add-node, drain, remove-node and encrypt.
+import { tokenBeginningWith } from "@azimuth/placement/token.ts";
+import { UsageError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { NodeCommand } from "../nodes/node-commands.ts";
+import { defineCommand, type Argument } from "../parser/definition.ts";
+import { parseWhere, targetArgument, whereFlags } from "./common.ts";
+
+const nodeArgument: Argument = {
+  name: "NODE", description: "A storage node, such as node-2",
+  complete: async (...place) =>
+    (await targetArgument.complete?.(...place) ?? []).filter((name) => name.startsWith("node-")),
+};
+
+export const split = defineCommand({
+  name: "split",
+  summary: "Split a partition in two",
+  arguments: [{ name: "PARTITION", description: "A number from the GROUP column of `azimuth status`" }],
+  flags: {
+    at: {
+      value: "TOKEN",
+      description: "The first token (key hash) of the second half, as 1 to 16 leading hexadecimal digits " +
+        "(default: the middle of the range)",
+    },
+    ...whereFlags,
+  },
+  examples: [["azimuth split 3", "Split in the middle"], ["azimuth split 3 --at a", "Split at a000000000000000"]],
+  parse({ flags, args: [partition = ""] }) {
+    if (!/^\d{1,15}$/.test(partition)) {
+      throw new UsageError(`PARTITION is a number from the GROUP column of the status, not ${partition}`);
+    }
+    const at = flags.at === undefined ? undefined : tokenBeginningWith(flags.at);
+    if (flags.at !== undefined && at === undefined) {
+      throw new UsageError(`--at takes 1 to 16 hexadecimal digits, not ${flags.at}`);
+    }
+    return { kind: "split", partition: Number(partition), at, where: parseWhere(flags) };
+  },
+  run: async (context, input) => (await import("../cluster/split.ts")).runSplit(context, input),
+});
+
+export const addNode = defineCommand({
+  name: "add-node",
+  summary: "Add a storage node to a zone",
+  details: "Replicas move to the new node from the others in its zone. This needs a local cluster.",
+  flags: { zone: { value: "ZONE", description: "The zone of the new node (required)" }, ...whereFlags },
+  examples: [["azimuth add-node --zone az-1", "Add a node and watch the rebalancing"]],
+  parse({ flags }) {
+    if (flags.zone === undefined) throw new UsageError("add-node needs a zone: add-node --zone az-1");
+    return { kind: "add-node", zone: flags.zone, where: parseWhere(flags) };
+  },
+  run: runNodeCommand,
+});
+
+export const drain = defineCommand({
+  name: "drain",
+  summary: "Move all replicas off a node, without downtime",
+  arguments: [nodeArgument],
+  flags: { undo: { description: "Put the node back into service" }, ...whereFlags },
+  examples: [["azimuth drain node-2", "Empty a node"], ["azimuth drain --undo node-2", "Use it again"]],
+  parse: ({ flags, args: [name = ""] }) =>
+    ({ kind: "drain-node", name, undo: flags.undo === true, where: parseWhere(flags) }),
+  run: runNodeCommand,
+});
+
+export const removeNode = defineCommand({
+  name: "remove-node",
+  summary: "Remove a drained node from the cluster",
+  details: "On a local cluster it also stops the node's process and deletes its data.",
+  arguments: [nodeArgument],
+  flags: whereFlags,
+  examples: [["azimuth remove-node node-2", "Remove a node after `azimuth drain node-2`"]],
+  parse: ({ flags, args: [name = ""] }) => ({ kind: "remove-node", name, where: parseWhere(flags) }),
+  run: runNodeCommand,
+});
+
+export const encrypt = defineCommand({
+  name: "encrypt",
+  summary: "Encrypt a running cluster's data, node by node",
+  details: "Clients are served throughout. Run it again to resume after an interruption. This needs a local cluster.",
+  flags: { "key-file": { value: "FILE", description: "The key, which is created if it is missing" }, ...whereFlags },
+  examples: [["azimuth encrypt --key-file ~/azimuth.key", "Encrypt all nodes and the archive"]],
+  parse: ({ flags }) => ({ kind: "encrypt", keyFile: flags["key-file"], where: parseWhere(flags) }),
+  run: runNodeCommand,
+});
+
+async function runNodeCommand(context: CommandContext, command: NodeCommand): Promise<void> {
+  return (await import("../nodes/node-commands.ts")).runNodeCommand(context, command);
+}

@@ -1,0 +1,108 @@
+// The declaration of a command. Parsing, help, shell completion and docs/reference/commands.md all derive from it.
+// `parse` turns flags and arguments into plain data and has no side effects. `run` imports its implementation lazily,
+// so that starting one command does not load the others.
+import type { CommandContext } from "../context.ts";
+
+export interface Flag {
+  readonly description: string;
+  /** The placeholder of the value in help, such as FILE. A flag without one is a switch. */
+  readonly value?: string;
+  /** A one-letter name. */
+  readonly short?: string;
+  /** The values that help lists and the shell completes. `parse` validates them. */
+  readonly choices?: readonly string[];
+  readonly repeatable?: true;
+  /** The heading under which help lists the flag, if not "Options". */
+  readonly section?: string;
+  /** Older names, which are accepted but not documented. */
+  readonly aliases?: readonly string[];
+}
+
+export type Flags = Readonly<Record<string, Flag>>;
+
+type ValueOf<One extends Flag> = One extends { readonly repeatable: true } ? readonly string[]
+  : One extends { readonly value: string } ? string
+  : "value" extends keyof One ? string | true | readonly string[] : true;
+
+/** The flags that were given, by name. */
+export type FlagValues<Declared extends Flags = Flags> =
+  { readonly [Name in keyof Declared]?: ValueOf<Declared[Name]> };
+
+export interface Argument {
+  /** The placeholder in help, such as TABLE. */
+  readonly name: string;
+  readonly description: string;
+  readonly optional?: true;
+  readonly repeatable?: true;
+  /** Returns the values that the shell completes. Without it the shell completes file names. */
+  readonly complete?: (context: CommandContext, data: string | undefined) => Promise<readonly string[]>;
+}
+
+export interface ParsedWords<Declared extends Flags = Flags> {
+  readonly flags: FlagValues<Declared>;
+  readonly args: readonly string[];
+  /** The words after `--`, for a command that runs a program. */
+  readonly program: readonly string[];
+}
+
+export interface CommandDefinition<Input = unknown, Declared extends Flags = Flags> {
+  /** One word, or two for a subcommand such as "drill run". */
+  readonly name: string;
+  /** One line for lists of commands. */
+  readonly summary: string;
+  /** Further paragraphs for the command's own help. */
+  readonly details?: string;
+  readonly arguments?: readonly Argument[];
+  /** Whether the words after `--` are a program to run. */
+  readonly program?: "required" | "optional";
+  readonly flags: Declared;
+  readonly examples: readonly (readonly [line: string, explanation: string])[];
+  /** Older names, which are accepted but not documented. */
+  readonly aliases?: readonly string[];
+  /** The exit code when `run` throws, if not 1. */
+  readonly errorExitCode?: number;
+  /** Throws a UsageError for invalid input. */
+  parse(words: ParsedWords<Declared>): Input;
+  /** Resolves to the exit code; no value means 0. */
+  run(context: CommandContext, input: Input): Promise<number | void>;
+}
+
+/** A command that only has subcommands. */
+export interface ParentCommand {
+  readonly name: string;
+  readonly summary: string;
+  readonly details: string;
+}
+
+/** All commands of the program, and how the top-level help arranges them. */
+export interface CommandSet {
+  readonly commands: readonly CommandDefinition[];
+  readonly parents: readonly ParentCommand[];
+  /** The names of the commands under each heading. */
+  readonly groups: Readonly<Record<string, readonly string[]>>;
+  /** The flags that the top-level help lists. */
+  readonly commonFlags: Flags;
+  /** The commands that accept a flag only for compatibility and warn that it has no effect, by flag. */
+  readonly ignoredFlags: Readonly<Record<string, readonly string[]>>;
+}
+
+/** Infers the types of a command's flags and input, and returns it with the flags' type erased. */
+export function defineCommand<const Declared extends Flags, const Input>(
+  definition: CommandDefinition<Input, Declared>,
+): CommandDefinition<Input> {
+  return definition as unknown as CommandDefinition<Input>;
+}
+
+export function findCommand({ commands }: CommandSet, name: string): CommandDefinition | undefined {
+  return commands.find((command) => command.name === name || command.aliases?.includes(name));
+}
+
+export function subcommandsOf({ commands }: CommandSet, parent: string): readonly CommandDefinition[] {
+  return commands.filter(({ name }) => name.startsWith(`${parent} `));
+}
+
+/** Returns the flag that a word such as `--data` or `-y` names. */
+export function findFlag({ flags }: CommandDefinition, word: string): Flag | undefined {
+  return Object.entries(flags).find(([name, { short, aliases = [] }]) =>
+    [name, ...aliases].some((each) => word === `--${each}`) || (short !== undefined && word === `-${short}`))?.[1];
+}

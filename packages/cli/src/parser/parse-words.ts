@@ -1,0 +1,131 @@
+// Parses a command line with commander, which checks flags and arguments against the command's definition and suggests
+// similar names. Nothing here prints or exits: an invalid line throws a UsageError.
+import { Command, CommanderError, Option } from "commander";
+import { UsageError } from "../command-error.ts";
+import { findFlag, subcommandsOf, type CommandDefinition, type CommandSet, type ParsedWords } from "./definition.ts";
+import { usageOf } from "./help.ts";
+import { findAnyFlag, splitWords, type SplitWords } from "./split-words.ts";
+
+export type ParsedLine =
+  /** `topic` is the name of a command, or "" for the top-level help. */
+  | { readonly kind: "help"; readonly topic: string }
+  | { readonly kind: "version" }
+  | {
+    readonly kind: "command";
+    readonly command: CommandDefinition;
+    readonly input: unknown;
+    readonly warnings: readonly string[];
+  };
+
+/** A misplaced flag is reported with the commands that do take it, unless there are more than this. */
+const ownersShownMax = 3;
+
+export function parseWords(set: CommandSet, words: readonly string[]): ParsedLine {
+  const split = splitWords(set, words);
+  const { path, command, args, program } = split;
+  if (path[0] === "help") return { kind: "help", topic: splitWords(set, args).path.join(" ") };
+  if (split.flags.some((flag) => flag === "--help" || flag === "-h")) return { kind: "help", topic: path.join(" ") };
+  if (split.flags.some((flag) => flag === "--version" || flag === "-V")) return { kind: "version" };
+  if (command === undefined) throw unknownCommand(set, split);
+  if (command.program === "required" && (program.length === 0 || args.length > 0)) {
+    throw new UsageError(`Put the program after two dashes: ${usageOf(command)}`);
+  }
+  const bare = split.flags.find((flag) => findFlag(command, flag)?.value !== undefined);
+  if (bare !== undefined) throw new UsageError(`${bare} needs a value: ${bare} ${findFlag(command, bare)?.value}`);
+  const ignored = split.flags.filter((flag) => isIgnored(set, command, flag));
+  const flags = readFlags(set, command, [...split.flags.filter((flag) => !ignored.includes(flag)), "--", ...args]);
+  const warnings = ignored.map((flag) => `${nameOf(flag)} has no effect on \`${command.name}\`.`);
+  return { kind: "command", command, input: command.parse({ flags, args, program }), warnings };
+}
+
+function isIgnored(set: CommandSet, command: CommandDefinition, flag: string): boolean {
+  const isWellFormed = flag.includes("=") === (findAnyFlag(set, nameOf(flag))?.value !== undefined);
+  return isWellFormed && set.ignoredFlags[nameOf(flag)]?.includes(command.name) === true;
+}
+
+function readFlags(set: CommandSet, definition: CommandDefinition, words: readonly string[]): ParsedWords["flags"] {
+  const parser = silentCommand();
+  // Values are collected from events, because commander's own result merges --x and --no-x into one property.
+  const values: Record<string, string | true | readonly string[]> = {};
+  for (const [name, { value, short, repeatable, aliases = [] }] of Object.entries(definition.flags)) {
+    for (const each of [name, ...aliases]) {
+      const names = short !== undefined && each === name ? `-${short}, --${each}` : `--${each}`;
+      parser.addOption(new Option(value === undefined ? names : `${names} <value>`).hideHelp(each !== name));
+      parser.on(`option:${each}`, (given: string | undefined) => {
+        values[name] = repeatable ? [...(values[name] as readonly string[] ?? []), given ?? ""] : given ?? true;
+      });
+    }
+  }
+  for (const { name, optional, repeatable } of definition.arguments ?? []) {
+    const term = `${name}${repeatable ? "..." : ""}`;
+    parser.argument(optional ? `[${term}]` : `<${term}>`);
+  }
+  try {
+    parser.parse(words, { from: "user" });
+    return values;
+  } catch (error) {
+    throw error instanceof CommanderError ? new UsageError(explain(set, definition, error)) : error;
+  }
+}
+
+function explain(set: CommandSet, command: CommandDefinition, error: CommanderError): string {
+  const [, quoted = ""] = /'([^]*)'/.exec(error.message) ?? [];
+  const usage = `Usage: ${usageOf(command)}`;
+  if (error.code === "commander.missingArgument") return `${quoted} is missing. ${usage}`;
+  if (error.code === "commander.excessArguments") return `Too many arguments. ${usage}`;
+  if (error.code !== "commander.unknownOption") return error.message.replace(/^error: /, "");
+  const flag = nameOf(quoted);
+  if (findFlag(command, flag) !== undefined) return `${flag} takes no value`;
+  const all = set.commands.filter((each) => findFlag(each, flag) !== undefined).map(({ name }) => name);
+  // "fault cut" is the same command as "cut".
+  const owners = all.filter((name) => !all.some((other) => name.endsWith(` ${other}`)));
+  const hint = suggestionIn(error) ?? `See \`azimuth ${command.name} --help\``;
+  if (owners.length === 0) return `Unknown option ${flag}. ${hint}`;
+  return owners.length > ownersShownMax ? `${command.name} has no option ${flag}. ${hint}`
+    : `${flag} is an option of ${owners.join(" and ")}, not of ${command.name}`;
+}
+
+function unknownCommand(set: CommandSet, { path, flags }: SplitWords): UsageError {
+  const parent = set.parents.find(({ name }) => name === path[0])?.name;
+  const see = `See \`azimuth ${parent === undefined ? "" : `${parent} `}--help\``;
+  // The value of a mistyped flag looks like a command, so the flag is reported first.
+  const unknownFlag = flags.map(nameOf).find((flag) => findAnyFlag(set, flag) === undefined);
+  if (unknownFlag !== undefined) {
+    const parser = silentCommand();
+    for (const name of ["version", ...Object.keys(set.commonFlags)]) parser.option(`--${name}`);
+    return new UsageError(`Unknown option ${unknownFlag}. ${suggest(parser, [unknownFlag]) ?? see}`);
+  }
+  const typed = path[parent === undefined ? 0 : 1];
+  const names = parent === undefined ? [...set.commands, ...set.parents].map(({ name }) => name)
+    : subcommandsOf(set, parent).map(({ name }) => name.slice(parent.length + 1));
+  if (typed === undefined) {
+    return new UsageError(parent === undefined ? `A command is missing. ${see}`
+      : `${parent} needs one of: ${names.join(", ")}`);
+  }
+  const parser = silentCommand();
+  for (const name of names.filter((each) => /^[a-z-]+$/.test(each))) parser.command(name);
+  return new UsageError(`Unknown command "${path.join(" ")}". ${suggest(parser, ["--", typed]) ?? see}`);
+}
+
+/** Returns commander's suggestion for words that the parser rejects. */
+function suggest(parser: Command, words: readonly string[]): string | undefined {
+  try {
+    parser.parse(words, { from: "user" });
+    return undefined;
+  } catch (error) {
+    return suggestionIn(error as Error);
+  }
+}
+
+function suggestionIn({ message }: Error): string | undefined {
+  return /\((Did you mean .*\?)\)$/.exec(message)?.[1];
+}
+
+function silentCommand(): Command {
+  const discard = (): void => undefined;
+  return new Command("azimuth").exitOverride().configureOutput({ writeOut: discard, writeErr: discard });
+}
+
+function nameOf(flag: string): string {
+  return flag.replace(/=[^]*/, "");
+}

@@ -1,0 +1,33 @@
+// The parsed input of `azimuth export` and `azimuth import`.
+import type { AttributeType, KeyType } from "@azimuth/model/attribute-value.ts";
+import type { DecimalMark } from "@azimuth/transfer/csv/cell-numbers.ts";
+import type { Format } from "@azimuth/transfer/formats.ts";
+import type { Where } from "../where.ts";
+
+export interface ExportCommand {
+  readonly kind: "export-table";
+  readonly table: string;
+  /** A path, or "-" for standard output or input. */
+  readonly file: string;
+  readonly format: Format | undefined;
+  readonly separator: string | undefined;
+  readonly decimalMark: DecimalMark | undefined;
+  readonly where: Where;
+}
+
+export interface KeyAttributeSpec {
+  readonly name: string;
+  /** The declared type; undefined to infer it from the file. */
+  readonly type: KeyType | undefined;
+}
+
+export interface ImportCommand extends Omit<ExportCommand, "kind"> {
+  readonly kind: "import-table";
+  /** The partition key and sort key of the table to create; empty if the table exists. */
+  readonly key: readonly KeyAttributeSpec[];
+  readonly types: ReadonlyMap<string, AttributeType>;
+  readonly allText: boolean;
+  readonly encoding: string | undefined;
+  /** The table to read from a request file or a NoSQL Workbench model. */
+  readonly fromTable?: string;
+}

@@ -1,0 +1,78 @@
+// Tests help, --version, colour and shell completion.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { catalogEntries } from "@azimuth/faults/catalog.ts";
+import { clusterOptions } from "@azimuth/operator/options.ts";
+import { commandSet } from "../src/commands/all-commands.ts";
+import { supportsColour } from "../src/terminal/style.ts";
+import { azimuth } from "./run-azimuth.ts";
+
+const outputOf = async (line: string | readonly string[]): Promise<string> => (await azimuth(line)).out;
+
+test("the top-level help is short, and leads to every command", async () => {
+  const help = await outputOf("--help");
+  assert.ok(help.split("\n").length <= 60);
+  assert.equal(await outputOf("help"), help);
+  const faultHelp = await outputOf("fault --help");
+  for (const { name } of commandSet.commands) {
+    const isFault = catalogEntries.some((entry) => entry.name === name);
+    assert.match(isFault ? faultHelp : help, new RegExp(`^  ${name.split(" ")[0]} `, "m"));
+  }
+});
+
+test("each command has its own help, with examples", async () => {
+  for (const { name } of commandSet.commands) {
+    const help = await outputOf(`${name} --help`);
+    assert.match(help, new RegExp(`^Usage: azimuth ${name}\\b[^]*\nExamples:\n  # `));
+    assert.equal(await outputOf(`help ${name}`), help);
+  }
+});
+
+test("the help of start lists the common options before the advanced ones, and no former names", async () => {
+  const [common = "", advanced = ""] = (await outputOf("start -h")).split("Advanced options:");
+  for (const { flag, group, aliases } of clusterOptions) {
+    assert.match(group === "common" ? common : advanced, new RegExp(`^  --${flag} `, "m"));
+    for (const alias of aliases) assert.ok(!(common + advanced).includes(`--${alias}`), alias);
+  }
+});
+
+test("--version prints the package's version", async () => {
+  assert.match(await outputOf("--version"), /^\d+\.\d+\.\d+\S*\n$/);
+});
+
+test("colour needs a terminal, and NO_COLOR turns it off", async () => {
+  assert.deepEqual([{}, { NO_COLOR: "" }, { NO_COLOR: "1" }, { TERM: "dumb" }].map((env) => supportsColour({ isTTY: true }, env)),
+    [true, true, false, false]);
+  assert.equal(supportsColour({}, {}), false);
+  const { out } = await azimuth("start --help", { colour: true });
+  assert.notEqual(out, await outputOf("start --help"));
+  assert.equal(out.replaceAll(/\u001b\[\d+m/g, ""), await outputOf("start --help"));
+});
+
+test("completion offers commands, subcommands, flags, choices and drills", async () => {
+  for (const [typed, expected] of Object.entries({
+    "star": "start", "--data x cer": "certificate", "drill ": "list run new", "help dra": "drain",
+    "fault cl": "clock-jump clock-drift",
+    "start --console-": "--console-port", "start --log-level ": "debug info warn error", "start --log-level = w": "warn",
+    "drill run slow": "slow-disk", "import ": "", "explore -- sta": "",
+  })) {
+    const out = await outputOf(["completion", "bash", "--candidates", "--", ...typed.split(" ")]);
+    assert.equal(out.trim().replaceAll("\n", " "), expected, typed);
+  }
+});
+
+test("the bash script completes the targets of the named cluster", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "azimuth-completion-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const processes = [{ name: "node-1", zone: "az-1" }, { name: "node-2", zone: "az-2" }, { name: "console", zone: null }];
+  writeFileSync(join(folder, "cluster.json"), JSON.stringify({ version: 1, processes }));
+  const script = `azimuth() { "$NODE" --no-warnings "$MAIN" "$@"; }
+    eval "$(azimuth completion bash)"
+    COMP_WORDS=(azimuth kill --data "$DATA" az); COMP_CWORD=4; _azimuth azimuth; echo "\${COMPREPLY[*]}"`;
+  const env = { ...process.env, NODE: process.execPath, MAIN: join(import.meta.dirname, "../src/main.ts"), DATA: folder };
+  assert.equal(execFileSync("bash", ["-c", script], { env, encoding: "utf8" }), "az-1 az-2\n");
+});

@@ -1,0 +1,97 @@
+// The table of the environment variables that the product reads, apart from those of start options, which come from
+// operator/options.ts. scripts/test/docs.test.ts fails for an AZIMUTH_* variable that is read but not declared, or
+// declared but not read.
+
+export interface VariableSection {
+  readonly title: string;
+  readonly introduction: string;
+  /** The description of each variable, by name. */
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+export const variableSections: readonly VariableSection[] = [
+  {
+    title: "Commands",
+    introduction: "`azimuth` reads these.",
+    variables: {
+      AZIMUTH_CONSOLE: "The console of a remote cluster, used when neither --console nor --data is given.",
+      AWS_ENDPOINT_URL_DYNAMODB:
+        "The endpoint of a remote cluster, for commands that act as a client, such as `import` and `drill run`.",
+      AWS_ACCESS_KEY_ID: "The access key for that endpoint.",
+      AWS_SECRET_ACCESS_KEY: "The secret key for that endpoint.",
+      AWS_REGION: "The region of that endpoint, and of the temporary clusters of `explore`. Default: us-east-1.",
+      AWS_DEFAULT_REGION: "The region for `explore` if `AWS_REGION` is not set.",
+      AZIMUTH_TO_ACCESS_KEY_ID: "The access key for the endpoint of `replicate --to URL`.",
+      AZIMUTH_TO_SECRET_ACCESS_KEY: "The secret key for that endpoint.",
+      AZIMUTH_TO_REGION: "The region of that endpoint. Default: us-east-1.",
+      NO_COLOR: "Any non-empty value turns colour off, as does `TERM=dumb`.",
+      TMPDIR: "The folder for temporary clusters, temporary files and Unix sockets.",
+    },
+  },
+  {
+    title: "Security and storage",
+    introduction: "Set these for `azimuth start`, whose processes inherit them, or for a process that you start by " +
+      "hand. They are not remembered. See docs/guides/tls.md and docs/guides/backups.md.",
+    variables: {
+      AZIMUTH_LOGIN: "`NAME:PASSWORD` that the console requires of every caller.",
+      AZIMUTH_TLS_CERT: "The absolute path of your own PEM certificate for the endpoint and the console.",
+      AZIMUTH_TLS_KEY: "The absolute path of its private key.",
+      AZIMUTH_PLAIN_PEERS: "`1` turns off TLS between nodes and routers.",
+      AZIMUTH_TCP_PEERS: "`1` makes processes on one machine use TCP instead of Unix sockets.",
+      AZIMUTH_S3_ACCESS_KEY_ID: "The access key for --s3-endpoint.",
+      AZIMUTH_S3_SECRET_ACCESS_KEY: "Its secret key.",
+      AZIMUTH_S3_SESSION_TOKEN: "Its session token, if it has one.",
+      AZIMUTH_S3_REGION: "The region of that endpoint. Default: us-east-1.",
+      AZIMUTH_NODE_DEAD_AFTER_MS: "The time for which a node may be unreachable before its replicas are replaced.",
+    },
+  },
+  {
+    title: "Containers",
+    introduction: "`docker-compose.yml` reads these, and passes on some of the [start options](#start-options). " +
+      "See docs/guides/containers.md.",
+    variables: {
+      AZIMUTH_PORT: "The published port of the endpoint. Default: 8000.",
+      AZIMUTH_CONSOLE_PORT: "The published port of the console. Default: 8080.",
+    },
+  },
+  {
+    title: "Processes started by hand",
+    introduction: "Every flag of a storage node, a router and the console has a variable: --log-file is " +
+      "AZIMUTH_LOG_FILE. The flag takes precedence. `azimuth start` sets these itself.",
+    variables: {
+      AZIMUTH_NAME: "The name of the node or router, such as `node-1`.",
+      AZIMUTH_ZONE: "Its availability zone, such as `az-1`.",
+      AZIMUTH_CLUSTER: "The name of the cluster. Default: azimuth.",
+      AZIMUTH_INSTANCE: "The identity of a local cluster. Processes connect only to peers that have the same one.",
+      AZIMUTH_MEMBERS: "The storage nodes, as `NAME=ZONE=HOST:PORT,…`. The console takes their admin addresses.",
+      AZIMUTH_LISTEN: "The address to listen on: for peers (node), clients (router) or browsers (console).",
+      AZIMUTH_ADVERTISE: "The address at which peers reach a node, if it is not the listen address.",
+      AZIMUTH_ENDPOINT: "The URL at which clients reach a router.",
+      AZIMUTH_HTTP: "The admin address of a node or router, which serves status and metrics.",
+      AZIMUTH_HTTP_NAMES: "Further host names under which the admin address may be called.",
+      AZIMUTH_DATA: "The data directory of a node.",
+      AZIMUTH_LOG_FILE: "A file that also receives the log.",
+      AZIMUTH_TLS: "The folder of the cluster's certificate authority, which turns on mutual TLS.",
+      AZIMUTH_STRICT_TLS: "The same folder, and every admin route requires a client certificate.",
+      AZIMUTH_NO_LOGIN: "`1` keeps a console or a host agent that listens beyond loopback from generating a login.",
+      AZIMUTH_KEY_FILE: "The file with the key for encryption at rest.",
+      AZIMUTH_KEY_REFERENCE: "A file that holds the path of the key file once the cluster is encrypted.",
+      AZIMUTH_CUT_FROM: "The processes from which a node or router is partitioned when it starts.",
+      AZIMUTH_RECORD: "`off` is the same as AZIMUTH_NO_RECORD.",
+      AZIMUTH_ROUTERS: "The routers that the console shows, as `NAME=ZONE=HOST:PORT,…` with their admin addresses.",
+      AZIMUTH_AGENTS: "The host agents that the console controls, as `HOST:PORT,…`.",
+      AZIMUTH_ENDPOINT_PORT: "The port at which the console reaches routers, if clients use another one.",
+      AZIMUTH_PLAN: "The `cluster.json` from which the console reads the current nodes of a local cluster.",
+    },
+  },
+  {
+    title: "Set by Azimuth",
+    introduction: "Azimuth sets these for programs that it starts. [`azimuth env`](commands.md#env) prints the " +
+      "variables for AWS tools.",
+    variables: {
+      AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
+      AZIMUTH_FAULTS: "For a node or router that is restarted: the active faults, as JSON.",
+      AZIMUTH_UNEXPECTED_ERRORS_FILE: "Under `npm test`: the file in which processes record unexpected exceptions.",
+    },
+  },
+];

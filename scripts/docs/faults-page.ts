@@ -1,0 +1,55 @@
+// Generates docs/reference/faults.md from the fault catalog.
+import { faultExample } from "@azimuth/cli/commands/fault.ts";
+import { durationText } from "@azimuth/drills/file/duration.ts";
+import { catalogEntries, durationMsMax, type CatalogEntry } from "@azimuth/faults/catalog.ts";
+import type { Parameter } from "@azimuth/faults/fault-definition.ts";
+import { kebabCase } from "@azimuth/operator/options/declaration.ts";
+import { code, page, shellBlock, table } from "./markdown.ts";
+
+const processNames = { "storage-node": "storage nodes", "request-router": "routers" };
+
+export function faultsPage(): string {
+  return page("Fault reference", "packages/faults/src/catalog.ts", [
+    "These are the faults that the [command line](commands.md#fault), the console, [drills](../guides/drills.md) and " +
+      "`startCluster` can inject. The [guide](../guides/faults.md) shows how to use them.",
+    "A target is a process (`node-2`, `router-1`), a zone (`az-2`) or `leader of TABLE`. Every fault takes a " +
+      "duration: `--for 30s` on the command line, `for` in a drill, `forMs` in JSON and in the library. " +
+      "`azimuth heal` ends all faults early.",
+    table(["Kind", "Fault", "Applies to", "Default duration"], catalogEntries.map((entry) => [
+      `[${code(entry.name)}](#${entry.name})`, entry.title,
+      entry.eligible === "any" ? "any process" : entry.eligible.map((kind) => processNames[kind]).join(", "),
+      entry.defaultForMs === null ? "until healed" : durationText(entry.defaultForMs),
+    ])),
+    ...[...Map.groupBy(catalogEntries, ({ category }) => category)]
+      .flatMap(([category, entries]) => [`## ${category}`, ...entries.flatMap(sectionOf)]),
+  ]);
+}
+
+function sectionOf(entry: CatalogEntry): readonly string[] {
+  const parameters = Object.entries(entry.parameters).filter(([name, { required }]) => name !== "target" || !required);
+  return [
+    `### ${entry.name}`,
+    `**${entry.title}.** ${entry.description}`,
+    `What applications see: ${entry.impact.charAt(0).toLowerCase()}${entry.impact.slice(1)}`,
+    shellBlock([faultExample(entry)]),
+    table(["Parameter", "Flag", "Description", "Values", "Default"], parameters.map(([name, parameter]) => [
+      code(name), name === "target" ? "" : code(`--${kebabCase(name)}`), parameter.help, valuesOf(parameter),
+      parameter.required ? "required" : String(parameter.default ?? ""),
+    ])),
+    ...parameters.map(([name, parameter]) => parameter.type !== "choice" ? ""
+      : table([code(name), "Meaning"], parameter.choices.map((choice) => [code(choice.name), choice.help]))),
+  ];
+}
+
+function valuesOf(parameter: Parameter): string {
+  switch (parameter.type) {
+    case "string": return "text";
+    case "target": return "a target";
+    case "boolean": return "true or false";
+    case "choice": return "see below";
+    case "number": case "integer": {
+      const bound = (ms: number): string => (Math.abs(ms) === durationMsMax ? `${ms < 0 ? "-" : ""}24 days` : `${ms}`);
+      return `${bound(parameter.min)} to ${bound(parameter.max)}`;
+    }
+  }
+}

@@ -1,0 +1,22 @@
+// npm run docs: writes the reference pages that are derived from tables in the source. scripts/test/docs.test.ts fails
+// when one of them is out of date.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "../source-files.ts";
+import { commandsPage } from "./commands-page.ts";
+import { environmentPage } from "./environment-page.ts";
+import { faultsPage } from "./faults-page.ts";
+import { optionsPage } from "./options-page.ts";
+
+/** Returns the text of each generated page by its path. */
+export function generatedPages(): ReadonlyMap<string, string> {
+  const pages = { commands: commandsPage, options: optionsPage, environment: environmentPage, faults: faultsPage };
+  return new Map(Object.entries(pages).map(([name, page]) => [`docs/reference/${name}.md`, page()]));
+}
+
+if (import.meta.main) {
+  for (const [path, text] of generatedPages()) {
+    writeFileSync(join(root, path), text);
+    process.stdout.write(`wrote ${path}\n`);
+  }
+}

@@ -148,14 +148,14 @@ test("a start describes the cluster that runs, whatever the environment of the c
   writeFileSync(file, pem);
   const own = { AZIMUTH_TLS_CERT: file, AZIMUTH_TLS_KEY: file, AZIMUTH_LOGIN: "ada:secret", AZIMUTH_STRICT_SIGNATURES: "1" };
   const late = await azimuthWith(own, "start");
-  assert.match(late.stdout, /login \S+[^]*is the authority to trust/);
-  assert.match(late.stderr, /runs without AZIMUTH_TLS_CERT .*, AZIMUTH_LOGIN /);
+  assert.match(late.stdout, /login \S+[^]*is the CA certificate to trust/);
+  assert.match(late.stderr, /running without AZIMUTH_TLS_CERT .*, AZIMUTH_LOGIN /);
   await stopLocalCluster(directory);
   const mistaken = azimuthWith({ AZIMUTH_STRICT_SIGNATURES: "maybe" }, "start");
   await assert.rejects(mistaken, { stderr: /^[^\n]*AZIMUTH_STRICT_SIGNATURES is 1 or 0, not "maybe"\n$/ });
   for (const variables of [own, own, {}]) {
     const { stdout, stderr } = await azimuthWith(variables, "start");
-    assert.match(stdout, /your own login[^]*are good once[^]*your own certificate, .*own\.pem/);
+    assert.match(stdout, /your own login[^]*are valid once[^]*your own certificate, .*own\.pem/);
     assert.doesNotMatch(stdout + stderr, / login \S|runs without/);
   }
   assert.equal(await statusOf(`${readLocalCluster(directory)!.console}/api/status`, { auth: own.AZIMUTH_LOGIN }), 200);

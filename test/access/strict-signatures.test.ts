@@ -145,7 +145,7 @@ test("the setting is remembered until it is turned off, and a restart does not m
   const captured = sign();
   assert.equal(await send(captured), "done");
   await stopLocalCluster(directory);
-  assert.match(await azimuth("start"), /signatures +are good once/);
+  assert.match(await azimuth("start"), /signatures +are valid once/);
   assert.equal(readLocalCluster(directory)!.ports.endpoint, port);
   assert.match(await send(captured), /Signature expired: \w+ is now earlier|^ThrottlingException/);
   assert.equal(await added(), 1);

@@ -65,9 +65,9 @@ test("a node is added and a founder removed under load, and a restart finds ever
   const movesMost = countMoves();
 
   assert.match(await refusalOf("drain", "node-1"), /only node of zone az-1.* needs 2 .*add-node --zone az-1/);
-  assert.match(await azimuth("add-node", "--zone", "az-1"), /node-4 runs in az-1[^]*node-4 holds \d+ copies/);
+  assert.match(await azimuth("add-node", "--zone", "az-1"), /node-4 is running in az-1[^]*node-4 holds \d+ replicas/);
   assert.match(await refusalOf("remove-node", "node-1"), /still holds copies/);
-  assert.match(await azimuth("drain", "node-1"), /copies left[^]*node-1 holds nothing/);
+  assert.match(await azimuth("drain", "node-1"), /replicas left[^]*node-1 is drained/);
   assert.deepEqual((await cluster.status("node-1"))?.groups, [], "group 0 has left, too");
   assert.match(await azimuth("remove-node", "node-1"), /its data folder is deleted/);
   assert.equal(existsSync(join(cluster.directory, "node-1")), false);

@@ -45,7 +45,7 @@ const shown = [
   ["ListStreamsCommand", /StreamLabel/],
   ["aws kinesis get-records", /"NextShardIterator"/],
   ["create-event-source-mapping", /"State": "Creating"/],
-  ["npx azimuth replicate", /^[1-9]\d* changes? of Music made at \.\/other\.$/m],
+  ["npx azimuth replicate", /^[1-9]\d* changes? of Music applied to \.\/other\.$/m],
   ["npx azimuth kill az-2", /node-2 killed/],
   ["npx azimuth split 3 --at a", /begins at a000000000000000/],
   ["npm run reset", /Deleted .*data/],

@@ -82,10 +82,10 @@ test("nothing is imported from an unclear file, and rows that are no items are k
   const [content] = unclearSheets["a number or a telephone"] ?? [""];
   await assert.rejects(azimuth("import", write("unclear.csv", content), "None", ...newTable), /unclear.csv: Row 2.*Nothing was imported/);
   await assert.rejects(azimuth("export", "None", "none.csv"), /There is no table None/);
-  await assert.rejects(azimuth("import", "unclear.csv", "None"), /To make it, name its key/);
+  await assert.rejects(azimuth("import", "unclear.csv", "None"), /To create it, add --key/);
   const said = await azimuth("import", write("bad.csv", "Artist,Song,n\na,b,1\n,c,2\na,b,3\n"), "Bad", ...newTable);
   assert.match(said, /^1: 2 items imported into Bad; 1 of them replaced an earlier one.*row 4\./);
-  assert.match(said, / 1 row left out, the first is row 3: .*Artist/);
+  assert.match(said, / 1 row skipped, the first is row 3: .*Artist/);
   assert.match(readFileSync(join(folder, "bad.csv.errors.jsonl"), "utf8"), /^\{"place":"row 3".*\}\n$/);
   assert.deepEqual(await itemsOf("Bad"), [{ Artist: "a", Song: "b", n: 3 }]);
   assert.ok(!existsSync(join(folder, "items.json.part")));

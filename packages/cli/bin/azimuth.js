@@ -24,7 +24,7 @@ function runSources() {
   const { node } = existsSync(prepare) ? load(prepare) : { node: process.execPath };
   const words = ["--disable-warning=ExperimentalWarning", sources, ...process.argv.slice(2)];
   const child = spawn(node, words, { stdio: "inherit" });
-  // It decides how the command ends; this process only passes that on.
+  // The child handles signals and decides the exit status; this process only forwards both.
   const forward = (signal) => child.kill(signal);
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
   for (const signal of signals) process.on(signal, forward);
@@ -41,7 +41,7 @@ async function runCompiled() {
   await import(pathToFileURL(join(lib, "azimuth.js")).href);
 }
 
-function fail(sentence) {
-  process.stderr.write(`azimuth: ${sentence}\n`);
+function fail(message) {
+  process.stderr.write(`azimuth: ${message}\n`);
   process.exit(1);
 }

@@ -1,7 +1,6 @@
-// `azimuth env`: prints the shell lines that make AWS tools talk to the local cluster.
-// Settings for the real AWS (a profile, a session, a proxy) would take precedence over an endpoint and a key,
-// so the lines clear them. Services that the cluster does not have keep their AWS endpoints,
-// unless `allServices` is set.
+// Builds the output of `azimuth env`, which points AWS tools at the local cluster. Settings for the real AWS (a
+// profile, a session, a proxy) would take precedence over an endpoint and a key, so the shell script clears them.
+// Services that the cluster does not provide keep their AWS endpoints, unless `allServices` is set.
 import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
 import { conflictingVariables } from "@azimuth/operator/programs/application-environment.ts";
 import type { Credentials } from "@azimuth/local-cluster/local-files.ts";
@@ -9,7 +8,7 @@ import type { Credentials } from "@azimuth/local-cluster/local-files.ts";
 export interface ClientCluster {
   readonly endpoint: string;
   readonly region: string;
-  /** Undefined when the cluster lets in everybody: the tools want to sign all the same. */
+  /** The access key; undefined if authentication is off, in which case AWS tools still need some key to sign with. */
   readonly credentials: Credentials | undefined;
 }
 

@@ -1,5 +1,5 @@
-// Carries out `azimuth start`, `stop`, `reset` and `env` on the local cluster and prints the results. `npm start`,
-// `npm run stop` and `npm run reset` are the first three. Every printed command works when it is pasted.
+// Runs `azimuth start`, `stop`, `reset` and `env` on the local cluster and prints the results. `npm start`, `npm run
+// stop` and `npm run reset` are the first three. Every command that is printed can be pasted as it is.
 import { existsSync, readdirSync } from "node:fs";
 import { authorityFile } from "@azimuth/foundation/tls/real-certificates.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
@@ -38,7 +38,7 @@ export type ClusterCommand = { readonly data: string | undefined } & (
   | { readonly kind: "stop-cluster" }
   | { readonly kind: "reset-cluster"; readonly yes: boolean });
 
-/** The exit code. */
+/** Returns the exit code. */
 export async function runClusterCommand(context: CommandContext, command: ClusterCommand): Promise<number> {
   const directory = dataDirectory(context.invocation, command.data);
   try {
@@ -53,16 +53,16 @@ async function runIn(directory: string, context: CommandContext, command: Cluste
   if (command.kind === "reset-cluster") return reset(context, directory, command.yes);
   if (command.kind === "environment") return environment(context, directory, command);
   const stopped = await stopLocalCluster(directory);
-  context.print(stopped === undefined ? "Azimuth does not run.\n" : `Stopped ${stopped.join(", ")}. The data stays.\n`);
+  context.print(stopped === undefined ? "Azimuth is not running.\n" : `Stopped ${stopped.join(", ")}. Data is kept.\n`);
   return 0;
 }
 
-/** Only what a shell is to evaluate is printed; whether the cluster runs at the moment makes no difference. */
+/** Prints only what a shell should evaluate. The cluster need not be running. */
 function environment({ invocation, print }: CommandContext, directory: string, command: EnvCommand): number {
   const cluster = readLocalCluster(directory);
   const credentials = readCredentials(directory);
   if (cluster === undefined || (cluster.auth && credentials === undefined)) {
-    throw new CommandError(`No cluster was started here; \`${invocation.line("start", directory)}\` does it.`);
+    throw new CommandError(`No cluster was started here; \`${invocation.line("start", directory)}\` starts one.`);
   }
   const client = { ...cluster, credentials: cluster.auth ? credentials : undefined };
   print(command.json ? jsonText(clientVariables(client, command)) : clientEnvironment(client, command));
@@ -77,65 +77,69 @@ async function start(context: CommandContext, directory: string, command: StartC
   const started = await startLocalCluster({ directory, ...options, tell: warn });
   const seconds = ((now() - began) / 1000).toFixed(1);
   const stopLine = invocation.line("stop", directory);
-  const news = started.alreadyRan ? alreadyRuns(started, stopLine) : welcome(started, { seconds, options, before });
-  print(command.json ? jsonText(factsJson(started, directory)) : `${news}\n${facts(started, directory, context)}`);
-  if (started.silent.length > 0) warn(`Not answering yet: ${started.silent.join(", ")}. Clients are served without.`);
-  const unmet = !started.alreadyRan ? []
+  const headline = started.alreadyRan ? alreadyRunning(started, stopLine)
+    : startedText(started, { seconds, options, before });
+  if (command.json) print(jsonText(summaryJson(started, directory)));
+  else print(`${headline}\n${summaryText(started, directory, context)}`);
+  if (started.silent.length > 0) warn(`Not responding yet: ${started.silent.join(", ")}. Clients are served.`);
+  const unapplied = !started.alreadyRan ? []
     : [...unappliedOptions(options, started.cluster), ...unappliedVariables(context.environment, started.cluster)];
-  if (unmet.length > 0) {
-    warn(`It runs without ${unmet.join(", ")}: to change that, first \`${stopLine}\`, then start it again.`);
+  if (unapplied.length > 0) {
+    warn(`It is running without ${unapplied.join(", ")}: to apply that, run \`${stopLine}\` and start it again.`);
   }
   return 0;
 }
 
-function alreadyRuns({ repaired }: StartedCluster, stopLine: string): string {
-  const changes = repaired.length === 0 ? "nothing was changed" : `this was started again: ${repaired.join(", ")}`;
-  return `Azimuth already runs; ${changes} (\`${stopLine}\` ends it).`;
+function alreadyRunning({ repaired }: StartedCluster, stopLine: string): string {
+  const changes = repaired.length === 0 ? "nothing was changed" : `restarted ${repaired.join(", ")}`;
+  return `Azimuth is already running; ${changes} (\`${stopLine}\` stops it).`;
 }
 
-function welcome(
+function startedText(
   { cluster, killedOrphans }: StartedCluster,
   { seconds, options, before }: {
     readonly seconds: string; readonly options: ClusterOptions; readonly before: LocalPorts | undefined;
   },
 ): string {
-  const lines = [`Azimuth runs: ${cluster.nodes.length} storage nodes in 3 zones (${seconds} s).`];
-  const compare = (what: string, asked: number | undefined, wished: number, got: number): void => {
-    if (asked === undefined && got !== wished) lines.push(`Port ${wished} is taken, so ${what} is elsewhere.`);
+  const lines = [`Azimuth is running: ${cluster.nodes.length} storage nodes in 3 zones (${seconds} s).`];
+  const checkPort = (what: string, given: number | undefined, preferred: number, actual: number): void => {
+    if (given === undefined && actual !== preferred) lines.push(`Port ${preferred} is taken, so ${what} uses another.`);
   };
-  compare("the endpoint", options.port, before?.endpoint ?? 8000, cluster.ports.endpoint);
-  compare("the console", options.consolePort, before?.console ?? 8080, cluster.ports.console);
+  checkPort("the endpoint", options.port, before?.endpoint ?? 8000, cluster.ports.endpoint);
+  checkPort("the console", options.consolePort, before?.console ?? 8080, cluster.ports.console);
   if (killedOrphans.length > 0) {
-    lines.push(`Ended first, left over from a start whose agent died: ${killedOrphans.join(", ")}.`);
+    lines.push(`Killed orphaned processes of an earlier start: ${killedOrphans.join(", ")}.`);
   }
   return lines.join("\n");
 }
 
-function factsJson({ cluster, credentials, alreadyRan }: StartedCluster, directory: string): object {
+function summaryJson({ cluster, credentials, alreadyRan }: StartedCluster, directory: string): object {
   const { endpoint, region, console } = cluster;
   const endpoints = [endpoint, ...otherEndpointsOf(cluster.ports)];
   return { endpoint, endpoints, region, console, credentials: credentials ?? null, directory, wasRunning: alreadyRan };
 }
 
-function facts({ cluster, credentials }: StartedCluster, directory: string, { invocation }: CommandContext): string {
+function summaryText(
+  { cluster, credentials }: StartedCluster, directory: string, { invocation }: CommandContext,
+): string {
   const ownCertificate = cluster.inherited?.certificate;
-  const login = cluster.inherited?.hasLogin ? "   asks for your own login, AZIMUTH_LOGIN"
+  const login = cluster.inherited?.hasLogin ? "   requires your own login, AZIMUTH_LOGIN"
     : cluster.tls?.isStrict || cluster.shared ? `   login ${makeLogin(tlsFolder(directory))}` : "";
   const keyId = credentials?.accessKeyId ?? "any";
   const secret = credentials?.secretAccessKey ?? "any";
   const file = invocation.shown(credentialsFile(directory));
-  const strict = cluster.strictSignatures ? "  signatures  are good once, and only for this address and region\n" : "";
+  const strict = cluster.strictSignatures ? "  signatures  are valid once, only for this address and region\n" : "";
   const keys = cluster.auth
-    ? `  access key  ${keyId}\n  secret key  ${secret}\n  both in     ${file}\n${strict}`
-    : "  access key  none: AUTHENTICATION IS OFF, whoever reaches the port may do anything\n";
+    ? `  access key  ${keyId}\n  secret key  ${secret}\n  stored in   ${file}\n${strict}`
+    : "  access key  none: AUTHENTICATION IS OFF, anyone who reaches the port has full access\n";
   const line = (words: string): string => invocation.line(words, directory);
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
   const trusted = ownCertificate ? `your own certificate, ${ownCertificate}`
-    : `${invocation.shown(authorityFile(tlsFolder(directory)))}   is the authority to trust`;
+    : `${invocation.shown(authorityFile(tlsFolder(directory)))}   is the CA certificate to trust`;
   const openPorts = cluster.tls?.isStrict === true ? ""
-    : "  other ports take calls from this machine, also to stop nodes or for the root key,\n" +
-      "              without a certificate; to close them, stop it and start with --strict-tls\n";
+    : "  admin ports accept calls from this machine without a certificate, including calls that stop nodes\n" +
+      "              or read the root key; to require one, stop the cluster and start it with --strict-tls\n";
   const others = otherEndpointsOf(cluster.ports).map((url) => `\n              ${url}`);
   for (const [id, port] of Object.entries(savedOptions(cluster).vpcEndpoints ?? {})) {
     others.push(`\n              http://${localHost}:${port}   ${id}`);
@@ -151,16 +155,16 @@ Try it:
   aws dynamodb list-tables --endpoint-url ${cluster.endpoint}
 
 Break it:     ${line("kill az-2")}
-Look at it:   ${line("status")}
-Mend it:      ${line("restart az-2")}
+Inspect it:   ${line("status")}
+Repair it:    ${line("restart az-2")}
 Stop it:      ${line("stop")}
 Delete it:    ${line("reset")}     (stops it first)
 `;
 }
 
 async function reset(context: CommandContext, directory: string, yes: boolean): Promise<number> {
-  const say = (sentence: string, code: number): number => {
-    context.print(`${sentence}\n`);
+  const say = (message: string, code: number): number => {
+    context.print(`${message}\n`);
     return code;
   };
   if (!existsSync(directory)) return say("There is nothing to delete.", 0);
@@ -170,19 +174,19 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
   const archived = hasArchives(directory);
   const plan = readLocalCluster(directory);
   const bucket = plan && savedOptions(plan).archive;
-  if (bucket !== undefined) say(`Backups in the bucket ${bucket} stay, but only this cluster can restore them.`, 0);
+  if (bucket !== undefined) say(`Backups in the bucket ${bucket} remain, but only this cluster can restore them.`, 0);
   if (!yes) {
     if (context.ask === undefined) {
       say("Pass --yes to delete without being asked.", 1);
       return say("Nothing was deleted.", 1);
     }
     const what = `all its data in ${directory}${archived ? ", backups included" : ""}`;
-    const answer = await context.ask(`Stop the cluster and delete ${what}? [y/N] `);
-    if (!/^y(es)?$/i.test(answer.trim())) return say("Nothing was deleted.", 1);
+    const reply = await context.ask(`Stop the cluster and delete ${what}? [y/N] `);
+    if (!/^y(es)?$/i.test(reply.trim())) return say("Nothing was deleted.", 1);
   }
   await stopLocalCluster(directory);
   const others = deleteLocalCluster(directory);
-  const rest = others.length === 0 ? "" : ` What was not the cluster's is still there: ${others.join(", ")}.`;
+  const rest = others.length === 0 ? "" : ` Unrelated files were kept: ${others.join(", ")}.`;
   return say(`Deleted ${directory}: tables, items, ${archived ? "backups, " : ""}credentials and logs.${rest}`, 0);
 }
 

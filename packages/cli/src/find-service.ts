@@ -1,5 +1,5 @@
-// Finds where a command sends requests as a client, and with which key: to the local cluster, or, behind a console
-// elsewhere, where the shell's AWS tools are pointed; never to the real AWS by itself.
+// Finds the endpoint and the access key for commands that act as a client. For a local cluster they come from its
+// directory, and for a remote one from the AWS variables of the shell. There is no fallback to the real AWS.
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { readCredentials, readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { otherEndpointsOf } from "@azimuth/local-cluster/local-plan.ts";
@@ -10,23 +10,23 @@ import type { Environment } from "./context.ts";
 import { consoleOf, type Where } from "./where.ts";
 
 export function findService(invocation: Invocation, environment: Environment, where: Where): Routers {
-  if (consoleOf(where, environment) !== undefined) return serviceBehindConsole(environment);
+  if (consoleOf(where, environment) !== undefined) return remoteService(environment);
   const directory = dataDirectory(invocation, where.data);
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
-    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` does it.`);
+    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` starts one.`);
   }
   const credentials = readCredentials(directory) ?? { accessKeyId: "any", secretAccessKey: "any" };
   const { endpoint, ports, region } = cluster;
   return { endpoint, otherEndpoints: otherEndpointsOf(ports), region, credentials };
 }
 
-export function serviceBehindConsole(environment: Environment): Service {
+export function remoteService(environment: Environment): Service {
   const { AWS_ENDPOINT_URL_DYNAMODB: endpoint, AWS_REGION: region = "us-east-1" } = environment;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (endpoint === undefined || accessKeyId === undefined || secretAccessKey === undefined) {
-    throw new CommandError("Behind a console this needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID and " +
-      "AWS_SECRET_ACCESS_KEY of that cluster; docs/guides/containers.md has the line that sets them.");
+    throw new CommandError("For a remote cluster this needs AWS_ENDPOINT_URL_DYNAMODB, AWS_ACCESS_KEY_ID and " +
+      "AWS_SECRET_ACCESS_KEY; docs/guides/containers.md shows how to set them.");
   }
   return { endpoint, region, credentials: { accessKeyId, secretAccessKey } };
 }

@@ -1,17 +1,17 @@
-// Finds out where a command was typed and what works there: the folder in which relative paths begin, the
-// default place of the data, and the form of each command that can be pasted there from a printed line.
+// Determines how and where `azimuth` was invoked: the folder against which relative paths are resolved, the default
+// data directory, and the spelling of commands (`npx azimuth`, `npm start`) that works when pasted there.
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { delimiter, dirname, isAbsolute, join, relative, resolve } from "node:path";
 
 export interface Invocation {
-  /** Where the command was typed. */
+  /** The folder in which the command was typed. */
   readonly folder: string;
   readonly defaultData: string;
   /** True when npm runs one of the checkout's own scripts. */
   readonly isNpmScript: boolean;
-  /** A path as one would write it there. */
+  /** Formats a path for a shell in that folder. */
   shown(path: string): string;
-  /** The whole line for a verb of `azimuth` with its words, for the cluster in `data`. */
+  /** Returns the full command line that runs `azimuth WORDS` on the cluster in `data`. */
   line(words: string, data: string): string;
 }
 
@@ -32,7 +32,7 @@ export function findInvocation(place: Place): Invocation {
   const { root, isCheckout, environment } = place;
   const isNpmScript = isCheckout && environment["npm_package_json"] === join(root, "package.json") &&
     (environment["npm_lifecycle_event"] ?? "") in npmScripts;
-  // npm changes to the project's folder before it runs a script, and says where it was called.
+  // npm changes to the project's folder before it runs a script, and passes the original one in INIT_CWD.
   const folder = (isNpmScript ? environment["INIT_CWD"] : undefined) ?? place.workingDirectory;
   const defaultData = join(isCheckout ? root : folder, "data");
   const isInside = isCheckout && !relative(root, folder).startsWith("..") && !isAbsolute(relative(root, folder));
@@ -51,7 +51,7 @@ export function findInvocation(place: Place): Invocation {
   };
 }
 
-/** How a person in `folder` calls the command of the npm package. */
+/** Returns the command by which a user in `folder` runs the installed package. */
 function packagedCommand({ root, environment }: Place, folder: string): string {
   if (root.split(/[\\/]/).includes("_npx")) return `npx ${fetchedAs(root)}`;
   for (let parent = folder; ; parent = dirname(parent)) {
@@ -63,7 +63,7 @@ function packagedCommand({ root, environment }: Place, folder: string): string {
   return found !== undefined && isSame(found, commandFile(root)) ? "azimuth" : byPath(root);
 }
 
-/** npx keeps what it fetched in a folder whose package.json says by which words. */
+/** Returns the package specifier that npx was given, which it records in its cache folder's package.json. */
 function fetchedAs(root: string): string {
   try {
     const text = readFileSync(join(root, "..", "..", "package.json"), "utf8");
@@ -91,7 +91,7 @@ function quoted(word: string): string {
   return /^[\w@%+=:,./\\-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** The directory that a person means by what they gave as --data. */
+/** Resolves the value of --data to an absolute path. */
 export function dataDirectory({ folder, defaultData }: Invocation, given: string | undefined): string {
   return given === undefined ? defaultData : resolve(folder, given);
 }

@@ -1,4 +1,4 @@
-// Lays rows out in columns for a terminal. Colours (escape sequences) take no room.
+// Lays out rows in aligned columns for a terminal. Colour escape sequences do not count towards the width.
 
 export function textTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [head, ...rows];

@@ -1,4 +1,4 @@
-// Tests what `azimuth capacity` tells.
+// Tests what `azimuth capacity` prints.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { noUsage, type UsageOfOne } from "@azimuth/operator/capacity-report.ts";
@@ -9,13 +9,13 @@ const quiet: UsageOfOne = {
   lastHour: { ...noUsage(), writeUnits: 90 }, lastMinute: { readUnits: 0.25, writeUnits: 14.6 },
 };
 
-test("a report says what was used, and that nothing was too much", () => {
+test("a report says what was used, and that nothing was throttled", () => {
   assert.equal(capacityText({ tables: [], keys: [], partitions: [], problems: [] }), "No table has been used yet.\n");
   const text = capacityText({ tables: [quiet], keys: [], partitions: [], problems: [] });
   assert.match(text, /^TABLE .*\nOrders +0\.3 +15 +0 +90 +12\.5 +90\n\nNothing was throttled, nor would it have been\.\n$/);
 });
 
-test("a report says in sentences what was throttled, and what would have been", () => {
+test("a report says what was throttled, and what would have been", () => {
   const { lastHour } = quiet;
   const tables: readonly UsageOfOne[] = [
     { ...quiet, lastHour: { ...lastHour, over: { TableWriteKeyRangeThroughputExceeded: 512 } } },
@@ -30,7 +30,7 @@ test("a report says in sentences what was throttled, and what would have been", 
       + "(IndexWriteProvisionedThroughputExceeded).",
     "Partition 7 of Orders had too much to do 7 times since its start.",
     "node-2 is away.", "",
-    "TABLE   KEY ASKED FOR MOST      REQUESTS  THROTTLED",
+    "TABLE   HOT KEY                 REQUESTS  THROTTLED",
     'Orders  {"Id":{"S":"user-17"}}  1840      512', "",
   ]);
 });

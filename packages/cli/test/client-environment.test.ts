@@ -10,7 +10,7 @@ const cluster = {
   credentials: { accessKeyId: "AKIAEXAMPLE", secretAccessKey: "a+b/c=" },
 };
 
-/** What a shell that begins with `before` has after it has evaluated the lines. */
+/** Returns the environment of a shell that starts with `before` and evaluates the lines. */
 function shellWith(before: Record<string, string>, lines: string): Record<string, string | undefined> {
   const { stdout, status } = spawnSync("sh", ["-euc", `${lines}env`], { env: { PATH: process.env["PATH"], ...before }, encoding: "utf8" });
   assert.equal(status, 0);

@@ -1,4 +1,4 @@
-// Tests what `azimuth cost` reckons and prints, against sums done by hand from DynamoDB's prices.
+// Tests what `azimuth cost` computes and prints, against sums done by hand from DynamoDB's prices.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { noUsage, type UsageOfOne } from "@azimuth/operator/capacity-report.ts";
@@ -31,18 +31,18 @@ test("costs are those of the requests, or of the capacity for the busiest minute
   near(cost.month.STANDARD_INFREQUENT_ACCESS.provisioned, 730 * (1000 * 0.00016 + 100 * 0.00081) + 0.4);
 });
 
-test("a table that was first used half an hour ago is reckoned to go on like that", () => {
+test("a table that was first used half an hour ago is extrapolated from that time", () => {
   const young = { ...orders, since: now - hourMs / 2, sinceStart: orders.lastHour };
   const { tables: [cost] } = costReport({ tables: [young], problems: [] }, [], now);
   assert.equal(cost?.month.STANDARD.onDemand, 2 * 730 * 0.75);
 });
 
-test("the text has both tables with their sums, and says by which prices", () => {
+test("the text has both tables with their sums, and names the price list", () => {
   const tables = [orders, { ...orders, index: "ByDate", sinceStart: { ...noUsage(), writeUnits: 100 } }];
   const text = costText(costReport({ tables, problems: ["router-2 does not answer."] }, [], now));
   const rows = text.split("\n").map((line) => line.split(/ {2,}/));
   assert.deepEqual([rows[0], rows[3], rows[4], rows[5]], [
-    ["US dollars on DynamoDB in us-east-1, by the prices of 2026-09-11"],
+    ["US dollars on DynamoDB in us-east-1, at the prices of 2026-09-11"],
     ["Orders", "1.75", "1.95", "2.18", "2.41"], ["Orders/ByDate", "0.000063", "1.95", "0.000078", "2.41"],
     ["all", "1.75", "3.90", "2.18", "4.82"],
   ]);

@@ -26,12 +26,12 @@ test("every line that a new drill has as a comment can be used, too", () => {
   assert.deepEqual([steps.length, assertions.length], [3, 7]);
 });
 
-test("a wrong file is told with its line and the document that helps", () => {
+test("an invalid file is reported with its line and the document that helps", () => {
   writeFileSync(join(folder, "wrong.yaml"), "name: wrong\nstep: []\n");
   assert.throws(() => findDrill(folder, "wrong.yaml"), /^CommandError: wrong\.yaml, line 2: .*"step".* docs\/guides\/drills\.md/);
 });
 
-test("a ready drill is found by its name, and an unknown one is told with those that there are", () => {
+test("a built-in drill is found by its name, and an unknown name is reported with the known ones", () => {
   assert.ok(builtInDrills().length >= 8);
   assert.equal(findDrill(folder, "slow-disk").name, "slow-disk");
   assert.throws(() => findDrill(folder, "slow-dsik"), /no ready drill of that name; there are .*slow-disk/);

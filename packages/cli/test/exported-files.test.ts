@@ -22,7 +22,7 @@ async function withFiles(files: Readonly<Record<string, string>>, check: (folder
 const line = (name: string): string =>
   `{"itemCount":1,"md5Checksum":"x","etag":"y","dataFileS3Key":"old/prefix/AWSDynamoDB/01/data/${name}"}\n`;
 
-test("the manifest tells the data files, wherever the folder was copied to", () => withFiles({
+test("the manifest lists the data files, wherever the folder was copied to", () => withFiles({
   "2026/AWSDynamoDB/01/_started": "", "2026/AWSDynamoDB/01/manifest-files.json": line("a.json.gz") + line("b.json.gz"),
   "2026/AWSDynamoDB/01/manifest-summary.json": "{}", "2026/AWSDynamoDB/01/data/b.json.gz": "", "notes.txt": "",
   "2026/AWSDynamoDB/01/data/a.json.gz": "",
@@ -32,7 +32,7 @@ test("the manifest tells the data files, wherever the folder was copied to", () 
   assert.equal((await exportedFiles(join(folder, "2026", "AWSDynamoDB", "01"))).length, 2);
 }));
 
-test("a missing file, several exports and none are said by name", async () => {
+test("a missing file, several exports and none are reported by name", async () => {
   await withFiles({ "01/manifest-files.json": line("a.json.gz") }, (folder) =>
     assert.rejects(exportedFiles(folder), { message: `The export in ${folder} is not complete: its file a.json.gz is missing.` }));
   await withFiles({ "01/manifest-files.json": "", "02/manifest-files.json": "" }, (folder) =>

@@ -1,4 +1,4 @@
-// Tests how `azimuth capacity --heat` draws partitions over time.
+// Tests how `azimuth capacity --heat` shows partitions over time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { HeatSpan } from "@azimuth/capacity/heat-history.ts";
@@ -20,7 +20,7 @@ const report: HeatReport = {
   spans: [whole, half, { ...half, partition: 2, firstToken: "8000000000000000", lastToken: whole.lastToken }],
 };
 
-test("each partition has a line that begins with the past of the one it came from", () => {
+test("each partition has a line that begins with its parent's history", () => {
   const text = heatText(heatMap(report, { now: begun + 40_000, rowsMax: 9 }), false);
   const lines = text.split("\n").filter((line) => /^\d +[0-9a-f]{4}-/.test(line));
   assert.deepEqual(lines.map((line) => line.replace(/·+/g, "·")), [
@@ -29,7 +29,7 @@ test("each partition has a line that begins with the past of the one it came fro
   assert.match(text, /Partition 1 was split and made partition 2: /);
 });
 
-test("a table without traffic is told from one with", () => {
+test("a table without traffic is reported with the tables that had some", () => {
   const map = heatMap({ ...report, table: "Order", spans: [] }, { now: begun, rowsMax: 9 });
-  assert.equal(heatText(map, false), "Order was not used in the last three hours; these were: Orders.\n");
+  assert.equal(heatText(map, false), "Order had no traffic in the last three hours; tables with traffic: Orders.\n");
 });

@@ -1,4 +1,4 @@
-// Imports sheets with a client that stands in for the service, and as ImportTable reads them.
+// Tests importing files through a fake client, and as the ImportTable operation reads them.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ interface Writes {
   readonly RequestItems: Readonly<Record<string, readonly { readonly PutRequest: { readonly Item: object } }[]>>;
 }
 
-/** Has one table at most. */
+/** A fake client that holds at most one table. */
 class FakeService {
   table: object | undefined;
   readonly items: object[] = [];
@@ -47,10 +47,10 @@ async function importFile(service: FakeService, name: string, content: string, .
   try {
     writeFileSync(join(folder, name), content);
     const command = parseCommandLine(["import", name, "Orders", ...flags]) as ImportCommand;
-    let told = "";
-    const output = { isTTY: false, write: (text: string) => (told += text) };
-    const { sentence } = await importTable(service as unknown as TableClient, command, folder, output);
-    return told + sentence;
+    let notes = "";
+    const output = { isTTY: false, write: (text: string) => (notes += text) };
+    const { summary } = await importTable(service as unknown as TableClient, command, folder, output);
+    return notes + summary;
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -82,7 +82,7 @@ test("ImportTable spells keys of indexes as the table has them", async () => {
   assert.deepEqual(found, [item]);
 });
 
-test("a sheet without rows makes its table, and one whose rows are all wrong makes none", async () => {
+test("a sheet without rows creates its table, and one whose rows are all invalid creates none", async () => {
   const service = new FakeService();
   await importSheet(service, "Id,Note\n,x\n", "--key", "Id");
   assert.equal(service.table, undefined);
@@ -100,7 +100,7 @@ async function imported(name: string, content: string, ...flags: string[]): Prom
   return JSON.parse(JSON.stringify(service.items));
 }
 
-/** As it is written by a program, by hand, and by an editor on Windows. */
+/** The same document as written by a program, by hand, and by an editor on Windows. */
 function spellingsOf(document: object): readonly string[] {
   const indented = JSON.stringify(document, null, 4);
   return [JSON.stringify(document), indented, `\ufeff${indented.replaceAll("\n", "\r\n")}\r\n`];
@@ -156,7 +156,7 @@ test("the CSV download of the AWS console keeps its lists, maps, sets and types"
     [{ id: { S: "a" }, list: { S: '[{"S":"C"}]' } }]);
 });
 
-test("an empty file is refused in every format, and makes no table", async () => {
+test("an empty file is rejected in every format, and creates no table", async () => {
   for (const name of ["items.csv", "items.jsonl", "items.json", "items.ion"]) {
     const service = new FakeService();
     await assert.rejects(importFile(service, name, "\ufeff\r\n", "--key", "id"),

@@ -34,8 +34,8 @@ test("a command that changed nothing says so", async () => {
   const cutFrom = ["node-1", "node-3"];
   for (const [words, after, changed, unchanged] of [
     ["cut az-2", { cutFrom }, "cut off from node-1, node-3", "is cut off from node-1, node-3: nothing changed"],
-    ["heal az-2", {}, "joined again", "was not cut off by a command: nothing changed"],
-    ["heal az-2 --from az-1", { cutFrom }, "joined again, but not with node-1, node-3",
+    ["heal az-2", {}, "reconnected", "was not cut off by a command: nothing changed"],
+    ["heal az-2 --from az-1", { cutFrom }, "reconnected, but not to node-1, node-3",
       "is cut off from node-1, node-3: nothing changed"],
     ["kill az-2", { state: "killed" }, "killed", "is killed: nothing changed"],
   ] as const) {
@@ -44,12 +44,12 @@ test("a command that changed nothing says so", async () => {
   }
 });
 
-test("a heal that joined nothing suggests what would", async () => {
+test("a heal that reconnected nothing suggests what would", async () => {
   const idle = [{ name: "node-2", state: "running", cutFrom: [], changed: false }];
   const adviceFor = async (nodes: readonly object[]) => (await say("heal az-2", idle, nodes)).split("\n")[1];
   const apart = process("node-2", "az-2", { cutOffFrom: ["az-1", "az-3"] });
   assert.equal(await adviceFor([process("node-1", "az-1"), apart]),
-    "az-2 is cut off by the network itself: in containers `deploy/partition heal az-2` joins it again.");
+    "az-2 is cut off by the network itself: in containers `deploy/partition heal az-2` reconnects it.");
   assert.equal(await adviceFor([process("node-1", "az-1", { isCut: true }), apart]),
     "The cut was made on the other side: `azimuth heal az-1` ends it.");
   assert.equal(await adviceFor([process("node-2", "az-2")]), "");

@@ -1,4 +1,4 @@
-// Tests the text of `azimuth status`, above all how it shows what is broken.
+// Tests the text of `azimuth status`, above all how it shows unhealthy states.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type {
@@ -31,7 +31,7 @@ const status: ClusterStatus = {
   problems: ["The agent at host:1 does not answer: ECONNREFUSED."],
 };
 
-test("the table shows zones in order, what is broken in words, and what agents do not say", () => {
+test("the table shows zones in order, unhealthy states in words, and problems with agents", () => {
   assert.equal(statusTable(status, { colour: false, now: 90_000 }), [
     "local   http://127.0.0.1:8000",
     "",
@@ -53,7 +53,7 @@ test("the table shows zones in order, what is broken in words, and what agents d
   ].join("\n"));
 });
 
-test("a split under way is beside the range, both halves are rows of their own, and tables tell their sums", () => {
+test("a split under way is beside the range, both halves are rows of their own, and tables show their totals", () => {
   const [parent] = status.partitions as readonly [PartitionView];
   const partitions: readonly PartitionView[] = [
     { ...parent, splitting: { child: 12, at: "4000000000000000" } },
@@ -76,7 +76,7 @@ test("colour does not shift the columns", () => {
   assert.equal(coloured.replaceAll(/\u001b\[\d+m/g, ""), plain);
 });
 
-test("what is cut off says from whom, a zone for all that is in it, and what ended by itself says why", () => {
+test("partitioned processes are listed with the other side, whole zones once, and unexpected exits with their cause", () => {
   const from = ["az-1", "az-3"];
   const [killed, running] = status.nodes as readonly [NodeView, NodeView];
   const cut = { ...status,

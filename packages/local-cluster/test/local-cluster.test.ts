@@ -67,7 +67,7 @@ test("a cluster is started once, found again, broken, mended and stopped", async
   assert.equal((await stopLocalCluster(directory))?.length, 5);
   assert.equal(await agentReport(createFetchJson(), first.cluster), undefined);
   assert.equal(await stopLocalCluster(directory), undefined);
-  assert.match(azimuth(directory, "status").stderr, /does not run/);
+  assert.match(azimuth(directory, "status").stderr, /is not running/);
 
   const later = await startLocalCluster(options);
   assert.deepEqual(later.cluster.ports, first.cluster.ports, "the ports are kept");

@@ -1,5 +1,5 @@
-// `azimuth explain-access`, `trail` and `replace-root-key` ask the cluster's endpoint as a client, and print its
-// answer. `azimuth certificate` needs only the local cluster's authority.
+// Runs the commands for access control. `explain-access`, `trail` and `replace-root-key` call the cluster's endpoint as
+// a client. `certificate` needs only the local cluster's certificate authority.
 import { issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
 import type { Denial } from "@azimuth/access/authorization/authorizer.ts";
@@ -36,7 +36,7 @@ export async function runAccessCommand(context: CommandContext, command: AccessC
   const { invocation, environment } = context;
   const directory = consoleOf(where, environment) === undefined ? dataDirectory(invocation, where.data) : undefined;
   if (request.show === "certificate" && directory === undefined) {
-    throw new CommandError("A certificate is made from a local cluster's directory, not through a console.");
+    throw new CommandError("A certificate is issued from a local cluster's directory, not through a console.");
   }
   const client = new TableClient(findService(invocation, environment, where), () => true);
   try {
@@ -55,11 +55,11 @@ function certificate(directory: string) {
   return { found, text: `${found.cert}${found.key}`.trimEnd() };
 }
 
-/** `directory`: of the cluster, if it is local. */
+/** `directory` is the cluster's data directory, or undefined for a remote cluster. */
 async function replaceRootKey(client: TableClient, invocation: Invocation, directory: string | undefined) {
   const key = await client.call<Record<"AccessKeyId" | "SecretAccessKey", string>>("ReplaceRootKey", {});
   const found = { accessKeyId: key.AccessKeyId, secretAccessKey: key.SecretAccessKey };
-  const text = "The old root key and all sessions have ended.\n\n" +
+  const text = "The old root key and all sessions are revoked.\n\n" +
     `  access key  ${found.accessKeyId}\n  secret key  ${found.secretAccessKey}`;
   if (directory === undefined) return { found, text };
   writeCredentials(directory, found);
@@ -80,7 +80,7 @@ async function query(client: TableClient, request: AccessRequest): Promise<{ fou
   return { found, text: text || "The router has denied nothing since it started." };
 }
 
-/** The oldest first. */
+/** Returns the last `count` matching records, the oldest first. */
 async function lastRecords(client: TableClient, input: object, count: number): Promise<readonly TrailRecord[]> {
   const records: TrailRecord[] = [];
   let page: { readonly Events: readonly { CloudTrailEvent: string }[]; readonly NextToken?: string } = { Events: [] };
@@ -99,7 +99,7 @@ function explanationText({ principal, action, resource, sentence, statements }: 
 }
 
 function trailText(records: readonly TrailRecord[]): string {
-  return textTable(["TIME", "WHO", "FROM", "CALL", "ON", "ANSWER"], records.map((record) => [
+  return textTable(["TIME", "WHO", "FROM", "CALL", "ON", "RESULT"], records.map((record) => [
     `${record.eventTime.slice(0, 19)}Z`, shortName(record.userIdentity.arn),
     record.vpcEndpointId ?? record.sourceIPAddress ?? "", record.eventName,
     record.resources.map(({ ARN }) => shortName(ARN)).join(" "), record.errorCode ?? "ok",

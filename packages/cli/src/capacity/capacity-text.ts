@@ -1,4 +1,4 @@
-// Prints what tables have used of their capacity, what was throttled or would have been, and the keys asked for most.
+// Formats the consumed capacity of each table, the requests that were or would have been throttled, and the hot keys.
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import { capacitySentences, nameOfUsed } from "@azimuth/operator/capacity-sentences.ts";
 import { textTable } from "../text-table.ts";
@@ -7,8 +7,8 @@ const keysShown = 5;
 
 export function capacityText(report: CapacityReport): string {
   const { tables, keys } = report;
-  const sentences = `${capacitySentences(report).join("\n")}\n`;
-  if (tables.length === 0) return sentences;
+  const notes = `${capacitySentences(report).join("\n")}\n`;
+  if (tables.length === 0) return notes;
   const rows = tables.map((used) => [
     nameOfUsed(used), rate(used.lastMinute.readUnits), rate(used.lastMinute.writeUnits),
     units(used.lastHour.readUnits), units(used.lastHour.writeUnits),
@@ -17,9 +17,9 @@ export function capacityText(report: CapacityReport): string {
   const head = ["TABLE", "READS/S", "WRITES/S", "READ (1 H)", "WRITTEN (1 H)", "READ (ALL)", "WRITTEN (ALL)"];
   const hot = keys.slice(0, keysShown).map(({ table, key, requests, throttled }) =>
     [table, key, String(requests), String(throttled)]);
-  const keyHead = ["TABLE", "KEY ASKED FOR MOST", "REQUESTS", "THROTTLED"];
+  const keyHead = ["TABLE", "HOT KEY", "REQUESTS", "THROTTLED"];
   const keyTable = hot.length === 0 ? "" : `\n${textTable(keyHead, hot)}\n`;
-  return `${textTable(head, rows)}\n\n${sentences}${keyTable}`;
+  return `${textTable(head, rows)}\n\n${notes}${keyTable}`;
 }
 
 function rate(perSecond: number): string {

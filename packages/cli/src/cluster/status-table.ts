@@ -1,13 +1,14 @@
-// Prints a ClusterStatus as text for a terminal: zones with their nodes, routers, tables, then the
-// partitions. Colour only marks what is not as it should be, and every state is also a word.
+// Formats a ClusterStatus for a terminal: zones with their nodes, routers, tables, then partitions. Colour marks only
+// unhealthy states, and every state is also spelled out.
 import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView,
 } from "@azimuth/operator/cluster-status.ts";
+import { styled, type Style } from "../terminal/style.ts";
 import { textTable } from "../text-table.ts";
 
 export interface TableOptions {
   readonly colour: boolean;
-  /** Milliseconds since 1970, for "since" columns. */
+  /** The current time in milliseconds since 1970, for the FOR columns. */
   readonly now: number;
 }
 
@@ -18,21 +19,18 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
     processTable([...status.routers, ...status.others], options),
     sizeTable(status.partitions),
     partitionTable(status.partitions, options),
-    whyText(status),
+    problemLines(status),
     ...status.problems,
   ];
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
-/**
- * Lines below the tables with the details of problems: which processes are cut off from which, and why some ended
- * unasked.
- */
-function whyText({ zones, nodes, routers, others }: ClusterStatus): string {
+/** Returns the lines below the tables: which processes are cut off from which, and why any exited unexpectedly. */
+function problemLines({ zones, nodes, routers, others }: ClusterStatus): string {
   const cutZones = zones.filter(({ state }) => state === "cut off");
-  const isToldByZone = ({ zone }: ProcessView): boolean => cutZones.some(({ name }) => name === zone);
+  const isInCutZone = ({ zone }: ProcessView): boolean => cutZones.some(({ name }) => name === zone);
   const processes = [...nodes, ...routers, ...others];
-  const cut = [...cutZones, ...processes.filter((process) => isCutOff(process) && !isToldByZone(process))];
+  const cut = [...cutZones, ...processes.filter((process) => isCutOff(process) && !isInCutZone(process))];
   return [
     ...cut.map(({ name, cutOffFrom }) => `${name} is cut off from ${cutOffFrom.join(", ")}.`),
     ...processes.filter(({ state }) => state === "exited").map(({ name, problem }) => `${name} ${problem}`),
@@ -61,7 +59,7 @@ function processTable(processes: readonly ProcessView[], options: TableOptions):
   return textTable(["ZONE", "PROCESS", "STATE", "FOR", "PID"], rows);
 }
 
-/** A line for each table and global index. */
+/** Returns a row for each table and global index. */
 function sizeTable(partitions: readonly PartitionView[]): string {
   const ofTables = partitions.filter((partition) => partition.table !== null);
   const byTable = Map.groupBy(ofTables, (partition) => partition.table as string);
@@ -81,10 +79,10 @@ function partitionTable(partitions: readonly PartitionView[], options: TableOpti
     partition.table ?? (partition.group === 0 ? "(control plane)" : "-"),
     tokensText(partition, options),
     partition.group === 0 ? "-" : String(partition.items), partition.group === 0 ? "-" : bytesText(partition.bytes),
-    partition.leader ?? paint("none", "red", options),
+    partition.leader ?? styled("none", "red", options.colour),
     String(partition.term),
     String(partition.commit),
-    partition.quorum ? "yes" : paint("NO", "red", options),
+    partition.quorum ? "yes" : styled("NO", "red", options.colour),
     partition.replicas.map(({ node, applied }) => `${node}:${applied}`).join(" "),
   ]);
   const head = ["GROUP", "TABLE", "TOKENS", "ITEMS", "SIZE", "LEADER", "TERM", "COMMIT", "QUORUM", "APPLIED"];
@@ -95,20 +93,22 @@ function tokensText({ firstToken, lastToken, splitting }: PartitionView, options
   if (firstToken === null) return "-";
   const range = `${firstToken.slice(0, 4)}…${lastToken?.slice(0, 4)}`;
   if (splitting === null) return range;
-  return `${range} ${paint(`splitting → ${splitting.child} at ${splitting.at.slice(0, 4)}…`, "yellow", options)}`;
+  const note = `splitting → ${splitting.child} at ${splitting.at.slice(0, 4)}…`;
+  return `${range} ${styled(note, "yellow", options.colour)}`;
 }
 
 function nodeText(node: NodeView, options: TableOptions): string {
-  const isEmptied = node.isDraining && node.state === "running" && !isCutOff(node);
-  return isEmptied ? paint("draining", "yellow", options) : stateText(node, options);
+  const isDraining = node.isDraining && node.state === "running" && !isCutOff(node);
+  return isDraining ? styled("draining", "yellow", options.colour) : stateText(node, options);
 }
 
 function stateText(process: ProcessView, options: TableOptions): string {
-  const colours: Readonly<Record<NodeState, Colour>> = {
-    running: "none", paused: "yellow", stopped: "yellow", silent: "yellow",
+  const colours: Readonly<Record<NodeState, Style | undefined>> = {
+    running: undefined, paused: "yellow", stopped: "yellow", silent: "yellow",
     killed: "red", exited: "red", unreachable: "red",
   };
-  return isCutOff(process) ? paint("cut off", "red", options) : paint(process.state, colours[process.state], options);
+  if (isCutOff(process)) return styled("cut off", "red", options.colour);
+  return styled(process.state, colours[process.state], options.colour);
 }
 
 function age(since: number | null, now: number): string {
@@ -122,11 +122,4 @@ function age(since: number | null, now: number): string {
 function bytesText(bytes: number | null): string {
   if (bytes === null) return "-";
   return bytes < 1_048_576 ? `${(bytes / 1024).toFixed(0)} KiB` : `${(bytes / 1_048_576).toFixed(1)} MiB`;
-}
-
-type Colour = "none" | "yellow" | "red";
-
-function paint(text: string, colour: Colour, options: TableOptions): string {
-  if (!options.colour || colour === "none") return text;
-  return `\u001b[${colour === "red" ? 31 : 33}m${text}\u001b[0m`;
 }

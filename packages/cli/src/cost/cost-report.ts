@@ -1,6 +1,6 @@
-// What the traffic of the cluster's tables would have cost on DynamoDB: on demand and with provisioned capacity, in
-// both table classes; so far, and for a month like the last hour. For provisioned capacity, each table and index is
-// given what its busiest minute of the last hour needs.
+// Estimates what the cluster's traffic would have cost on DynamoDB, on demand and provisioned, in both table classes:
+// so far, and for a month at the rate of the last hour. Each table and index is provisioned for its busiest minute of
+// the last hour.
 import {
   capacityFor, hoursPerMonth, onDemandCost, priceList, provisionedCost, storageCost, tableClasses, type TableClass,
   type Units,
@@ -9,7 +9,7 @@ import type { CapacityReport, UsageOfOne } from "@azimuth/operator/capacity-repo
 import { nameOfUsed } from "@azimuth/operator/capacity-sentences.ts";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
 
-/** In the currency of the prices. */
+/** A cost under both billing modes, in the currency of the price list. */
 export interface Cost {
   readonly onDemand: number;
   readonly provisioned: number;
@@ -17,27 +17,27 @@ export interface Cost {
 
 type ByClass<Kind> = Readonly<Record<TableClass, Kind>>;
 
-export interface CostOfOne {
+export interface TableCost {
   readonly table: string;
   readonly index?: string;
-  /** Milliseconds since 1970: its first request since the routers were started. */
+  /** The time of its first request since the routers started, in milliseconds since 1970. */
   readonly since: number;
-  /** What "provisioned" stands for. */
+  /** The provisioned capacity that the estimate assumes. */
   readonly capacity: Units;
   readonly soFar: ByClass<Cost>;
-  /** With storage. */
+  /** The cost of one month, including storage. */
   readonly month: ByClass<Cost & { readonly storage: number }>;
 }
 
 export interface CostReport {
   readonly prices: typeof priceList;
-  readonly tables: readonly CostOfOne[];
-  /** Sentences on processes that did not answer. */
+  readonly tables: readonly TableCost[];
+  /** A message for each process that did not respond. */
   readonly problems: readonly string[];
 }
 
 const hourMs = 3_600_000;
-/** A table that was first used just now has no rate yet. */
+/** The shortest period from which a rate is extrapolated. */
 const hoursMin = 1 / 60;
 
 export function costReport(
@@ -46,7 +46,7 @@ export function costReport(
   return { prices: priceList, tables: tables.map((usage) => costOf(usage, partitions, now)), problems };
 }
 
-function costOf(usage: UsageOfOne, partitions: readonly PartitionView[], now: number): CostOfOne {
+function costOf(usage: UsageOfOne, partitions: readonly PartitionView[], now: number): TableCost {
   const { table, index, since, sinceStart, lastHour, busiestMinute } = usage;
   const name = nameOfUsed(usage);
   const own = partitions.filter((partition) => partition.table === name);
@@ -55,14 +55,14 @@ function costOf(usage: UsageOfOne, partitions: readonly PartitionView[], now: nu
   };
   const capacity = capacityFor(busiestMinute);
   const hours = Math.max(hoursMin, (now - since) / hourMs);
-  const hoursPerMonthSeen = hoursPerMonth / Math.min(1, hours);
+  const monthFactor = hoursPerMonth / Math.min(1, hours);
   const soFar = (tableClass: TableClass): Cost => ({
     onDemand: onDemandCost(sinceStart, tableClass), provisioned: provisionedCost(capacity, hours, tableClass),
   });
   const month = (tableClass: TableClass): Cost & { readonly storage: number } => {
     const storage = storageCost(stored, tableClass);
     return {
-      onDemand: onDemandCost(lastHour, tableClass) * hoursPerMonthSeen + storage,
+      onDemand: onDemandCost(lastHour, tableClass) * monthFactor + storage,
       provisioned: provisionedCost(capacity, hoursPerMonth, tableClass) + storage, storage,
     };
   };

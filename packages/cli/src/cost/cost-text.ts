@@ -1,29 +1,29 @@
-// Prints a report of costs as two tables: so far, and for a month.
+// Formats a cost report as two tables: the cost so far, and for a month.
 import { tableClasses, type TableClass } from "@azimuth/capacity/cost.ts";
 import { nameOfUsed } from "@azimuth/operator/capacity-sentences.ts";
 import { textTable } from "../text-table.ts";
-import type { Cost, CostOfOne, CostReport } from "./cost-report.ts";
+import type { Cost, TableCost, CostReport } from "./cost-report.ts";
 
 const marks: Readonly<Record<TableClass, string>> = { STANDARD: "", STANDARD_INFREQUENT_ACCESS: "IA " };
 const kinds = [["onDemand", "ON DEMAND"], ["provisioned", "PROVISIONED"]] as const;
 
-type CostsOf = (one: CostOfOne) => Readonly<Record<TableClass, Cost>>;
+type CostsOf = (one: TableCost) => Readonly<Record<TableClass, Cost>>;
 
 export function costText({ prices, tables, problems }: CostReport): string {
   if (tables.length === 0) return `${["No table has been used yet.", ...problems].join("\n")}\n`;
   return `${[
-    `US dollars on DynamoDB in ${prices.region}, by the prices of ${prices.date}`, "",
+    `US dollars on DynamoDB in ${prices.region}, at the prices of ${prices.date}`, "",
     costTable("SO FAR", tables, ({ soFar }) => soFar), "",
-    costTable("A MONTH", tables, ({ month }) => month), "",
-    "A month is one like the last hour, with its storage. Provisioned capacity is what the busiest minute of the last",
-    "hour needs when 70% of it is used. IA is the table class Standard-Infrequent Access. Free tiers are left out.",
+    costTable("PER MONTH", tables, ({ month }) => month), "",
+    "A month extrapolates the last hour and includes storage. Provisioned capacity covers the busiest minute of the",
+    "last hour at 70% utilisation. IA is the table class Standard-Infrequent Access. The free tier is ignored.",
     ...problems,
   ].join("\n")}\n`;
 }
 
-function costTable(title: string, tables: readonly CostOfOne[], costsOf: CostsOf): string {
+function costTable(title: string, tables: readonly TableCost[], costsOf: CostsOf): string {
   const columns = tableClasses.flatMap((tableClass) => kinds.map(([kind, name]) => ({
-    head: `${marks[tableClass]}${name}`, of: (one: CostOfOne) => costsOf(one)[tableClass][kind],
+    head: `${marks[tableClass]}${name}`, of: (one: TableCost) => costsOf(one)[tableClass][kind],
   })));
   const rows = tables.map((one) => [nameOfUsed(one), ...columns.map(({ of }) => dollars(of(one)))]);
   const sums = columns.map(({ of }) => dollars(tables.reduce((sum, one) => sum + of(one), 0)));
@@ -31,7 +31,7 @@ function costTable(title: string, tables: readonly CostOfOne[], costsOf: CostsOf
   return textTable([title, ...columns.map(({ head }) => head)], rows);
 }
 
-/** To the cent, or with two digits that say something. */
+/** Rounds to cents, or to two significant digits below one dollar. */
 function dollars(amount: number): string {
   const digits = amount === 0 || amount >= 1 ? 2 : 1 - Math.floor(Math.log10(amount));
   return amount.toFixed(Math.min(8, Math.max(2, digits)));

@@ -1,5 +1,5 @@
-// Finds and reads the drill that `azimuth drill run` names: a file of the user, or one of the ready drills that come
-// with Azimuth. Also lists the ready ones, and writes the file with which `azimuth drill new` begins a drill.
+// Finds and reads the drill that `azimuth drill run` names: a file of the user's, or a built-in drill. It also lists
+// the built-in drills and writes the template for `azimuth drill new`.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Drill } from "@azimuth/drills/drill.ts";
@@ -9,8 +9,8 @@ import { root } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
 
-const ending = ".yaml";
-const readyFolder = join(root, "drills");
+const extension = ".yaml";
+const builtInFolder = join(root, "drills");
 
 export function listDrills({ print }: CommandContext, json: boolean): void {
   const drills = builtInDrills().map(({ name, drill: { description } }) => ({ name, description }));
@@ -21,27 +21,27 @@ export function listDrills({ print }: CommandContext, json: boolean): void {
 
 /** Returns the built-in drills with the names by which they are run. */
 export function builtInDrills(): readonly { readonly name: string; readonly drill: Drill }[] {
-  return readdirSync(readyFolder).filter((file) => file.endsWith(ending)).sort()
-    .map((file) => ({ name: basename(file, ending), drill: parseAt(join(readyFolder, file), file) }));
+  return readdirSync(builtInFolder).filter((file) => file.endsWith(extension)).sort()
+    .map((file) => ({ name: basename(file, extension), drill: parseAt(join(builtInFolder, file), file) }));
 }
 
-/** `file`: a path from `folder`, or the name of a ready drill. */
+/** `file` is a path relative to `folder`, or the name of a built-in drill. */
 export function findDrill(folder: string, file: string): Drill {
   const own = resolve(folder, file);
   if (existsSync(own)) return parseAt(own, file);
   const current = builtInDrillAliases.get(file);
-  if (current !== undefined) return { ...parseAt(join(readyFolder, `${current}${ending}`), file), name: file };
-  const ready = join(readyFolder, `${file}${ending}`);
-  if (/^[\w-]+$/.test(file) && existsSync(ready)) return parseAt(ready, file);
+  if (current !== undefined) return { ...parseAt(join(builtInFolder, `${current}${extension}`), file), name: file };
+  const builtIn = join(builtInFolder, `${file}${extension}`);
+  if (/^[\w-]+$/.test(file) && existsSync(builtIn)) return parseAt(builtIn, file);
   const names = builtInDrills().map(({ name }) => name);
-  throw new CommandError(`There is no file ${file}, and no ready drill of that name; there are ${names.join(", ")}.`);
+  throw new CommandError(`There is no file ${file}, and no such built-in drill; there are ${names.join(", ")}.`);
 }
 
-/** Copies the form of a drill to begin with; gives the file's name. */
+/** Writes the template for a new drill, and returns the file's name. */
 export function writeNewDrill(folder: string, name: string): string {
-  const file = /\.ya?ml$/.test(name) ? name : `${name}${ending}`;
+  const file = /\.ya?ml$/.test(name) ? name : `${name}${extension}`;
   const path = resolve(folder, file);
-  if (existsSync(path)) throw new CommandError(`${file} is there already.`);
+  if (existsSync(path)) throw new CommandError(`${file} already exists.`);
   const title = basename(file).replace(/\.ya?ml$/, "");
   writeFileSync(path, template.replace("NAME", JSON.stringify(title)));
   return file;
@@ -51,36 +51,36 @@ function parseAt(path: string, shown: string): Drill {
   const read = readDrillFile(readFileSync(path, "utf8"));
   if (read.kind === "drill") return read.drill;
   const { line, message } = read;
-  throw new CommandError(`${shown}, line ${line}: ${message}. docs/guides/drills.md explains every word.`);
+  throw new CommandError(`${shown}, line ${line}: ${message}. docs/guides/drills.md describes the format.`);
 }
 
-const template = `# A drill: what runs, what breaks meanwhile, and what must hold. This one runs as it is.
-# docs/guides/drills.md explains every word.
+const template = `# A drill: a workload, a schedule of faults, and assertions. This one runs as it is.
+# docs/guides/drills.md describes the format.
 name: NAME
-description: One of three zones loses its power, and customers notice next to nothing.
+description: One of three zones loses power, and clients hardly notice.
 
-# Requests come from a built-in load: shop, counter or bank, with its rate per second. To test your own
+# Requests come from a built-in workload: shop, counter or bank, with its rate in requests/s. To test your own
 # application, replace "load" by "run", and by "setup" if it needs tables.
 load: { shop: 20 }
 # setup: ./create-tables.sh
 # run: python app.py
 
-# The traffic is first watched so long, to know what is normal.
+# The time without faults in which the baseline is measured.
 steady: 5s
 
-# What breaks. "at" counts from the end of the steady time; without it a step begins when the one before it has ended.
+# The faults. "at" counts from the end of the steady phase; without it a step begins when the previous one has ended.
 steps:
   - { at: 0s, fault: kill, target: az-2, for: 10s }
   # - { fault: pause, target: leader of Orders, for: 5s }
   # - { fault: responses, effect: lost, percent: 20, for: 10s }
 
-# How long it is watched after the last fault.
+# The time for which traffic is observed after the last fault.
 recovery: 10s
 
-# What must hold; if anything does not, the drill fails.
+# The drill fails if any assertion fails.
 assertions:
   - errors: 0%        # of all calls, after their retries
-  - outage: 5s        # at most, of any table
+  - outage: 5s        # the longest outage of any table
   - recovery: 5s      # from the end of the last fault until calls succeed as before
   - findings: 0       # findings that certainly changed data; "warnings: 0" also forbids suspicious ones
   # - latency: p99 2s

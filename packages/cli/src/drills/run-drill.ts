@@ -1,5 +1,5 @@
-// Carries out `azimuth drill`: lists the ready drills, begins a new file, or runs one, with its progress and verdict in
-// the terminal. Ctrl-C ends a drill and heals what it broke.
+// Runs `azimuth drill run`: prints the progress and the verdict of a drill, and writes its reports. Ctrl-C ends the
+// drill and heals its faults.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
@@ -19,7 +19,7 @@ import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
 import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
 import { findDrill } from "./drill-files.ts";
-import { findService, serviceBehindConsole } from "../find-service.ts";
+import { findService, remoteService } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { CommandError } from "../command-error.ts";
@@ -45,7 +45,7 @@ export interface RunDrill {
 const reportsDefault = "drill-reports";
 const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { passed: 0, failed: 1, none: 2 };
 const outputCharactersMax = 500;
-const askMs = 6_000;
+const agentTimeoutMs = 6_000;
 
 /** Returns the exit code. */
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
@@ -69,15 +69,15 @@ async function openDeps(
   };
   const console = consoleOf(where, environment);
   if (console !== undefined) {
-    return depsOfConsole(own, console.replace(/\/$/, ""), serviceBehindConsole(environment));
+    return depsOfConsole(own, console.replace(/\/$/, ""), remoteService(environment));
   }
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
-    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` does it.`);
+    throw new CommandError(`No local cluster was started here: \`${invocation.line("start", directory)}\` starts one.`);
   }
-  const reply = await own.fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: askMs });
+  const reply = await own.fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: agentTimeoutMs });
   if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
-    throw new CommandError(`The local cluster does not run; \`${invocation.line("start", directory)}\` starts it.`);
+    throw new CommandError(`The local cluster is not running; \`${invocation.line("start", directory)}\` starts it.`);
   }
   return depsOfCluster(own, cluster, findService(invocation, environment, where));
 }
@@ -89,26 +89,26 @@ async function watchDrill(
   const began = deps.clock.wallNow();
   const watch = ({ at, event }: TimedEvent): void => {
     const time = `${((at - began) / 1_000).toFixed(0).padStart(4)} s  `;
-    const fresh = isTerminal ? "\r\u001b[K" : "";
-    if (event.kind === "phase") return print(`${fresh}${time}${event.message}\n`);
-    if (event.kind === "note") return print(`${fresh}${time}  ${event.message}\n`);
+    const erase = isTerminal ? "\r\u001b[K" : "";
+    if (event.kind === "phase") return print(`${erase}${time}${event.message}\n`);
+    if (event.kind === "note") return print(`${erase}${time}  ${event.message}\n`);
     const { answered, failed, p99Ms } = event;
     const latency = p99Ms === null ? "" : `, p99 ${durationText(p99Ms)}`;
-    return isTerminal ? print(`${fresh}${time}  ${answered} completed, ${failed} failed${latency}`) : undefined;
+    return isTerminal ? print(`${erase}${time}  ${answered} completed, ${failed} failed${latency}`) : undefined;
   };
   const running = startDrill(deps, drill, { watch });
-  const forget = onInterrupt(() => {
-    print("\nEnding the drill and healing what it broke.\n");
+  const removeHandlers = onInterrupt(() => {
+    print("\nEnding the drill and healing its faults.\n");
     void running.stop();
   });
   try {
     return await running.verdict;
   } finally {
-    forget();
+    removeHandlers();
   }
 }
 
-/** For people, for programs and for continuous integration; gives the path of the first. */
+/** Writes the HTML, JSON and JUnit reports, and returns the path of the first. */
 function writeReports(folder: string, verdict: DrillVerdict): string {
   mkdirSync(folder, { recursive: true });
   const name = verdict.drill.name.replaceAll(/[^\w-]+/g, "-").toLowerCase();
@@ -119,7 +119,7 @@ function writeReports(folder: string, verdict: DrillVerdict): string {
   return page;
 }
 
-/** The command line's application replaces the load of the file. */
+/** The command line's application replaces the workload of the file. */
 function withFlags(drill: Drill, { run, setup, seed, mayExit }: RunDrill): Drill {
   return {
     ...drill, ...(run === undefined ? {} : { run, load: undefined }),
@@ -137,8 +137,8 @@ function withCommands(deps: DrillDeps, drill: Drill, { invocation, environment }
     startApplication: (command) => startRealProgram({ command, folder, environment: forCluster }),
     async runCommand(command) {
       const program = startRealProgram({ command, folder, environment: startsCommands ? forCluster : environment });
-      const forget = onInterrupt(() => program.signal("SIGKILL"));
-      const { code, output } = await program.exit.finally(forget);
+      const removeHandlers = onInterrupt(() => program.signal("SIGKILL"));
+      const { code, output } = await program.exit.finally(removeHandlers);
       return { exitCode: code ?? 1, output: output.slice(-outputCharactersMax).trim() };
     },
   };

@@ -1,6 +1,6 @@
-// Watches what a test's application sees of its cluster, and judges it when the test has done its work: the part of
-// `cluster.verdict()` that runs in the keeper process (keep-cluster.ts). It is a drill without steps, in which the test
-// itself breaks things.
+// Records the traffic of a test's application and checks it when the test is done. This is the part of
+// `cluster.verdict()` that runs in the keeper process (keep-cluster.ts): a drill without steps, in which the test
+// itself injects the faults.
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { depsOfCluster } from "@azimuth/drills/cluster-deps.ts";
@@ -19,18 +19,18 @@ import type { StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 
 export interface WatchedTraffic {
-  /** Gives the verdict's seed to a fault that chooses requests by chance. */
+  /** Adds the verdict's seed to a fault that selects requests randomly. */
   seeded(fault: FaultSpec): FaultSpec;
-  /** Ends what is broken, and gives the verdict. */
+  /** Heals all faults and returns the verdict. */
   judge(): Promise<Verdict>;
 }
 
 const drill: Drill = {
-  name: "Test", description: "A test broke things while its application ran.", load: undefined,
+  name: "Test", description: "A test injected faults while its application ran.", load: undefined,
   steadyMs: 0, steps: [], recoveryMs: 1_500, assertions: [{ kind: "findings", max: 0 }],
 };
 
-/** Resolves when everything that comes will be noted. */
+/** Resolves when recording has begun. */
 export async function watchTraffic(
   fetchJson: FetchJson, { cluster }: StartedCluster, credentials: { accessKeyId: string; secretAccessKey: string },
   options: VerdictOptions,
@@ -39,25 +39,25 @@ export async function watchTraffic(
   let faults = 0;
   const service = { endpoint: cluster.endpoint, region: cluster.region, credentials };
   const outside = { clock: createRealClock(), random: createRealRandom(), fetchJson, runCommand: undefined };
-  const worked = Promise.withResolvers<void>();
+  const finished = Promise.withResolvers<void>();
   const running = await new Promise<ReturnType<typeof startDrill>>((ready) => {
-    const drilling = startDrill(depsOfCluster(outside, cluster, service), chosen, {
+    const started = startDrill(depsOfCluster(outside, cluster, service), chosen, {
       meanwhile() {
-        ready(drilling);
-        return worked.promise;
+        ready(started);
+        return finished.promise;
       },
     });
   });
   return {
     seeded: (fault) => withSeed(fault, running.seed, faults++),
     async judge() {
-      worked.resolve();
+      finished.resolve();
       return summaryOf(await running.verdict);
     },
   };
 }
 
-/** Throws one sentence for an invalid option. */
+/** Throws an Error for an invalid option. */
 function readOptions({ seed, ignore = [] }: VerdictOptions): Pick<Drill, "seed" | "ignore"> {
   if (seed !== undefined && !isSeed(seed)) throw new Error(`"seed" is a whole number from 0 to ${seedMax}.`);
   const rules = [ignore].flat().map(parseIgnoreRule);

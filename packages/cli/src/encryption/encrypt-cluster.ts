@@ -1,6 +1,6 @@
-// Carries out `azimuth encrypt` on the running local cluster: names the key, restarts one node after the other, each of
-// which converts its directory as it starts, and then has the archive converted. A node is stopped only while all
-// replicas are up to date, so every partition keeps its majority. Run again, it goes on where it was interrupted.
+// Runs `azimuth encrypt` on a running local cluster: records the key, restarts the nodes one by one, each of which
+// converts its directory as it starts, and then has the archive converted. A node is stopped only while all replicas
+// are up to date, so every partition keeps its quorum. Running it again resumes after an interruption.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { unfinishedFolder } from "@azimuth/archive/real-folder-store.ts";
@@ -9,27 +9,27 @@ import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { hasDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
 import { askAgent } from "@azimuth/local-cluster/local-agent.ts";
 import { archiveFolder, type LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
-import { inPlan, type LocalDeps } from "../nodes/add-node.ts";
+import { withPlan, type LocalDeps } from "../nodes/add-node.ts";
 import { CommandError } from "../command-error.ts";
 import { keyFileOf, nodeFolders, settleKey } from "@azimuth/local-cluster/local-key.ts";
 
 const pollMs = 200;
 const statusMs = 2000;
-/** Looks at the cluster between two lines that say what is waited for. */
-const looksPerLine = 50;
+/** The number of polls between two "Waiting for" messages. */
+const pollsPerMessage = 50;
 const archiveMs = 86_400_000;
 
 export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Promise<void> {
   const { directory, fetchJson, print } = deps;
-  return inPlan(deps, async (cluster) => {
+  return withPlan(deps, async (cluster) => {
     if ((keyFile ?? keyFileOf(directory)) === undefined) {
-      throw new CommandError("Say where the key is, or is to be made: encrypt --key-file ~/azimuth.key");
+      throw new CommandError("encrypt needs a key file, which is created if it is missing: --key-file ~/azimuth.key");
     }
     if (!cluster.processes.some((process) => process.arguments.includes("--key-reference"))) {
-      throw new CommandError("An earlier version has started this cluster: stop it and start it again first.");
+      throw new CommandError("This cluster was started by an earlier version: stop it and start it again first.");
     }
     await untilUpToDate(deps, cluster);
-    settleKey({ directory, keyFile, tell: (sentence) => print(`${sentence}\n`) });
+    settleKey({ directory, keyFile, tell: (message) => print(`${message}\n`) });
     const unfinished = join(directory, archiveFolder, unfinishedFolder);
     const leftByCrashes = existsSync(unfinished) ? readdirSync(unfinished) : [];
     for (const { name } of cluster.nodes) {
@@ -49,10 +49,10 @@ export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Pr
   });
 }
 
-/** Until every node answers, and every replica has applied what was committed at the look before. */
+/** Waits until every node responds and every replica has applied what was committed at the previous poll. */
 async function untilUpToDate({ fetchJson, wait, print, line }: LocalDeps, cluster: LocalCluster): Promise<void> {
   let commitByGroup = new Map<number, number>();
-  for (let looks = 1; ; looks++) {
+  for (let polls = 1; ; polls++) {
     const { nodes, partitions } = await collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
     const broken = nodes.find(({ state, isCut }) => isCut || (state !== "running" && state !== "silent"));
     if (broken !== undefined) {
@@ -63,7 +63,7 @@ async function untilUpToDate({ fetchJson, wait, print, line }: LocalDeps, cluste
       replicas.length < voters || replicas.some(({ applied }) => applied < (commitByGroup.get(group) ?? Infinity)));
     const awaited = nodes.find(({ state }) => state === "silent")?.name ?? (behind && `partition ${behind.group}`);
     if (awaited === undefined) return;
-    if (looks % looksPerLine === 0) print(`Waiting for ${awaited}.\n`);
+    if (polls % pollsPerMessage === 0) print(`Waiting for ${awaited}.\n`);
     commitByGroup = new Map(partitions.map(({ group, commit }) => [group, commit]));
     await wait(pollMs);
   }

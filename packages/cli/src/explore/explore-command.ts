@@ -1,5 +1,5 @@
-// Runs `azimuth explore`: shows progress and findings as they come, prints the summary and writes the reports. Ctrl-C
-// ends the search, and what was found is still reported.
+// Runs `azimuth explore`: shows progress and findings as they occur, prints the summary and writes the reports. Ctrl-C
+// ends the search, and the findings so far are still reported.
 import { join, resolve } from "node:path";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
@@ -35,7 +35,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
   const textOptions: TextOptions = { colour, replayCommand: (id) => replayCommand(invocation, options, id) };
   const progress = progressLine(context);
   const interrupt = new AbortController();
-  const forget = onInterrupt(() => interrupt.abort());
+  const removeHandlers = onInterrupt(() => interrupt.abort());
   const deps = realExploreDeps(environment);
   const report = await explore(deps, {
     ...options, cwd: invocation.folder, env: environment, signal: interrupt.signal, isInteractive: true,
@@ -48,7 +48,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
       progress.clear();
       if (!finding.isAccepted) print(`\n${findingText(finding, textOptions)}`);
     },
-  }).finally(forget);
+  }).finally(removeHandlers);
   progress.clear();
   if (report.coverage.length > 0 || report.findings.length > 0) {
     const shown = options.replay === undefined ? report : { ...report, masked: [], notes: [] };
@@ -70,7 +70,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
   return report.exitCode;
 }
 
-/** A replay, and a search that never ran its command, write only the files that were asked for. */
+/** A replay, and a search that never ran its command, write only the files that were requested. */
 function reportFiles({ options, reports, files }: ExploreCommand, report: ExploreReport, text: TextOptions) {
   const folder = reports ?? (options.replay === undefined && report.runs > 0 ? "explore-reports" : undefined);
   const place = (given: string | undefined, name: string): string | undefined =>

@@ -1,5 +1,5 @@
-// Carries out `azimuth add-node` on the local cluster: writes the new node into the plan, has the agent start it, and
-// tells how copies move there. A node that does not start is taken out of the plan again.
+// Runs `azimuth add-node` on the local cluster: adds the node to the plan, has the host agent start it, and reports how
+// replicas move to it. A node that fails to start is removed from the plan again.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
@@ -13,39 +13,39 @@ import type { NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
 import { StartLogs } from "@azimuth/local-cluster/start-failure.ts";
 import { withNode } from "@azimuth/local-cluster/change-plan.ts";
-import { copiesText, watchCopies, type TellingDeps } from "./drain-node.ts";
+import { replicasText, watchReplicas, type ProgressDeps } from "./drain-node.ts";
 import { nextNodeName } from "@azimuth/model/topology.ts";
-import type { NodeCopies } from "./replica-counts.ts";
+import type { NodeReplicas } from "./replica-counts.ts";
 
-export interface LocalDeps extends TellingDeps {
+export interface LocalDeps extends ProgressDeps {
   readonly fetchJson: FetchJson;
-  /** Where the cluster has its plan and its data. */
+  /** The cluster's data directory. */
   readonly directory: string;
 }
 
 const reloadMs = 60_000;
-/** The autoadmin moves a copy for the sake of balance when one node has so many more than another of its zone. */
+/** The difference in replicas between two nodes of a zone at which the control plane rebalances. */
 const imbalanceMin = 2;
 
 export async function addNode(deps: LocalDeps, manager: NodeManager, zone: string): Promise<void> {
   const { print } = deps;
-  const name = await inPlan(deps, (cluster) => start(deps, cluster, zone));
-  print(`${name} runs in ${zone}: copies move there from the zone's other nodes. Ctrl-C ends only this report.\n`);
-  let copies = 0;
-  const end = await watchCopies(deps, manager, (nodes) => {
-    copies = nodes.find((node) => node.name === name)?.copies ?? 0;
-    return stillToCome(name, nodes);
+  const name = await withPlan(deps, (cluster) => start(deps, cluster, zone));
+  print(`${name} is running in ${zone}, and replicas are moving to it. Ctrl-C ends only this report.\n`);
+  let replicas = 0;
+  const end = await watchReplicas(deps, manager, (nodes) => {
+    replicas = nodes.find((node) => node.name === name)?.replicas ?? 0;
+    return rebalanceProgress(name, nodes);
   });
-  print(end === "done" ? `${name} holds ${copiesText(copies)}: the nodes of ${zone} are even.\n`
-    : `${name} holds ${copiesText(copies)}; more will follow when all nodes are up.\n`);
+  print(end === "done" ? `${name} holds ${replicasText(replicas)}: ${zone} is balanced.\n`
+    : `${name} holds ${replicasText(replicas)}; more will follow when all nodes are up.\n`);
 }
 
-/** Changes the plan while no other command does. */
-export async function inPlan<Result>(
+/** Changes the plan while holding the lock on the directory. */
+export async function withPlan<Result>(
   { directory, print }: LocalDeps, change: (cluster: LocalCluster) => Promise<Result>,
 ): Promise<Result> {
   const release = await lockDirectory(directory, (pid) =>
-    print(`Another command (process ${pid}) is at work on ${directory}; waiting for it.\n`));
+    print(`Another command (process ${pid}) is using ${directory}; waiting for it.\n`));
   try {
     const cluster = readLocalCluster(directory);
     if (cluster === undefined) throw new CommandError(`There is no cluster in ${directory} any more.`);
@@ -76,21 +76,21 @@ async function start(deps: LocalDeps, cluster: LocalCluster, zone: string): Prom
   }
 }
 
-/** Has the agent do as the plan says now. */
+/** Makes the host agent apply the current plan. */
 export async function reload({ fetchJson }: LocalDeps, cluster: LocalCluster): Promise<ProcessesReply> {
   const url = `http://${cluster.agents[0]}/reload`;
   const result = await fetchJson(url, { method: "POST", body: {}, timeoutMs: reloadMs });
   if (result.kind === "reply" && result.status === 200) return result.body as ProcessesReply;
-  throw new CommandError(result.kind === "unreachable" ? `The cluster's agent does not answer: ${result.reason}.`
-    : stringAt(result.body, "error") ?? `The cluster's agent answered ${result.status}.`);
+  throw new CommandError(result.kind === "unreachable" ? `The cluster's agent does not respond: ${result.reason}.`
+    : stringAt(result.body, "error") ?? `The cluster's agent responded with ${result.status}.`);
 }
 
-/** Undefined when the node has as much as the others of its zone. */
-function stillToCome(name: string, nodes: readonly NodeCopies[]): string | undefined {
+/** Returns a progress message, or undefined when the node's zone is balanced. */
+function rebalanceProgress(name: string, nodes: readonly NodeReplicas[]): string | undefined {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined) return "joining the cluster";
-  const ofTables = ({ copies, holdsControl }: NodeCopies): number => copies - (holdsControl ? 1 : 0);
+  const ofTables = ({ replicas, holdsControl }: NodeReplicas): number => replicas - (holdsControl ? 1 : 0);
   const most = Math.max(...nodes.filter(({ zone, state }) => zone === node.zone && state === "up").map(ofTables));
   if (node.moving === 0 && most - ofTables(node) < imbalanceMin) return undefined;
-  return `${copiesText(node.copies)} there${node.moving === 0 ? "" : `, ${node.moving} of them on the way`}`;
+  return `${replicasText(node.replicas)}${node.moving === 0 ? "" : `, ${node.moving} of them moving`}`;
 }

@@ -1,86 +1,86 @@
-// Carries out `azimuth drain`: asks the cluster to empty a node, and tells how many copies are left until there are
-// none. The cluster does the work; whoever ends the command ends only the telling.
-import type { NodeManager } from "../cluster/cluster-client.ts";
+// Runs `azimuth drain`: asks the cluster to empty a node, and reports how many replicas are left until there are none.
+// The control plane does the work, so interrupting the command ends only the report.
+import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
-import { copiesOf, sentenceIn, unknownNode, type NodeCopies } from "./replica-counts.ts";
+import { replicaCounts, unknownNode, type NodeReplicas } from "./replica-counts.ts";
 
-export interface TellingDeps {
+export interface ProgressDeps {
   readonly print: (text: string) => void;
-  /** Milliseconds since 1970. */
+  /** Returns the time in milliseconds since 1970. */
   readonly now: () => number;
   readonly wait: (ms: number) => Promise<unknown>;
-  /** The whole line to type for a verb of `azimuth` with its words. */
+  /** Returns the full command line that runs `azimuth WORDS` on this cluster. */
   readonly line: (words: string) => string;
 }
 
-const lookMs = 500;
-/** When nothing has changed for so long, the person is told. */
-const stillMs = 30_000;
-/** A cluster may be without an answer for a while. */
-const silentMs = 30_000;
+const pollMs = 500;
+/** The time without progress after which a stall is reported. */
+const stallMs = 30_000;
+/** The time for which the cluster may be unresponsive before the command fails. */
+const unresponsiveMsMax = 30_000;
 
-/** `canAdd`: `azimuth add-node` works on this cluster. */
+/** `canAdd` says whether `azimuth add-node` works on this cluster. */
 export async function drainNode(
-  deps: TellingDeps & { readonly canAdd: boolean }, manager: NodeManager, name: string,
+  deps: ProgressDeps & { readonly canAdd: boolean }, manager: NodeManager, name: string,
 ): Promise<void> {
   const { print, line, now } = deps;
-  const before = await copiesOf(manager);
+  const before = await replicaCounts(manager);
   const node = before.find((one) => one.name === name);
   if (node === undefined) throw unknownNode(name, before);
-  const answer = await manager.request(name, "drain");
-  if (answer.status !== 200) {
+  const response = await manager.request(name, "drain");
+  if (response.status !== 200) {
     const addLine = line(`add-node --zone ${node.zone}`);
-    const advice = answer.status === 409 && deps.canAdd ? ` \`${addLine}\` adds one.` : "";
-    throw new CommandError(`${sentenceIn(answer)}${advice}`);
+    const advice = response.status === 409 && deps.canAdd ? ` \`${addLine}\` adds one.` : "";
+    throw new CommandError(`${errorOf(response)}${advice}`);
   }
   const began = now();
-  if (node.copies > 0) {
-    print(`${name} is being drained: what it holds moves to other nodes. Ctrl-C ends only this report.\n`);
-    while ((await watchCopies(deps, manager, (nodes) => leftOn(name, nodes))) === "still") {
-      print(`  nothing has moved for ${stillMs / 1000} s: \`${line("status")}\` shows what is missing\n`);
+  if (node.replicas > 0) {
+    print(`${name} is being drained: its replicas move to other nodes. Ctrl-C ends only this report.\n`);
+    while ((await watchReplicas(deps, manager, (nodes) => leftOn(name, nodes))) === "stalled") {
+      print(`  nothing has moved for ${stallMs / 1000} s: \`${line("status")}\` shows what is missing\n`);
     }
   }
-  const after = node.copies > 0 ? `, after ${Math.round((now() - began) / 1000)} s` : "";
-  print(`${name} holds nothing${after}. \`${line(`remove-node ${name}`)}\` takes it out of the cluster, `
-    + `\`${line(`drain --undo ${name}`)}\` uses it again.\n`);
+  const after = node.replicas > 0 ? `, after ${Math.round((now() - began) / 1000)} s` : "";
+  print(`${name} is drained${after}. \`${line(`remove-node ${name}`)}\` removes it from the cluster, `
+    + `\`${line(`drain --undo ${name}`)}\` puts it back into service.\n`);
 }
 
-export async function undoDrain({ print }: TellingDeps, manager: NodeManager, name: string): Promise<void> {
-  const answer = await manager.request(name, "use");
-  if (answer.status === 404) throw unknownNode(name, await copiesOf(manager));
-  if (answer.status !== 200) throw new CommandError(sentenceIn(answer));
-  const { already } = answer.body as { readonly already?: unknown };
+export async function undoDrain({ print }: ProgressDeps, manager: NodeManager, name: string): Promise<void> {
+  const response = await manager.request(name, "use");
+  if (response.status === 404) throw unknownNode(name, await replicaCounts(manager));
+  if (response.status !== 200) throw new CommandError(errorOf(response));
+  const { already } = response.body as { readonly already?: unknown };
   print(already === true ? `${name} was not being drained: nothing changed.\n`
-    : `${name} is used again: copies move back to it as far as it has fewer than its zone's other nodes.\n`);
+    : `${name} is back in service: replicas move to it until its zone is balanced.\n`);
 }
 
-function leftOn(name: string, nodes: readonly NodeCopies[]): string | undefined {
+function leftOn(name: string, nodes: readonly NodeReplicas[]): string | undefined {
   const node = nodes.find((one) => one.name === name);
-  if (node === undefined || node.copies === 0) return undefined;
+  if (node === undefined || node.replicas === 0) return undefined;
   if (node.state !== "draining") throw new CommandError(`The drain of ${name} was ended by another command.`);
-  return `${copiesText(node.copies)} left${node.moving === 0 ? "" : `, ${node.moving} on the way`}`;
+  return `${replicasText(node.replicas)} left${node.moving === 0 ? "" : `, ${node.moving} moving`}`;
 }
 
-export function copiesText(count: number): string {
-  return count === 1 ? "1 copy" : `${count} copies`;
+export function replicasText(count: number): string {
+  return count === 1 ? "1 replica" : `${count} replicas`;
 }
 
-/** Prints what `tell` says whenever that is something new, until it says nothing or nothing has changed for long. */
-export async function watchCopies(
-  deps: TellingDeps, manager: NodeManager, tell: (nodes: readonly NodeCopies[]) => string | undefined,
-): Promise<"done" | "still"> {
+/** Prints each new message of `describe`, until it returns undefined or the message stays the same for too long. */
+export async function watchReplicas(
+  deps: ProgressDeps, manager: NodeManager, describe: (nodes: readonly NodeReplicas[]) => string | undefined,
+): Promise<"done" | "stalled"> {
   const { print, now, wait } = deps;
   let last = "";
   let changedAt = now();
-  let heardAt = now();
+  let respondedAt = now();
   for (;;) {
-    const nodes = await copiesOf(manager).catch((error: unknown) => {
-      if (now() - heardAt > silentMs) throw error;
+    const nodes = await replicaCounts(manager).catch((error: unknown) => {
+      if (now() - respondedAt > unresponsiveMsMax) throw error;
       return undefined;
     });
     if (nodes !== undefined) {
-      heardAt = now();
-      const text = tell(nodes);
+      respondedAt = now();
+      const text = describe(nodes);
       if (text === undefined) return "done";
       if (text !== last) {
         print(`  ${text}\n`);
@@ -88,7 +88,7 @@ export async function watchCopies(
         changedAt = now();
       }
     }
-    if (now() - changedAt > stillMs) return "still";
-    await wait(lookMs);
+    if (now() - changedAt > stallMs) return "stalled";
+    await wait(pollMs);
   }
 }

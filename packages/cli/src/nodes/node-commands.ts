@@ -1,6 +1,5 @@
-// Carries out the commands by which nodes come and go. A drain works on any cluster. Nodes are added and their
-// processes ended only on the local cluster, because elsewhere the processes belong to others
-// (docs/guides/containers.md).
+// Runs add-node, drain, remove-node and encrypt. A drain works on any cluster. Processes are started and stopped only
+// on a local cluster, because those of a remote one are managed by others (docs/guides/containers.md).
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -11,8 +10,8 @@ import { encryptCluster } from "../encryption/encrypt-cluster.ts";
 import { dataDirectory } from "../invocation.ts";
 import type { Where } from "../where.ts";
 import { addNode, type LocalDeps } from "./add-node.ts";
-import { drainNode, undoDrain, type TellingDeps } from "./drain-node.ts";
-import { removeElsewhere, removeNode } from "./remove-node.ts";
+import { drainNode, undoDrain, type ProgressDeps } from "./drain-node.ts";
+import { removeRemoteNode, removeNode } from "./remove-node.ts";
 
 export type NodeCommand =
   | { readonly kind: "add-node"; readonly zone: string; readonly where: Where }
@@ -27,24 +26,24 @@ export async function runNodeCommand(context: CommandContext, command: NodeComma
   const directory = dataDirectory(invocation, where.data);
   const line = (words: string): string =>
     `${invocation.line(words, directory)}${where.console === undefined ? "" : ` --console ${where.console}`}`;
-  const telling: TellingDeps = { print, now, wait, line };
-  const local: LocalDeps = { ...telling, fetchJson: fetchJsonOf(directory), directory };
+  const deps: ProgressDeps = { print, now, wait, line };
+  const local: LocalDeps = { ...deps, fetchJson: fetchJsonOf(directory), directory };
   switch (command.kind) {
     case "drain-node":
-      return command.undo ? undoDrain(telling, manager, command.name)
-        : drainNode({ ...telling, canAdd: isLocal }, manager, command.name);
+      return command.undo ? undoDrain(deps, manager, command.name)
+        : drainNode({ ...deps, canAdd: isLocal }, manager, command.name);
     case "add-node":
-      if (!isLocal) throw new CommandError(notOurs);
-      // Says so when the cluster does not run.
+      if (!isLocal) throw new CommandError(remoteAddMessage);
+      // This throws if the cluster is not running.
       await manager.listReplicas();
       return addNode(local, manager, command.zone);
     case "encrypt":
-      if (!isLocal) throw new CommandError("Nodes elsewhere are encrypted by restarting each with --key-file.");
+      if (!isLocal) throw new CommandError("Remote nodes are encrypted by restarting each with --key-file.");
       await manager.listReplicas();
       return encryptCluster(local, command.keyFile && resolve(invocation.folder, command.keyFile));
     case "remove-node":
-      return isLocal ? removeNode(local, manager, command.name) : removeElsewhere(telling, manager, command.name);
+      return isLocal ? removeNode(local, manager, command.name) : removeRemoteNode(deps, manager, command.name);
   }
 }
 
-const notOurs = "A node is added where its process is started; for containers docs/guides/containers.md tells how.";
+const remoteAddMessage = "To add a node to a remote cluster, start its process there: see docs/guides/containers.md.";

@@ -1,34 +1,31 @@
-// Reads what a cluster answers to the commands on nodes, and puts its refusals into sentences.
+// Reads from a cluster how many replicas each storage node holds.
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
-import type { NodeManager } from "../cluster/cluster-client.ts";
+import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
 
-/** A node by the cluster's map. */
-export interface NodeCopies {
+/** A node as the cluster map describes it. */
+export interface NodeReplicas {
   readonly name: string;
   readonly zone: string;
   readonly state: string;
-  readonly copies: number;
-  /** Of these, what is coming or going. */
+  readonly replicas: number;
+  /** The number of those replicas that are moving to or from the node. */
   readonly moving: number;
+  /** Whether one of the replicas belongs to the control plane. */
   readonly holdsControl: boolean;
 }
 
-export async function copiesOf(manager: NodeManager): Promise<readonly NodeCopies[]> {
+export async function replicaCounts(manager: NodeManager): Promise<readonly NodeReplicas[]> {
   const { status, body } = await manager.listReplicas();
-  if (status !== 200) throw new CommandError(sentenceIn({ status, body }));
+  if (status !== 200) throw new CommandError(errorOf({ status, body }));
   return listAt(body, "nodes").map((node) => ({
     name: stringAt(node, "name") ?? "",
     zone: stringAt(node, "zone") ?? "",
     state: stringAt(node, "state") ?? "",
-    copies: numberAt(node, "copies") ?? 0,
+    replicas: numberAt(node, "copies") ?? 0,
     moving: numberAt(node, "moving") ?? 0,
     holdsControl: (node as { readonly holdsControl?: unknown }).holdsControl === true,
   }));
-}
-
-export function sentenceIn({ status, body }: Awaited<ReturnType<NodeManager["listReplicas"]>>): string {
-  return stringAt(body, "error") ?? `The answer was ${status}.`;
 }
 
 export function unknownNode(name: string, nodes: readonly { readonly name: string }[]): CommandError {

@@ -1,16 +1,15 @@
-// Lets a command end in good order when somebody interrupts it. Ctrl-C reaches the command from the terminal, from npm
-// and from the file that started it, so what comes within a second counts once. Interrupted again later, it ends at
-// once.
+// Lets a command shut down gracefully when it is interrupted. One Ctrl-C arrives from the terminal, from npm and from
+// the launcher, so all signals within a second count as one. A later signal ends the process immediately.
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const onceWithinMs = 1_000;
 
-/** Gives the way to stop listening. */
+/** Returns a function that removes the signal handlers. */
 export function onInterrupt(end: () => void): () => void {
   let first: number | undefined;
   const stop = (): void => {
-    for (const signal of signals) process.off(signal, take);
+    for (const signal of signals) process.off(signal, handle);
   };
-  const take = (signal: NodeJS.Signals): void => {
+  const handle = (signal: NodeJS.Signals): void => {
     const now = performance.now();
     if (first === undefined) {
       first = now;
@@ -20,6 +19,6 @@ export function onInterrupt(end: () => void): () => void {
       process.kill(process.pid, signal);
     }
   };
-  for (const signal of signals) process.on(signal, take);
+  for (const signal of signals) process.on(signal, handle);
   return stop;
 }

@@ -1,6 +1,6 @@
-// Carries out `azimuth export`: scans a table, with strongly consistent reads, and writes its items to a file. The file
-// appears under its name when it is whole. It is no snapshot: an item that changes meanwhile is as it was when the scan
-// came by. For CSV the items are kept in a temporary file first, since only the last one tells all the columns.
+// Runs `azimuth export`: scans a table with strongly consistent reads and writes its items to a file, which gets its
+// final name when it is complete. The result is not a snapshot: each item is written as the scan found it. For CSV the
+// items are buffered in a temporary file, because the columns are known only after the last item.
 import { createReadStream, createWriteStream, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -30,7 +30,7 @@ interface Page {
 
 class Stopped extends Error {}
 
-/** `folder` is where relative paths begin. */
+/** Relative paths are resolved against `folder`. */
 export async function exportTable(client: TableClient, command: ExportCommand, folder: string): Promise<Outcome> {
   const { table, file } = command;
   const key = await keyOfTable(client, table);
@@ -38,7 +38,7 @@ export async function exportTable(client: TableClient, command: ExportCommand, f
   const named = formatOfName(file);
   const format = command.format ?? named.format ?? (file === "-" ? "jsonl" : undefined);
   if (format === undefined) {
-    throw new CommandError(`The name ${file} says no format: end it in .csv, .jsonl or .json, or give --format.`);
+    throw new CommandError(`The name ${file} implies no format: end it in .csv, .jsonl or .json, or give --format.`);
   }
   const progress = new Progress();
   const scan = new Scan(client, table, progress);
@@ -46,14 +46,14 @@ export async function exportTable(client: TableClient, command: ExportCommand, f
   const path = file === "-" ? undefined : resolve(folder, file);
   try {
     await write(text, path, named.compression);
-    const target = path === undefined ? "the standard output" : file;
-    return { sentence: `${counted(scan.count, "item")} of ${table} exported to ${target}.`, isWhole: true };
+    const target = path === undefined ? "standard output" : file;
+    return { summary: `${counted(scan.count, "item")} of ${table} exported to ${target}.`, isComplete: true };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Whoever reads our output, such as `head`, has had enough.
-    if (code === "EPIPE" && path === undefined) return { sentence: "", isWhole: true };
+    // The reader, such as `head`, has closed the pipe.
+    if (code === "EPIPE" && path === undefined) return { summary: "", isComplete: true };
     if (error instanceof Stopped) {
-      return { sentence: `Stopped after ${counted(scan.count, "item")}; ${file} was not written.`, isWhole: false };
+      return { summary: `Stopped after ${counted(scan.count, "item")}; ${file} was not written.`, isComplete: false };
     }
     throw code === undefined ? error : new CommandError(`${file} cannot be written: ${(error as Error).message}.`);
   } finally {
@@ -100,7 +100,7 @@ class Scan {
     for (;;) {
       const { Items: items, LastEvaluatedKey: last } = await next;
       if (this.#progress.isStopped) throw new Stopped();
-      // The next page comes while this one is written.
+      // The next page is fetched while this one is written.
       if (last !== undefined) next = this.#page(last);
       next.catch(() => {});
       this.count += items.length;
@@ -138,13 +138,13 @@ async function* csvText(
   const separator = command.separator ?? (format === "tsv" ? "\t" : ",");
   const columns = new CsvColumns(key, { separator, decimalMark: command.decimalMark ?? "." });
   const folder = mkdtempSync(join(tmpdir(), "azimuth-export-"));
-  const kept = join(folder, "items.gz");
+  const buffered = join(folder, "items.gz");
   try {
-    const items = Readable.from(seenItems(scan, columns), { objectMode: false });
-    await pipeline(items, createGzip({ level: 1 }), createWriteStream(kept));
-    // Excel takes a file for UTF-8 only with the mark; other programs do not expect it from a pipe.
+    const items = Readable.from(observedItems(scan, columns), { objectMode: false });
+    await pipeline(items, createGzip({ level: 1 }), createWriteStream(buffered));
+    // Excel recognises UTF-8 only by the byte order mark; other programs do not expect one in a pipe.
     yield (command.file === "-" ? "" : "\ufeff") + columns.header();
-    const text = createReadStream(kept).pipe(createGunzip()).setEncoding("utf8") as AsyncIterable<string>;
+    const text = createReadStream(buffered).pipe(createGunzip()).setEncoding("utf8") as AsyncIterable<string>;
     let rows: string[] = [];
     for await (const line of jsonTexts(text)) {
       rows.push(columns.row(parseItem(JSON.parse(line.text) as JsonObject)));
@@ -158,7 +158,7 @@ async function* csvText(
   }
 }
 
-async function* seenItems(scan: Scan, columns: CsvColumns): AsyncGenerator<string> {
+async function* observedItems(scan: Scan, columns: CsvColumns): AsyncGenerator<string> {
   for await (const items of scan.pages()) {
     for (const item of items) columns.see(parseItem(item) as Item);
     if (items.length > 0) yield `${items.map((item) => JSON.stringify(item)).join("\n")}\n`;

@@ -1,12 +1,12 @@
-// Finds the data files of an export as the service lays it out: AWSDynamoDB/ID with its manifests and data. The folder
-// may be that one, one above it, or one that `aws s3 sync` made of it. The manifest says which files there must be.
+// Finds the data files of a DynamoDB export, which is laid out as AWSDynamoDB/ID with manifests and data. The given
+// folder may be that one, an ancestor, or a copy made by `aws s3 sync`. The manifest lists the files that must exist.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { dataFileKeysIn } from "@azimuth/transfer/service-export.ts";
 import { CommandError } from "../command-error.ts";
 
 export interface DataFilePath {
-  /** For people: as in the folder. */
+  /** The path relative to the folder, for messages. */
   readonly name: string;
   readonly path: string;
 }
@@ -17,7 +17,7 @@ export async function exportedFiles(folder: string): Promise<readonly DataFilePa
   const paths = (readdirSync(folder, { recursive: true }) as string[]).map((name) => join(folder, name));
   const [manifest, ...more] = paths.filter((path) => basename(path) === manifestName);
   if (manifest === undefined) {
-    throw new CommandError(`${folder} is a folder without an export of DynamoDB; import its files one by one.`);
+    throw new CommandError(`${folder} contains no DynamoDB export; import its files one by one.`);
   }
   if (more.length > 0) {
     const names = [manifest, ...more].map((path) => relative(folder, dirname(path)));

@@ -1,4 +1,4 @@
-// Finds out what kind of file `azimuth import` was given, and reads its rows with the reader for that kind.
+// Detects the format of the file that `azimuth import` was given, and reads its rows with the matching reader.
 import type { AttributeType, Item, KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
 import { findHeader } from "@azimuth/transfer/csv/header.ts";
@@ -18,7 +18,7 @@ import type { ImportCommand } from "./transfer-input.ts";
 export class Source {
   readonly #input: InputFile;
   readonly #command: ImportCommand;
-  /** Of a request file or a model. */
+  /** The selected table, if the file is a batch-write request or a NoSQL Workbench model. */
   #table: DocumentTable | undefined;
 
   private constructor(input: InputFile, command: ImportCommand) {
@@ -29,13 +29,13 @@ export class Source {
   /** Throws a FileProblem for an empty file. An export of an empty table has empty parts. */
   static async open(input: InputFile, command: ImportCommand): Promise<Source> {
     const source = new Source(input, command);
-    if (input.parts === undefined) await source.#firstSign();
+    if (input.parts === undefined) await source.#firstCharacter();
     const format = await source.#format();
     const isJson = input.parts === undefined && !isSheet(format) && format !== "ion";
     const tables = isJson ? await readTableDocument(source.#text()) : undefined;
     if (tables !== undefined) source.#table = chooseTable(tables, command);
     else if (command.fromTable !== undefined) {
-      throw new FileProblem("--from-table goes with a batch-write request file or a Workbench model");
+      throw new FileProblem("--from-table needs a batch-write request file or a Workbench model");
     }
     return source;
   }
@@ -44,24 +44,24 @@ export class Source {
     return decodeText(this.#input.open(), this.#command.encoding);
   }
 
-  /** For the first time through, when nothing is written yet. */
+  /** Yields the text and shows progress, for the first pass, in which nothing is written. */
   async *#watchedText(progress: Progress): AsyncGenerator<string> {
     for await (const chunk of this.#text()) {
       if (progress.isStopped) throw new CommandError("Stopped before anything was imported.");
-      progress.show(() => `${Math.floor(this.#input.share * 100)}% of the file looked at`);
+      progress.show(() => `${Math.floor(this.#input.share * 100)}% of the file analysed`);
       yield chunk;
     }
   }
 
-  /** By the name; else by the first sign in the file. */
+  /** Returns the format that --format or the file's name gives, or else the one that its first character implies. */
   async #format(): Promise<Format> {
     const name = this.#input.parts?.[0]?.name ?? this.#command.file;
     const known = this.#command.format ?? formatOfName(name).format;
     if (known !== undefined) return known;
-    return "{[".includes(await this.#firstSign()) ? "jsonl" : "csv";
+    return "{[".includes(await this.#firstCharacter()) ? "jsonl" : "csv";
   }
 
-  async #firstSign(): Promise<string> {
+  async #firstCharacter(): Promise<string> {
     for await (const chunk of this.#text()) {
       const [first] = chunk.trimStart();
       if (first !== undefined) return first;
@@ -70,8 +70,8 @@ export class Source {
   }
 
   /**
-   * Types that --key leaves out are those of the first item; in a sheet, where the key may be anything, text. Without
-   * --key it is the key of the model, if the file is one.
+   * Returns the key of the table to create: that of --key, or else that of the Workbench model. A type that --key
+   * omits comes from the first item; in a CSV file it is a string, unless the header declares another.
    */
   async requestedKey(): Promise<KeySchema | undefined> {
     const [partition, sort] = this.#command.key;
@@ -80,18 +80,18 @@ export class Source {
     const first = isKnown ? undefined : await this.#firstItem(partition.name);
     const typeByName = await this.#consoleTypes();
     const typeOf = (name: string): AttributeType | undefined => first?.get(name)?.type ?? typeByName.get(name);
-    const attribute = (wish: typeof sort): KeyAttribute | undefined =>
-      wish && { name: wish.name, type: wish.type ?? keyTypeOf(typeOf(wish.name)) };
+    const attribute = (spec: typeof sort): KeyAttribute | undefined =>
+      spec && { name: spec.name, type: spec.type ?? keyTypeOf(typeOf(spec.name)) };
     return { partition: attribute(partition) as KeyAttribute, sort: attribute(sort) };
   }
 
-  /** The types in the header of a sheet from the AWS console; none for any other file. */
+  /** Returns the types in the header of a CSV download from the AWS console; none for any other file. */
   async #consoleTypes(): Promise<ReadonlyMap<string, AttributeType | undefined>> {
     const format = await this.#format();
     if (!isSheet(format)) return new Map();
     const keys = this.#command.key.map(({ name }) => name);
-    const wishes = { keys, indexKeys: [], separator: this.#separator(format) };
-    const { columns, isOfConsole } = findHeader(await openingOf(this.#text()), wishes);
+    const hints = { keys, indexKeys: [], separator: this.#separator(format) };
+    const { columns, isOfConsole } = findHeader(await openingOf(this.#text()), hints);
     return new Map(isOfConsole === true ? columns.map(({ name, type }) => [name, type]) : []);
   }
 
@@ -104,7 +104,7 @@ export class Source {
     return undefined;
   }
 
-  /** Of everything but a sheet. */
+  /** Yields the rows of any format but CSV and TSV. */
   async *#items(format: Format, partitionKey: string): AsyncGenerator<ReadRow> {
     if (this.#table !== undefined) return yield* this.#table.rows;
     const { parts } = this.#input;
@@ -118,7 +118,7 @@ export class Source {
     }
   }
 
-  /** The indexes that a model has for its table. */
+  /** The names of the table's indexes in a Workbench model. */
   get indexNames(): readonly string[] {
     return this.#table?.indexNames ?? [];
   }
@@ -131,7 +131,7 @@ export class Source {
     const { decimalMark, types, allText } = this.#command;
     const options = { key, indexKeys, separator: this.#separator(format), decimalMark, types, allText };
     const plan = await surveyCsv(() => this.#watchedText(progress), options);
-    for (const note of plan.notes) progress.tell(`${note}.`);
+    for (const note of plan.notes) progress.note(`${note}.`);
     return csvItems(this.#text(), plan);
   }
 }
@@ -140,7 +140,7 @@ function keyTypeOf(type: AttributeType | undefined): KeyType {
   return type === "N" || type === "B" ? type : "S";
 }
 
-/** The one that --from-table names; else the only one, or the one with the name of the target. */
+/** Returns the table that --from-table names; otherwise the only one, or the one named like the target. */
 function chooseTable(tables: readonly DocumentTable[], { fromTable, table }: ImportCommand): DocumentTable {
   const [only, ...more] = tables;
   const chosen = fromTable === undefined && more.length === 0

@@ -1,6 +1,6 @@
-// Carries out `azimuth import`: reads the items of a file and puts them into a table. What is wrong with the file as a
-// whole is said before anything is written. A row that is no item is left out, counted, and written with the reason to
-// a file beside the first.
+// Runs `azimuth import`: reads the items of a file and writes them to a table. A problem with the file as a whole is
+// reported before anything is written. An invalid row is skipped, counted, and written with the reason to an error file
+// next to the input.
 import { createWriteStream, type WriteStream } from "node:fs";
 import { resolve } from "node:path";
 import { base64, itemToJson } from "@azimuth/model/attribute-json.ts";
@@ -17,17 +17,17 @@ import { openInput, type InputFile } from "./input-file.ts";
 import { counted, Progress, type ProgressOutput } from "./progress.ts";
 import { SeenKeys } from "./seen-keys.ts";
 import type { TableClient } from "./table-client.ts";
-import { keyOfTable, makeTable, refuseOtherKey } from "./table-key.ts";
+import { keyOfTable, createTable, checkSameKey } from "./table-key.ts";
 import type { ImportCommand } from "./transfer-input.ts";
 import { BatchWriter, type Row } from "./write-batches.ts";
 
-/** Sentences, the last of which counts what was done; and whether all of it was done. */
+/** The summary to print, and whether every item was transferred. */
 export interface Outcome {
-  readonly sentence: string;
-  readonly isWhole: boolean;
+  readonly summary: string;
+  readonly isComplete: boolean;
 }
 
-/** `folder` is where relative paths begin. Notes and progress go to `output`, else to the standard error. */
+/** Relative paths are resolved against `folder`. Notes and progress go to `output`, by default standard error. */
 export async function importTable(
   client: TableClient, command: ImportCommand, folder: string, output?: ProgressOutput,
 ): Promise<Outcome> {
@@ -36,7 +36,7 @@ export async function importTable(
     throw new CommandError(`There is no encoding ${encoding}; windows-1252 is an example of one.`);
   }
   const found = await keyOfTable(client, table);
-  if (found !== undefined) refuseOtherKey(table, found, command.key);
+  if (found !== undefined) checkSameKey(table, found, command.key);
   const path = command.file === "-" ? "-" : resolve(folder, command.file);
   const progress = new Progress(output);
   let input: InputFile | undefined;
@@ -45,10 +45,10 @@ export async function importTable(
     const source = await Source.open(input, command);
     const key = found ?? await source.requestedKey();
     if (key === undefined) {
-      throw new CommandError(`There is no table ${table}. To make it, name its key: --key Id, or --key Artist,Year:N.`);
+      throw new CommandError(`There is no table ${table}. To create it, add --key Id, or --key Artist,Year:N.`);
     }
     if (found === undefined && source.indexNames.length > 0) {
-      progress.tell(`${table} is made without the model's indexes: ${source.indexNames.join(", ")}.`);
+      progress.note(`${table} is created without the model's indexes: ${source.indexNames.join(", ")}.`);
     }
     const rows = await source.rows({ key, indexKeys: found?.attributes ?? [] }, progress);
     const errorsPath = `${path === "-" ? resolve(folder, "stdin") : path}.errors.jsonl`;
@@ -66,7 +66,7 @@ interface Target {
   readonly client: TableClient;
   readonly table: string;
   readonly key: KeySchema;
-  /** The table is made when the first item is there, or at the end of a file that has none. */
+  /** Whether to create the table: before the first valid item, or at the end of a file without rows. */
   readonly isNew: boolean;
   readonly input: InputFile;
   readonly progress: Progress;
@@ -79,7 +79,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
   const writer = new BatchWriter(client, table, ({ place, item }, problem) =>
     errors.add({ place, problem, source: item }));
   const seen = new SeenKeys();
-  let isThere = !target.isNew;
+  let exists = !target.isNew;
   try {
     for await (const row of rows) {
       if (progress.isStopped) break;
@@ -90,18 +90,18 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
         errors.add(checked);
         continue;
       }
-      if (!isThere) await makeTable(client, table, key);
-      isThere = true;
+      if (!exists) await createTable(client, table, key);
+      exists = true;
       seen.see(checked.key, checked.place);
       await writer.put(checked, checked.bytes);
     }
     await writer.end();
-    if (!isThere && !progress.isStopped && errors.count === 0) await makeTable(client, table, key);
+    if (!exists && !progress.isStopped && errors.count === 0) await createTable(client, table, key);
   } catch (error) {
     await errors.end();
     const { message } = error as Error;
-    throw new CommandError(`${counted(writer.written, "item")} imported into ${table}, then it ended: ` +
-      `${message.replace(/\.$/, "")}. Import the file again for the rest; what is there is replaced by the same.`);
+    throw new CommandError(`${counted(writer.written, "item")} imported into ${table}, then it failed: ` +
+      `${message.replace(/\.$/, "")}. It is safe to import the file again for the rest.`);
   }
   await errors.end();
   return outcomeOf({ written: writer.written, seen, errors, table, isStopped: progress.isStopped });
@@ -137,13 +137,13 @@ function outcomeOf({ written, seen, errors, table, isStopped }: {
     ...(repeated > 0 ? [`; ${repeated.toLocaleString("en")} of them replaced an earlier one with the same key, ` +
       `the first on ${firstRepeated}`] : []),
     ".",
-    ...(errors.first === undefined ? [] : [` ${counted(errors.count, "row")} left out, the first is ${errors.first}. ` +
+    ...(errors.first === undefined ? [] : [` ${counted(errors.count, "row")} skipped, the first is ${errors.first}. ` +
       `All are in ${errors.path}.`]),
   ];
-  return { sentence: parts.join(""), isWhole: !isStopped && errors.count === 0 };
+  return { summary: parts.join(""), isComplete: !isStopped && errors.count === 0 };
 }
 
-/** Made when there is something to write. */
+/** The file of skipped rows, which is created with the first of them. */
 class ErrorFile {
   readonly path: string;
   count = 0;

@@ -1,5 +1,5 @@
-// Opens a file that is to be imported, as often as needed, and decompresses it, whatever its name says. What comes by
-// the standard input is kept in a temporary file, because CSV is gone through twice.
+// Opens the file to import, as often as needed, and decompresses it according to its content. Standard input is copied
+// to a temporary file, because CSV is read twice.
 import {
   closeSync, createReadStream, createWriteStream, mkdtempSync, openSync, readSync, rmSync, statSync, type ReadStream,
 } from "node:fs";
@@ -12,11 +12,11 @@ import { CommandError } from "../command-error.ts";
 import { exportedFiles } from "./exported-files.ts";
 
 export interface InputFile {
-  /** Of an export, which has several data files; absent: it is one file. */
+  /** The data files of a DynamoDB export; absent for a single file. */
   readonly parts?: readonly InputPart[];
-  /** From the beginning. */
+  /** Reads the content from its beginning. */
   open(): AsyncIterable<Uint8Array>;
-  /** The part that was read since the last `open`, from 0 to 1. */
+  /** The fraction that was read since the last `open`, from 0 to 1. */
   readonly share: number;
   close(): void;
 }
@@ -26,7 +26,7 @@ export interface InputPart {
   open(): AsyncIterable<Uint8Array>;
 }
 
-/** `path` is "-" for the standard input. */
+/** `path` is "-" for standard input. */
 export async function openInput(path: string): Promise<InputFile> {
   if (path !== "-") {
     const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -36,14 +36,14 @@ export async function openInput(path: string): Promise<InputFile> {
   const copy = join(folder, "input");
   try {
     await pipeline(process.stdin, createWriteStream(copy));
-    return { ...inputFile(copy, "The standard input"), close: () => rmSync(folder, { recursive: true, force: true }) };
+    return { ...inputFile(copy, "Standard input"), close: () => rmSync(folder, { recursive: true, force: true }) };
   } catch (error) {
     rmSync(folder, { recursive: true, force: true });
     throw error;
   }
 }
 
-/** The data files of an export as the service lays it out, one after the other. */
+/** Opens the data files of a DynamoDB export as one sequence. */
 async function openExport(folder: string): Promise<InputFile> {
   const files = (await exportedFiles(folder)).map(({ name, path }) => ({ name, file: inputFile(path, name) }));
   let current = 0;
@@ -89,7 +89,7 @@ function inputFile(path: string, name: string): InputFile {
       try {
         yield* file.pipe(plain);
       } catch (error) {
-        throw new CommandError(`${name} is cut off or damaged: ${(error as Error).message}.`);
+        throw new CommandError(`${name} is truncated or corrupt: ${(error as Error).message}.`);
       } finally {
         file.destroy();
       }
@@ -103,7 +103,7 @@ export function noZstd(): CommandError {
 }
 
 function sizeOf(path: string): number {
-  const facts = statSync(path, { throwIfNoEntry: false });
-  if (facts === undefined) throw new CommandError(`There is no file ${path}.`);
-  return facts.size;
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new CommandError(`There is no file ${path}.`);
+  return stats.size;
 }

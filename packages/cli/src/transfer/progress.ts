@@ -1,5 +1,5 @@
-// Tells on the standard error how far an export or import is: one line that is written over at a terminal, and else
-// now and then a line of its own. Ctrl-C is noted here, too: whoever works looks at `isStopped` and ends in good order.
+// Shows the progress of a transfer on standard error: one line that is overwritten on a terminal, and an occasional new
+// line otherwise. It also catches Ctrl-C: callers check `isStopped` and stop gracefully.
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 
 const terminalMs = 200;
@@ -12,10 +12,10 @@ export interface ProgressOutput {
 
 export class Progress {
   readonly #output: ProgressOutput;
-  #told = performance.now();
+  #shownAt = performance.now();
   #hasLine = false;
   #isStopped = false;
-  readonly #forget = onInterrupt(() => (this.#isStopped = true));
+  readonly #removeHandlers = onInterrupt(() => (this.#isStopped = true));
 
   constructor(output: ProgressOutput = process.stderr) {
     this.#output = output;
@@ -25,26 +25,26 @@ export class Progress {
     return this.#isStopped;
   }
 
-  /** Called often; the text is made only when it is shown. */
+  /** Updates the progress line, at a limited rate. `text` is called only when the line is shown. */
   show(text: () => string): void {
     const now = performance.now();
     const { isTTY } = this.#output;
-    if (now - this.#told < (isTTY ? terminalMs : plainMs)) return;
-    this.#told = now;
+    if (now - this.#shownAt < (isTTY ? terminalMs : plainMs)) return;
+    this.#shownAt = now;
     this.#hasLine = isTTY;
     this.#output.write(isTTY ? `\r\u001b[K${text()}` : `${text()}\n`);
   }
 
-  /** A sentence that stays. */
-  tell(sentence: string): void {
-    this.#output.write(`${this.#hasLine ? "\r\u001b[K" : ""}${sentence}\n`);
+  /** Prints a message that is not overwritten. */
+  note(message: string): void {
+    this.#output.write(`${this.#hasLine ? "\r\u001b[K" : ""}${message}\n`);
     this.#hasLine = false;
   }
 
   end(): void {
     if (this.#hasLine) this.#output.write("\r\u001b[K");
     this.#hasLine = false;
-    this.#forget();
+    this.#removeHandlers();
   }
 }
 

@@ -1,5 +1,5 @@
-// Carries out `azimuth replicate`: keeps a copy of a table at another endpoint, until Ctrl-C or, with --once, until the
-// copy has everything. It may be stopped and started again at any moment, and run twice at the same time.
+// Runs `azimuth replicate`: keeps a copy of a table at another endpoint, until Ctrl-C or, with --once, until the copy
+// has caught up. It may be stopped and restarted at any time, and two instances may run concurrently.
 import { setTimeout as wait } from "node:timers/promises";
 import { ReplicationError, TableReplica } from "@azimuth/consumers/replication/table-replica.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
@@ -19,7 +19,7 @@ export interface ReplicateCommand {
   readonly where: Where;
 }
 
-const quietMs = 500;
+const idlePollMs = 500;
 const pauseMs = 200;
 
 export async function replicateTable(context: CommandContext, command: ReplicateCommand): Promise<void> {
@@ -38,13 +38,13 @@ export async function replicateTable(context: CommandContext, command: Replicate
   try {
     await replica.prepare();
     const copied = await replica.copy((items) => progress.show(() => `${counted(items, "item")} copied`));
-    if (copied > 0) progress.tell(`${counted(copied, "item")} copied; following the changes.`);
+    if (copied > 0) progress.note(`${counted(copied, "item")} copied; following the changes.`);
     while (!progress.isStopped) {
-      const made = await follow(replica, progress);
-      changes += made ?? 0;
-      if (made !== 0) progress.show(() => `${counted(changes, "change")} made`);
-      if (made === 0 && once) break;
-      if (made === 0) await wait(quietMs);
+      const applied = await follow(replica, progress);
+      changes += applied ?? 0;
+      if (applied !== 0) progress.show(() => `${counted(changes, "change")} applied`);
+      if (applied === 0 && once) break;
+      if (applied === 0) await wait(idlePollMs);
     }
   } catch (error) {
     if (error instanceof ReplicationError) throw new CommandError(error.message);
@@ -52,26 +52,26 @@ export async function replicateTable(context: CommandContext, command: Replicate
   } finally {
     progress.end();
   }
-  print(`${counted(changes, "change")} of ${table} made at ${to}.\n`);
+  print(`${counted(changes, "change")} of ${table} applied to ${to}.\n`);
 }
 
-/** Undefined when an end did not answer for long: a copy has to outlive that. */
+/** Returns the number of changes applied, or undefined if an endpoint timed out, which replication must survive. */
 async function follow(replica: TableReplica, progress: Progress): Promise<number | undefined> {
   try {
     return await replica.follow();
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    progress.tell(error.message);
+    progress.note(error.message);
     return undefined;
   }
 }
 
-/** Keys for an address come by the environment, because command lines are seen by everybody on a machine. */
+/** The key for a URL is read from the environment, because other users of a machine can see command lines. */
 function targetService({ invocation, environment }: CommandContext, to: string): Service {
   if (!/^https?:\/\//.test(to)) return findService(invocation, {}, { console: undefined, data: to });
   const { AZIMUTH_TO_ACCESS_KEY_ID: accessKeyId, AZIMUTH_TO_SECRET_ACCESS_KEY: secretAccessKey } = environment;
   if (accessKeyId === undefined || secretAccessKey === undefined) {
-    throw new CommandError(`The access key for ${to} comes by AZIMUTH_TO_ACCESS_KEY_ID and `
+    throw new CommandError(`The access key for ${to} must be in AZIMUTH_TO_ACCESS_KEY_ID and `
       + "AZIMUTH_TO_SECRET_ACCESS_KEY.");
   }
   const region = environment["AZIMUTH_TO_REGION"] ?? "us-east-1";

@@ -1,5 +1,5 @@
-// Counts the rows of an import whose key an earlier row had, which they replace. It keeps 53 bits of a hash for each
-// key in a table of fixed size, so it takes the same memory for any file, and stops counting when the table is full.
+// Counts the rows of an import that repeat the key of an earlier row, and so replace it. It keeps a 53-bit hash of each
+// key in a hash table of fixed size, so memory is constant, and it stops counting when the table is full.
 const slots = 2 ** 21;
 const keysMax = slots * 0.7;
 
@@ -24,7 +24,7 @@ export class SeenKeys {
   }
 }
 
-/** Never 0. Two FNV hashes with different beginnings. */
+/** Combines two FNV-style hashes. The result is never 0, which marks an empty slot. */
 function hashOf(text: string): number {
   let [high, low] = [0x811c9dc5, 0x01000193];
   for (let at = 0; at < text.length; at++) {

@@ -1,4 +1,4 @@
-// Finds the key of the table that is exported or imported into, and makes the table where --key says how.
+// Reads the key schema of the table to export or import, and creates a table for `import --key`.
 import { setTimeout as wait } from "node:timers/promises";
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
@@ -15,15 +15,15 @@ interface Description {
   };
 }
 
-/** The key of a table that is there. */
+/** The key schema of an existing table. */
 export interface TableKeys extends KeySchema {
-  /** Key attributes of the table and its indexes. */
+  /** The key attributes of the table and its indexes. */
   readonly attributes: readonly KeyAttribute[];
 }
 
 const pollMs = 200;
 
-/** Undefined when there is no such table. */
+/** Returns undefined if there is no such table. */
 export async function keyOfTable(client: TableClient, table: string): Promise<TableKeys | undefined> {
   let description: Description;
   try {
@@ -42,19 +42,19 @@ export async function keyOfTable(client: TableClient, table: string): Promise<Ta
   return { partition: attribute("HASH") as KeyAttribute, sort: attribute("RANGE"), attributes };
 }
 
-/** Throws when the table is there and its key is not what the person takes it for. */
-export function refuseOtherKey(table: string, key: KeySchema, wished: readonly KeyAttributeSpec[]): void {
+/** Throws if --key differs from the existing table's key. */
+export function checkSameKey(table: string, key: KeySchema, given: readonly KeyAttributeSpec[]): void {
   const own = [key.partition, key.sort].filter((attribute) => attribute !== undefined);
-  const isSame = wished.length === 0 || (wished.length === own.length &&
-    wished.every(({ name, type = own.find((one) => one.name === name)?.type }, at) =>
+  const isSame = given.length === 0 || (given.length === own.length &&
+    given.every(({ name, type = own.find((one) => one.name === name)?.type }, at) =>
       own[at]?.name === name && own[at].type === type));
   if (isSame) return;
   const shown = own.map(({ name, type }) => `${name}:${type}`).join(",");
-  throw new CommandError(`${table} is there already, with the key ${shown}. Leave --key out to add to it.`);
+  throw new CommandError(`${table} already exists, with the key ${shown}. Omit --key to add to it.`);
 }
 
-/** Resolves when the table takes items. */
-export async function makeTable(client: TableClient, table: string, { partition, sort }: KeySchema): Promise<void> {
+/** Resolves when the table is ACTIVE. */
+export async function createTable(client: TableClient, table: string, { partition, sort }: KeySchema): Promise<void> {
   const attributes = sort === undefined ? [partition] : [partition, sort];
   try {
     await client.call("CreateTable", {
@@ -63,9 +63,9 @@ export async function makeTable(client: TableClient, table: string, { partition,
       KeySchema: attributes.map(({ name }, at) => ({ AttributeName: name, KeyType: at === 0 ? "HASH" : "RANGE" })),
     });
   } catch (error) {
-    // An attempt without an answer may have made it.
+    // An earlier attempt whose response was lost may have created the table.
     if (!(error instanceof Refusal)) throw error;
-    if (error.type !== "ResourceInUseException") throw new CommandError(`${table} cannot be made: ${error.message}`);
+    if (error.type !== "ResourceInUseException") throw new CommandError(`${table} cannot be created: ${error.message}`);
   }
   for (;;) {
     const { Table } = await client.call<Description>("DescribeTable", { TableName: table });

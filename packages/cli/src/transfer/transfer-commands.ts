@@ -1,5 +1,5 @@
-// Carries out `azimuth export` and `azimuth import`. The last sentence counts what was done; it goes to the standard
-// error when the items go to the standard output.
+// Runs `azimuth export` and `azimuth import`. The closing summary goes to standard error when the items go to standard
+// output.
 import type { CommandContext } from "../context.ts";
 import { findService } from "../find-service.ts";
 import { exportTable } from "./export-table.ts";
@@ -7,17 +7,17 @@ import { importTable } from "./import-table.ts";
 import { TableClient } from "./table-client.ts";
 import type { ExportCommand, ImportCommand } from "./transfer-input.ts";
 
-/** The exit code: 1 when something was left out. */
+/** Returns the exit code: 1 if a row was skipped or the command was interrupted. */
 export async function runTransferCommand(
   context: Pick<CommandContext, "invocation" | "environment" | "print">, command: ExportCommand | ImportCommand,
 ): Promise<number> {
   const { invocation, environment, print } = context;
   const client = new TableClient(findService(invocation, environment, command.where));
-  const { sentence, isWhole } = command.kind === "export-table"
+  const { summary, isComplete } = command.kind === "export-table"
     ? await exportTable(client, command, invocation.folder)
     : await importTable(client, command, invocation.folder);
   const isPiped = command.kind === "export-table" && command.file === "-";
-  if (isPiped && sentence !== "") process.stderr.write(`${sentence}\n`);
-  else if (sentence !== "") print(`${sentence}\n`);
-  return isWhole ? 0 : 1;
+  if (isPiped && summary !== "") process.stderr.write(`${summary}\n`);
+  else if (summary !== "") print(`${summary}\n`);
+  return isComplete ? 0 : 1;
 }

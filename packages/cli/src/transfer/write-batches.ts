@@ -1,13 +1,13 @@
-// Puts items into a table by BatchWriteItem, several batches at once. Of rows with the same key the last one stays, as
-// if they were written one after the other: a key that is on its way is waited for. What the service leaves
-// unprocessed is sent again; a batch that it refuses is sent item by item, to find the one that is at fault.
+// Writes items with several concurrent BatchWriteItem requests. Of rows with the same key the last one wins, as if they
+// were written in sequence: a row waits while its key is in flight. Unprocessed items are retried. A batch that is
+// rejected is resent item by item, to find the invalid one.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { pause, Refusal, type TableClient } from "./table-client.ts";
 
 export interface Row {
   readonly place: string;
   readonly item: JsonObject;
-  /** Equal for equal keys. */
+  /** The primary key as a string, for comparison. */
   readonly key: string;
 }
 
@@ -19,15 +19,15 @@ interface PutRequest {
   readonly PutRequest: { readonly Item: JsonObject };
 }
 
-/** Limits of BatchWriteItem: 25 items; 16 MB, of which this leaves enough for the JSON around. */
+/** BatchWriteItem allows 25 items and 16 MB. The lower byte limit here allows for the JSON encoding. */
 const batchItemsMax = 25;
 const batchBytesMax = 4 * 1024 * 1024;
-const batchesAtOnceMax = 6;
+const concurrentBatchesMax = 6;
 
 export class BatchWriter {
   readonly #client: TableClient;
   readonly #table: string;
-  readonly #refuse: (row: Row, problem: string) => void;
+  readonly #onRejected: (row: Row, problem: string) => void;
   #batch: Row[] = [];
   #batchBytes = 0;
   readonly #keys = new Set<string>();
@@ -35,21 +35,21 @@ export class BatchWriter {
   #failure: unknown;
   written = 0;
 
-  /** `refuse` is told of each row that the service does not take. */
-  constructor(client: TableClient, table: string, refuse: (row: Row, problem: string) => void) {
+  /** `onRejected` is called for each row that the cluster rejects. */
+  constructor(client: TableClient, table: string, onRejected: (row: Row, problem: string) => void) {
     this.#client = client;
     this.#table = table;
-    this.#refuse = refuse;
+    this.#onRejected = onRejected;
   }
 
-  /** Resolves when there is room for the next; `bytes` is the size of the item. */
+  /** Resolves when the next item may be added; `bytes` is the size of the item. */
   async put(row: Row, bytes: number): Promise<void> {
     if (this.#keys.has(row.key)) await this.end();
     this.#keys.add(row.key);
     this.#batch.push(row);
     this.#batchBytes += bytes;
     if (this.#batch.length === batchItemsMax || this.#batchBytes > batchBytesMax) this.#send();
-    while (this.#sending.size >= batchesAtOnceMax) await Promise.race(this.#sending);
+    while (this.#sending.size >= concurrentBatchesMax) await Promise.race(this.#sending);
     if (this.#failure !== undefined) throw this.#failure;
   }
 
@@ -80,7 +80,7 @@ export class BatchWriter {
         const { UnprocessedItems: rest } = await this.#client.call<Unprocessed>("BatchWriteItem", input);
         const left = rest?.[this.#table] ?? [];
         this.written += requests.length - left.length;
-        // As long as something moves, there is no reason to wait longer.
+        // Progress resets the backoff.
         if (left.length < requests.length) attempt = 0;
         requests = left;
       }
@@ -96,7 +96,7 @@ export class BatchWriter {
       this.written++;
     } catch (error) {
       if (!(error instanceof Refusal) || error.type !== "ValidationException") throw error;
-      this.#refuse(row, error.message);
+      this.#onRejected(row, error.message);
     }
   }
 }

@@ -14,7 +14,7 @@ test("a new drill can be run as it is, and is never written over another file", 
   assert.equal(writeNewDrill(folder, "my-drill"), "my-drill.yaml");
   const { name, load, steps, assertions } = findDrill(folder, "my-drill.yaml");
   assert.deepEqual([name, load, steps.length, assertions.length], ["my-drill", { name: "shop", perSecond: 20 }, 1, 4]);
-  assert.throws(() => writeNewDrill(folder, "my-drill.yaml"), /my-drill\.yaml is there already/);
+  assert.throws(() => writeNewDrill(folder, "my-drill.yaml"), /my-drill\.yaml already exists/);
 });
 
 test("every line that a new drill has as a comment can be used, too", () => {
@@ -34,7 +34,7 @@ test("an invalid file is reported with its line and the document that helps", ()
 test("a built-in drill is found by its name, and an unknown name is reported with the known ones", () => {
   assert.ok(builtInDrills().length >= 8);
   assert.equal(findDrill(folder, "slow-disk").name, "slow-disk");
-  assert.throws(() => findDrill(folder, "slow-dsik"), /no ready drill of that name; there are .*slow-disk/);
+  assert.throws(() => findDrill(folder, "slow-dsik"), /no such built-in drill; there are .*slow-disk/);
 });
 
 test("a built-in drill runs under its old name, which its reports keep", () => {

@@ -38,5 +38,5 @@ test("a missing file, several exports and none are reported by name", async () =
   await withFiles({ "01/manifest-files.json": "", "02/manifest-files.json": "" }, (folder) =>
     assert.rejects(exportedFiles(folder), { message: `${folder} has 2 exports; name one of them: 01, 02.` }));
   await withFiles({ "a.csv": "" }, (folder) =>
-    assert.rejects(exportedFiles(folder), /without an export of DynamoDB; import its files one by one/));
+    assert.rejects(exportedFiles(folder), /contains no DynamoDB export; import its files one by one/));
 });

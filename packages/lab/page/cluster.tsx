@@ -2,7 +2,7 @@
 // them.
 import type { ReplicaState } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
-import { zones } from "../src/run/experiment.ts";
+import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import { processesOf, type LabProcess } from "../src/run/processes.ts";
 import { groupName } from "../src/view/words.ts";
 import { Legend, Network } from "./network.tsx";

@@ -1,7 +1,8 @@
 // Sends one request, from a form or as JSON or PartiQL, and starts and ends the load.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { loadNames, zones, type LoadName, type Request } from "../src/run/experiment.ts";
+import { defaultZones as zones } from "@azimuth/model/topology.ts";
+import { loadNames, type LoadName, type Request } from "../src/run/experiment.ts";
 import { add, findByColour, get, put, remove, tableName } from "../src/run/requests.ts";
 import { Choice, Field, Form, type Typed } from "./form.tsx";
 import { act } from "./store.ts";

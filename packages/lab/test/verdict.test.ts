@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { Session } from "../src/player/session.ts";
-import { defaultSettings as settings, parseAction, zones, type Request } from "../src/run/experiment.ts";
+import { defaultZones as zones } from "@azimuth/model/topology.ts";
+import { defaultSettings as settings, parseAction, type Request } from "../src/run/experiment.ts";
 import { add, findByColour, get, put, putTogether, remove } from "../src/run/requests.ts";
 import { judge } from "../src/verdict/judge.ts";
 

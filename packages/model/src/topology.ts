@@ -23,6 +23,10 @@ export interface RegionSize {
 
 export const defaultZones = ["az-1", "az-2", "az-3"] as const;
 
+export function zoneNames(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `az-${index + 1}`);
+}
+
 /** Plans a region. Existing nodes hold data, so they all stay, and nodes are added to the zones that have too few. */
 export function planRegion(name: string, size: RegionSize, existing: readonly PlacedProcess[] = []): RegionTopology {
   const { zones, nodesPerZone } = size;

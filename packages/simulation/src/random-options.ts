@@ -23,7 +23,7 @@ import { createTablesWorkload } from "@azimuth/workloads/tables.ts";
 import { createTransactAppendWorkload } from "@azimuth/workloads/transact-append.ts";
 import { createTransfersWorkload } from "@azimuth/workloads/transfers.ts";
 import { createVersionChainWorkload } from "@azimuth/workloads/version-chain.ts";
-import type { SimulatedCapacity } from "./world/world.ts";
+import type { SimulatedCapacity } from "./world/world-options.ts";
 import type { Workload } from "@azimuth/workloads/workload.ts";
 
 const workloadMakers: Readonly<Record<string, () => Workload>> = {

@@ -7,7 +7,8 @@ import type { Operator } from "../src/world/operator.ts";
 import { SimulatedClient } from "../src/world/simulated-client.ts";
 import { within } from "../src/judges/within.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
-import { type NodeLife, World, type WorldOptions } from "../src/world/world.ts";
+import type { NodeLife } from "../src/world/region.ts";
+import { World, type WorldOptions } from "../src/world/world.ts";
 
 const items = 12;
 const limitMs = 60_000;

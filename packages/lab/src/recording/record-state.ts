@@ -2,7 +2,7 @@
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Entry } from "@azimuth/raft/types.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
-import type { NodeLife } from "@azimuth/simulation/world/world.ts";
+import type { NodeLife } from "@azimuth/simulation/world/region.ts";
 import type { GroupLog } from "@azimuth/storage/log-store.ts";
 import { groupName } from "../view/words.ts";
 import { entryName, tailEntries, type Recording, type ReplicaState } from "./recording.ts";

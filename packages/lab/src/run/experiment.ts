@@ -3,6 +3,7 @@
 // was ready.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
+import { defaultZones } from "@azimuth/model/topology.ts";
 import { bugs } from "../bugs/bugs.ts";
 
 export interface Experiment {
@@ -41,7 +42,6 @@ export type TimedAction = Action & { readonly at: number };
 export type LoadName = (typeof loadNames)[number];
 
 export const loadNames = ["reads and writes", "counters", "one hot item", "transactions"] as const;
-export const zones = ["az-1", "az-2", "az-3"] as const;
 export const defaultSettings: Settings = { seed: "1", nodes: 3, partitions: 2, writeUnits: 1000 };
 export const runMsMax = 30 * 60_000;
 export const perSecondMax = 1000;
@@ -77,7 +77,7 @@ export function parseAction(value: unknown): Action {
   switch (kind) {
     case "request":
       return {
-        kind, zone: choiceOf("The client's zone", given["zone"], zones),
+        kind, zone: choiceOf("The client's zone", given["zone"], defaultZones),
         operation: textOf("The operation", given["operation"]), input: objectOf("A request", given["input"]),
       };
     case "load":

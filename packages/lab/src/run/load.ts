@@ -2,7 +2,8 @@
 // all of them wait, no more is sent, which also keeps the history within what the checkers can decide.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
-import { zones, type LoadName, type Request } from "./experiment.ts";
+import { defaultZones as zones } from "@azimuth/model/topology.ts";
+import { type LoadName, type Request } from "./experiment.ts";
 import { appendTogether, readTogether } from "./list-requests.ts";
 import { add, get, put } from "./requests.ts";
 import type { Answer } from "./send-call.ts";

@@ -1,6 +1,6 @@
 // The processes of the lab's cluster, named and placed as the simulator's world does it: a router and one or two
 // storage nodes in each zone.
-import { zones } from "./experiment.ts";
+import { defaultZones as zones } from "@azimuth/model/topology.ts";
 
 export interface LabProcess {
   readonly name: string;

@@ -135,7 +135,7 @@ export class DrillFaults {
   #tell(name: string, told: ToldFault): Undo {
     const change = (faults: readonly ToldFault[]): void => {
       this.#told.set(name, faults);
-      this.#world.tell(name, faults);
+      this.#world.setFaults(name, faults);
     };
     change([...this.#told.get(name) ?? [], told]);
     return () => change((this.#told.get(name) ?? []).filter((other) => other !== told));

@@ -7,13 +7,15 @@
 // (attrition.ts, health.ts). Clocks jump by seconds, in some runs by minutes: no two are ever ten minutes apart,
 // because the outcomes of transactions are remembered for ten minutes of wall clocks (decision 7).
 import type { Random } from "@azimuth/foundation/random.ts";
+import { defaultZones } from "@azimuth/model/topology.ts";
 import { Attrition } from "./attrition.ts";
 import { Departures, numberOf } from "./departures.ts";
 import type { FaultKind, FaultPlan } from "./fault-plan.ts";
 import { Holds, type Undo } from "./holds.ts";
 import type { Operator } from "../world/operator.ts";
 import { worstOf, type NetworkConditions } from "../world/simulated-network.ts";
-import type { NodeMachine, World } from "../world/world.ts";
+import type { NodeMachine } from "../world/region.ts";
+import type { World } from "../world/world.ts";
 
 const nodesAddedMax = 2;
 /** Where nodes come and go all the time. */
@@ -315,7 +317,7 @@ export class Nemesis {
     const number = world.nodes.size + 1;
     const name = `node-${number}`;
     this.#chosen = [name];
-    world.addNode({ name, zone: this.#random.pick(["az-1", "az-2", "az-3"]), endpoint: `${name}:1` });
+    world.addNode({ name, zone: this.#random.pick(defaultZones), endpoint: `${name}:1` });
     world.startNode(name);
     return () => {};
   }

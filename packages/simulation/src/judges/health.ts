@@ -13,7 +13,8 @@ import { lockRange } from "@azimuth/storage/keys/lock-key.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 import type { NodeGroupStatus } from "@azimuth/storage-node/status.ts";
 import type { Operator } from "../world/operator.ts";
-import type { NodeLife, World } from "../world/world.ts";
+import type { NodeLife } from "../world/region.ts";
+import type { World } from "../world/world.ts";
 
 const copies = 3;
 const chunkBytes = 1 << 20;

@@ -13,7 +13,8 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Entry } from "@azimuth/raft/types.ts";
 import { gapsOf } from "./health.ts";
-import type { NodeLife, World } from "../world/world.ts";
+import type { NodeLife } from "../world/region.ts";
+import type { World } from "../world/world.ts";
 
 /** Upper bound of replica ids, which consist of a node's number and of a count. No run gets near it. */
 const replicasMax = 2 ** 32;

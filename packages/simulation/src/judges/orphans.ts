@@ -16,7 +16,8 @@ import {
 } from "@azimuth/storage/keys/spaces.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 import { groupsOf } from "./health.ts";
-import type { NodeLife, World } from "../world/world.ts";
+import type { NodeLife } from "../world/region.ts";
+import type { World } from "../world/world.ts";
 
 const chunkBytes = 1 << 20;
 /** The most keys that a violation names for each kind of leftover. */

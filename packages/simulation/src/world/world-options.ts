@@ -1,0 +1,44 @@
+// The settings of a simulated cluster: its size, its disks, and the configuration of its nodes and routers.
+import type { Buckets } from "@azimuth/archive/object-store.ts";
+import type { ReadMode } from "@azimuth/operator/read-mode.ts";
+import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
+import type { DiskSpace } from "@azimuth/storage/disk.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+
+export interface ProcessSettings {
+  /** Generates the latency of one synced write, in milliseconds. */
+  readonly syncLatencyMs?: (random: Random) => number;
+  readonly engineLatencyMs?: (random: Random) => number;
+  readonly segmentBytes?: number;
+  /** The size of the in-memory log cache. A small one forces entries to be read back from disk. */
+  readonly cacheBytes?: number;
+  readonly nodeDeadAfterMs?: number;
+  readonly partitionsPerTable?: number;
+  /** The buckets that all routers can export to and import from. */
+  readonly buckets?: Buckets;
+  /** Replication limits that differ from the production ones, to reach rare states often. */
+  readonly replication?: Partial<ReplicationLimits>;
+  readonly routerDeadlineMs?: number;
+  /** The staleness of eventually consistent reads; "real" by default. */
+  readonly reads?: ReadMode;
+  /** Whether routers execute all attempts of a client's call only once, as with --deduplicate-retries. */
+  readonly recognisesRetries?: boolean;
+  /** The limits of a partition, and whether they are enforced. By default DynamoDB's limits are only metered. */
+  readonly capacity?: SimulatedCapacity | undefined;
+  readonly ttlSweepMs?: number;
+  readonly recordSweepMs?: number;
+  /** Whether routers check signatures, as in production. Simulated clients send none. */
+  readonly authentication?: boolean;
+  /** Returns the disk space that a node sees. Without it, nodes do not check their disk space. */
+  readonly spaceOf?: (node: string) => DiskSpace;
+  /** Whether processes accept injected faults, as they do from a host agent (drill-faults.ts). */
+  readonly canBeTold?: boolean;
+}
+
+/** Limits that are low enough for the load of a simulated run to reach them. */
+export interface SimulatedCapacity {
+  readonly capacity: "count" | "enforce";
+  readonly partitionUnits: { readonly readUnits: number; readonly writeUnits: number };
+  readonly heatWindowMs: number;
+  readonly colocatesLeaders?: boolean;
+}

@@ -1,4 +1,4 @@
-// A user for `npm run bench -- --access`. Its policy has a denial that does not apply, and a condition on the key of
+// An IAM user for `npm run bench -- --access`. Its policy has a Deny that does not apply, and a condition on the key of
 // every request.
 import assert from "node:assert/strict";
 import { IAM } from "@aws-sdk/client-iam";
@@ -12,7 +12,7 @@ const Statement = [
   },
 ];
 
-/** The same cluster, called with that user's key. */
+/** Returns the same cluster with that user's credentials. */
 export async function asUser(system: System): Promise<System> {
   const { target } = system;
   assert.ok(target.kind === "dynamodb");

@@ -1,9 +1,9 @@
-// What the disk itself takes for one synced write: append 1 KB, fdatasync, again. The yardstick of a single
-// client's latency, taken in the same run because disks of virtual machines change their minds.
+// Measures the disk's own latency for one synced write: append 1 KB, then fdatasync. It is the baseline for a single
+// client's latency, and is taken in the same run because the disks of virtual machines vary over time.
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 
-/** Milliseconds, of `count` synced appends, in ascending order. */
+/** Returns the latencies of `count` synced appends in milliseconds, in ascending order. */
 export function syncedAppends(directory: string, count: number): readonly number[] {
   const path = join(directory, "synced-appends");
   const descriptor = openSync(path, "w");

@@ -19,7 +19,7 @@ export class DynamoConnection {
   readonly #sign: Sign;
   readonly #host: string;
   #received: Buffer = Buffer.alloc(0);
-  #settle: { resolve(answer: DynamoAnswer): void; reject(error: Error): void } | undefined;
+  #settle: { resolve(response: DynamoAnswer): void; reject(error: Error): void } | undefined;
 
   constructor(target: DynamoTarget) {
     this.#host = `${target.host}:${target.port}`;
@@ -53,7 +53,7 @@ export class DynamoConnection {
     if (headEnd < 0) return;
     const head = this.#received.toString("latin1", 0, headEnd);
     const length = /\r\ncontent-length: *(\d+)/i.exec(head)?.[1];
-    if (length === undefined) return this.#fail(new Error(`an answer without Content-Length: ${head}`));
+    if (length === undefined) return this.#fail(new Error(`a response without Content-Length: ${head}`));
     const end = headEnd + 4 + Number(length);
     if (this.#received.length < end) return;
     const body = this.#received.toString("utf8", headEnd + 4, end);
@@ -70,12 +70,12 @@ export class DynamoConnection {
   }
 }
 
-/** One request on a connection of its own; anything but success is an error. */
+/** Sends one request on a new connection, and throws unless it succeeds. */
 export async function sendOnce(target: DynamoTarget, request: DynamoRequest): Promise<unknown> {
   const connection = new DynamoConnection(target);
   try {
     const { status, body } = await connection.send(request);
-    if (status !== 200) throw new Error(`${request.target} was answered ${status}: ${body}`);
+    if (status !== 200) throw new Error(`${request.target} returned ${status}: ${body}`);
     return JSON.parse(body);
   } finally {
     connection.close();

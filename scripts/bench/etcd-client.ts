@@ -1,6 +1,6 @@
-// As much of etcd's v3 gRPC API as the bench needs: Put, and Range of one key. The messages are few and
-// flat, so they are written by hand; answers are not looked into, for the client's CPU time is not what is
-// measured. Field numbers: etcd's rpc.proto, package etcdserverpb.
+// The part of etcd's v3 gRPC API that the benchmark needs: Put, and Range of one key. The messages are few and flat, so
+// they are encoded by hand; responses are not parsed. The field numbers are from etcd's rpc.proto, package
+// etcdserverpb.
 import * as grpc from "@grpc/grpc-js";
 
 export class EtcdClient {
@@ -26,9 +26,9 @@ export class EtcdClient {
 
   #call(path: string, request: Buffer): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(path, asIs, asIs, request, (error, answer) => {
-        if (error === null && answer !== undefined) resolve(answer);
-        else reject(error ?? new Error("no answer"));
+      this.#client.makeUnaryRequest(path, asIs, asIs, request, (error, response) => {
+        if (error === null && answer !== undefined) resolve(response);
+        else reject(error ?? new Error("no response"));
       });
     });
   }

@@ -1,6 +1,6 @@
-// Measures whether the time of a refusal tells how much of a guess is right: of a signature, a session's token and a
-// login. Guesses that are wrong in their first character and in their last take turns. A comparison that stops at the
-// first difference is measured too, to show what a leak would look like.
+// Checks for timing side channels: whether the time to reject a wrong signature, session token or login reveals how
+// much of it is right. Guesses that are wrong in their first character alternate with guesses that are wrong in their
+// last. A comparison that stops at the first difference is measured too, to show what a leak would look like.
 //   node scripts/run.cjs scripts/bench/guess-time.ts
 import assert from "node:assert/strict";
 import { signedHeaders } from "@azimuth/auth/sign-request.ts";
@@ -36,7 +36,8 @@ function measure(name: string, secret: string, accepts: (guess: string) => boole
   assert.ok(accepts(secret));
   const wrongAt = (place: number): string => [...secret].with(place, secret.at(place) === "0" ? "1" : "0").join("");
   const addedNs = Array.from({ length: pairs }, () => {
-    // One loop times both, and the order of making them is drawn too: V8 compiles and places each a little differently.
+    // One loop times both guesses, and they are created in random order: V8 compiles and places each slightly
+    // differently.
     const places = Math.random() < 0.5 ? [0, secret.length - 1] : [secret.length - 1, 0];
     const [one, other] = places.map(wrongAt).map((guess) => {
       const began = performance.now();

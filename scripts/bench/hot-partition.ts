@@ -1,6 +1,6 @@
-// Writes to one partition faster than it may take it, on a cluster that enforces capacity, and plots what is let in:
-// with many keys the partition is split and throughput doubles, again and again; with a single key it stays throttled.
-// The ceiling is scaled down, so that any machine reaches it. Makes docs/images/hot-partition.svg.
+// Writes to one partition above its limit, on a cluster that enforces capacity, and plots the admitted rate: with many
+// keys the partition is split and throughput doubles repeatedly; with a single key it stays throttled. The limit is
+// scaled down, so that any machine reaches it. Writes docs/images/hot-partition.svg.
 //   node scripts/run.cjs scripts/bench/hot-partition.ts [--seconds 75] [FILE.svg]
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const keys = 200;
 
 interface Run {
   readonly name: string;
-  /** Writes let in, by the second. */
+  /** The number of admitted writes in each second. */
   readonly admitted: readonly number[];
   readonly partitions: readonly number[];
   readonly reason: string;
@@ -48,7 +48,7 @@ async function hammer(name: string, keyCount: number): Promise<Run> {
   await client.send(new CreateTableCommand({
     TableName, AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
     KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
-    // Enough for a table of one partition, and never the limit here.
+    // This capacity fits one partition, and is never the limit here.
     ProvisionedThroughput: { ReadCapacityUnits: 900, WriteCapacityUnits: 700 },
   }));
   await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: 60 }, { TableName });
@@ -113,7 +113,7 @@ function plot(plotted: readonly Run[]): string {
     `stroke-dasharray="4 4"/>`;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" font-family="sans-serif">
 <rect width="${width}" height="${height}" fill="#fff"/>
-${text("8", "14", "writes let in each second; dots: the partition was split")}
+${text("8", "14", "admitted writes per second; dots: the partition was split")}
 ${limit}${text("4", y(ceiling), `${ceiling}/s`)}${text("4", y(most), `${most}/s`)}
 ${lines.join("\n")}
 ${text(x(0), String(height - 12), "0 s")}${text(x(seconds), String(height - 12), `${seconds} s`, 'text-anchor="end"')}

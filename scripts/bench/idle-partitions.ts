@@ -1,7 +1,6 @@
-// Measures what partitions cost that nobody uses: CPU time and memory of each process of a local cluster with one
-// table, and with many. Then it uses some of the tables, kills a node, and says when all partitions have leaders
-// again. CPU time is the kernel's count for each process, so other programs on the machine change it little. Linux
-// only.
+// Measures the cost of idle partitions: CPU time and memory of each process of a local cluster with one table, and with
+// many. Then it uses some of the tables, kills a node, and reports when all partitions have leaders again. CPU time is
+// the kernel's count for each process, so other programs on the machine affect it little. Linux only.
 //   node scripts/run.cjs scripts/bench/idle-partitions.ts [--partitions 1000] [--seconds 60]
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -12,7 +11,7 @@ import { recordedPids } from "@azimuth/local-cluster/local-files.ts";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 
 interface Cost {
-  /** Share of one core. */
+  /** The CPU usage as a fraction of one core. */
   readonly cores: number;
   readonly megabytes: number;
 }
@@ -22,7 +21,7 @@ interface StatusPartition {
   readonly leader: string | null;
 }
 
-/** As on the service, where an on-demand table begins with four partitions. */
+/** The partitions per table. In DynamoDB, an on-demand table begins with four. */
 const perTable = 4;
 const createdAtOnce = 5;
 const usedTables = 50;
@@ -41,7 +40,7 @@ assert.ok(Number.isInteger(seconds) && seconds >= 5 && seconds <= 600, "--second
 
 await using cluster = await startCluster({ partitionsPerTable: perTable });
 const client = new DynamoDBClient({ ...cluster.clientOptions, maxAttempts: 10 });
-let lateAnswers = 0;
+let timeouts = 0;
 const tables = Array.from({ length: Math.ceil(partitions / perTable) }, (_, index) => `Idle-${index}`);
 
 await create(tables.slice(0, 1));
@@ -49,7 +48,7 @@ const few = await measure();
 const began = performance.now();
 await create(tables.slice(1));
 say(`${tables.length} tables with ${await countPartitions()} partitions were created in ${since(began)}; `
-  + `${lateAnswers} requests were not answered in time`);
+  + `${timeouts} requests timed out`);
 const many = await measure();
 say("process     CPU, one table  CPU, all   more      memory, one table     all    more");
 for (const [name, after] of many) {
@@ -69,7 +68,7 @@ say(`${usedTables} tables were written and read in ${await use("without node-2")
 const restarted = performance.now();
 await cluster.restart("node-2");
 await nodeRuns("node-2");
-say(`node-2 was started again and answered after ${since(restarted)}`);
+say(`node-2 was restarted and responded after ${since(restarted)}`);
 say(`${usedTables} tables were written and read in ${await use("after")}`);
 
 async function create(names: readonly string[]): Promise<void> {
@@ -81,17 +80,17 @@ async function create(names: readonly string[]): Promise<void> {
         TableName, BillingMode: "PAY_PER_REQUEST", AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
         KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
       })).catch((error: Error) => {
-        // On a busy machine the answer may come too late: whether the table was made shows at the next attempt.
+        // On a busy machine the request may time out; the next attempt shows whether the table was created.
         if (error.name === "ResourceInUseException") return;
         if (error.name !== "InternalServerError") throw error;
-        lateAnswers++;
+        timeouts++;
         left.push(TableName);
       });
     }
   }));
 }
 
-/** After a pause in which the groups fall silent and the work of creating them ends. */
+/** Measures after a pause in which the Raft groups quiesce and the work of creating them ends. */
 async function measure(): Promise<ReadonlyMap<string, Cost>> {
   await wait(30_000);
   const before = cpuSeconds();
@@ -112,7 +111,7 @@ function cpuSeconds(): ReadonlyMap<string, number> {
   }));
 }
 
-/** Without what it shares with other processes. */
+/** Returns a process's memory without the pages that it shares with others. */
 function ownMegabytes(pid: number): number {
   const kilobytes = readFileSync(`/proc/${pid}/smaps_rollup`, "utf8").matchAll(/^Private_\w+: +(\d+) kB/gm);
   return [...kilobytes].reduce((sum, [, each]) => sum + Number(each), 0) / 1024;

@@ -1,6 +1,6 @@
-// The load generator, a process of its own: closed loops, each waiting for its answer before it sends again.
-// The bench tells it by message what to send, where and for how long, and it answers with what came of it. A
-// request that is refused ends the round with an error: a bench of refusals says nothing.
+// The load generator, a separate process. It runs closed loops, each of which waits for its response before it sends
+// again. The benchmark sends it a message with the operation, the target and the duration, and it responds with the
+// results. A rejected request fails the round, because measuring rejections would be meaningless.
 import { DynamoConnection, type DynamoTarget } from "./dynamo-client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 import { etcdValue, itemCount, keyName, requestOf, type OperationName } from "./operations.ts";
@@ -9,7 +9,7 @@ export type LoadTarget =
   | ({ readonly kind: "dynamodb"; readonly items?: number } & DynamoTarget)
   | { readonly kind: "etcd"; readonly endpoints: readonly string[] };
 
-/** A load ends with the first of these that is reached. */
+/** The length of a load. It ends at whichever limit is reached first. */
 export interface LoadLength {
   readonly seconds?: number;
   readonly operations?: number;
@@ -28,7 +28,7 @@ export interface LoadResult {
   readonly p99Ms: number;
 }
 
-export type LoadAnswer = { readonly result: LoadResult } | { readonly error: string };
+export type LoadResponse = { readonly result: LoadResult } | { readonly error: string };
 
 interface Caller {
   call(): Promise<void>;
@@ -37,15 +37,15 @@ interface Caller {
 
 process.on("message", (order: LoadOrder) => {
   run(order).then(
-    (result) => answer({ result }),
-    (error: unknown) => answer({ error: error instanceof Error ? error.message : String(error) }),
+    (result) => respond({ result }),
+    (error: unknown) => respond({ error: error instanceof Error ? error.message : String(error) }),
   );
 });
 process.on("disconnect", () => process.exit(0));
 // Ctrl-C reaches the whole group of processes; the bench ends this one itself.
 process.on("SIGINT", () => {});
 
-function answer(message: LoadAnswer): void {
+function respond(message: LoadResponse): void {
   process.send?.(message);
 }
 
@@ -89,7 +89,7 @@ function createCaller(target: LoadTarget, operation: OperationName, position: nu
   return {
     async call() {
       const { status, body } = await connection.send(requestOf(operation, Math.random, target.items));
-      if (status !== 200) throw new Error(`${operation} was answered ${status}: ${body.slice(0, 300)}`);
+      if (status !== 200) throw new Error(`${operation} returned ${status}: ${body.slice(0, 300)}`);
     },
     close: () => connection.close(),
   };

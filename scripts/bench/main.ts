@@ -2,21 +2,22 @@
 //
 //   npm run bench -- [--quick] [--only azimuth,etcd] [--operations PutItem,GetItem] [--seconds 5]
 //                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
-//   npm run bench -- --record [--rounds 40] [--seconds 1]    what the router's record of requests costs
-//   npm run bench -- --access [--rounds 40] [--seconds 1]    what authorization costs
+//   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the router's request record
+//   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
-//   npm run bench -- --soak 60 [--pause 0]                   its memory over so many minutes; seconds between turns
-//   npm run bench -- --encryption [--starts 5] [--items N]   what encryption at rest costs, in so many new clusters
-//   npm run bench -- --tls [--starts 5] [--only mutual]      what closed links cost: Unix sockets, and mutual TLS
-//   npm run bench -- --equal [--starts 5]                    the control of those two: two equal clusters
+//   npm run bench -- --soak 60 [--pause 0]                   memory over this many minutes; seconds between turns
+//   npm run bench -- --encryption [--starts 5] [--items N]   the cost of encryption at rest, over this many new
+// clusters
+//   npm run bench -- --tls [--starts 5] [--only mutual]      the cost of Unix sockets and mutual TLS over plain TCP
+//   npm run bench -- --transport [--starts 5]                the cost of grpc-js over the builtin transport
+//   npm run bench -- --equal [--starts 5]                    the control for those three: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
 //
-// The systems run side by side and take turns, operation by operation and round by round, so that other work
-// of the machine affects them all, and every other round in the reverse order; the medians of the rounds are shown,
-// and how far the rounds are apart: a smaller difference between systems is noise. CPU time is that of all server
-// processes of a system, user and system, divided by the operations; the load generator's is not counted.
-// --profile takes CPU profiles of Azimuth's processes in the last round and sums them up. Everything started
-// here is stopped again, whatever happens.
+// The systems run side by side and take turns, operation by operation and round by round, so that other load on the
+// machine affects them all. Every other round runs in reverse order. The output has the medians of the rounds and their
+// spread; a smaller difference between systems is noise. CPU time is that of all server processes of a system, user and
+// system, divided by the operations; the load generator's is not counted. --profile takes CPU profiles of Azimuth's
+// processes in the last round and summarizes them. Everything started here is stopped again, whatever happens.
 import { fork } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,7 +26,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
-import type { LoadAnswer, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
+import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
 import { operationNames, type OperationName } from "./operations.ts";
 import {
   lineOfStart, linesOfStarts, pairedCost, takeTurns, type PairedCost, type Turns,
@@ -40,7 +41,7 @@ import {
   MissingSystemError, startSystem, systemNames, type ClusterShape, type System, type SystemName,
 } from "./systems.ts";
 
-/** `label` names it in the results. */
+/** A system with the label under which it appears in the results. */
 type Labelled = System & { readonly label: string };
 type NumberFlag = "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts";
 
@@ -58,6 +59,7 @@ const flagTypes = {
   access: { type: "boolean", default: false },
   encryption: { type: "boolean", default: false },
   tls: { type: "boolean", default: false },
+  transport: { type: "boolean", default: false },
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text,
@@ -69,8 +71,8 @@ const flags = readFlags();
 const seconds = numberOf("seconds", 2.5);
 const warmUpSeconds = flags.quick ? 1.5 : 10;
 /**
- * After their first minute nodes begin work that recurs each minute, for which V8 compiles much of the write path
- * again. Clusters are compared only when that lies behind all of them.
+ * The warm-up before clusters are compared. After their first minute nodes begin periodic work, for which V8 recompiles
+ * much of the write path, so all clusters must be past that point.
  */
 const settlingSeconds = flags.quick ? warmUpSeconds : 80;
 const rounds = numberOf("rounds", flags.quick ? 1 : 6);
@@ -82,9 +84,9 @@ const chosenSystems = pick(systemNames, isAlone || flags.tls ? "azimuth" : flags
 const links = { "plain": ["1", "1"], "Unix sockets": ["0", "0"], "mutual TLS": ["0", "1"] } as const;
 const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? flags.only : undefined);
 const chosenOperations = pick(operationNames, flags.operations ?? (isAlone ? "PutItem,GetItem" : undefined));
-/** The share of CPU time that authorization may add, and that of mutual TLS or encryption at rest. */
-const accessAim = 0.03;
-const settingAim = 0.1;
+/** The targets for added CPU time: of authorization, and of grpc-js, mutual TLS or encryption at rest. */
+const accessTarget = 0.03;
+const settingTarget = flags.transport ? 0.25 : 0.1;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
@@ -118,14 +120,14 @@ function readFlags() {
     const { values } = parseArgs({ options: flagTypes });
     if (!values.help) return values;
   } catch (error) {
-    return refuse(`${(error as Error).message.split(/\.\s/)[0]}; --help lists the flags`);
+    return exitWithUsageError(`${(error as Error).message.split(/\.\s/)[0]}; --help lists the flags`);
   }
   const usage = readFileSync(import.meta.filename, "utf8").split("\n").filter((line) => line.startsWith("//   "));
   process.stdout.write(`${usage.map((line) => line.slice("//   ".length)).join("\n")}\n`);
   return process.exit(0);
 }
 
-function refuse(reason: string): never {
+function exitWithUsageError(reason: string): never {
   process.stderr.write(`bench: ${reason}.\n`);
   return process.exit(2);
 }
@@ -133,25 +135,25 @@ function refuse(reason: string): never {
 function numbersOf(name: NumberFlag): readonly number[] {
   const numbers = flags[name]?.split(",").map(Number) ?? [];
   if (numbers.every((number) => number > 0 || (name === "pause" && number === 0))) return numbers;
-  return refuse(`--${name} takes a number above 0, not "${flags[name]}"`);
+  return exitWithUsageError(`--${name} takes a number above 0, not "${flags[name]}"`);
 }
 
 function numberOf(name: NumberFlag, otherwise: number): number {
   return numbersOf(name)[0] ?? otherwise;
 }
 
-/** The names chosen by a comma-separated list of beginnings; all of them without a list. */
+/** Returns the names that match a comma-separated list of prefixes, or all names without a list. */
 function pick<Name extends string>(names: readonly Name[], list: string | undefined): readonly Name[] {
   if (list === undefined) return names;
   const wanted = list.split(",").map((word) => word.trim().toLowerCase());
   const chosen = names.filter((name) => wanted.some((word) => name.toLowerCase().startsWith(word)));
-  return chosen.length > 0 ? chosen : refuse(`none of ${names.join(", ")} begins with ${list}`);
+  return chosen.length > 0 ? chosen : exitWithUsageError(`none of ${names.join(", ")} begins with ${list}`);
 }
 
 async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
-  if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
+  if (flags.tls || flags.encryption || flags.transport || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
   if (systems.length === 0) return;
@@ -182,7 +184,7 @@ async function measureRecord(system: System): Promise<void> {
   say(`${pairs} pairs of turns of ${turnSeconds} s for each operation, with ${what} and without`);
   const withIt = flags.access ? await asUser(system) : system;
   const lines = await recordCostLines({
-    system, operations: chosenOperations, pairs, aim: flags.access ? accessAim : undefined,
+    system, operations: chosenOperations, pairs, aim: flags.access ? accessTarget : undefined,
     prepare: flags.access ? undefined : (isOn) => setDetail(system, isOn ? "outline" : "off"),
     load: (operation, isOn) => load(isOn ? withIt : system, operation, { seconds: turnSeconds }),
   });
@@ -191,6 +193,7 @@ async function measureRecord(system: System): Promise<void> {
 
 function comparedSettings(): readonly Setting[] {
   const [items] = numbersOf("items");
+  if (flags.transport) return (["builtin", "grpc-js"] as const).map((label) => ({ label, shape: { transport: label } }));
   if (flags.tls) {
     return (["plain", ...chosenLinks] as const).map((label) =>
       ({ label, environment: { AZIMUTH_PLAIN_PEERS: links[label][0], AZIMUTH_TCP_PEERS: links[label][1] } }));
@@ -207,7 +210,7 @@ async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
   const costs: PairedCost[] = [];
   for (let started = 0; started < starts; started++) {
     if (starts > 1) say(`start ${started + 1} of ${starts}`);
-    // No setting is always the older cluster.
+    // Alternate the start order, so that no setting is always the older cluster.
     const isReversed = started % 2 === 1;
     for (const { label, shape, environment } of isReversed ? settings.toReversed() : settings) {
       Object.assign(process.env, environment);
@@ -221,7 +224,7 @@ async function compareWithFirst(settings: readonly Setting[]): Promise<void> {
       rmSync(join(directory, system.label), { recursive: true, force: true });
     }
   }
-  if (starts > 1) for (const line of linesOfStarts(costs, flags.equal ? undefined : settingAim)) say(line);
+  if (starts > 1) for (const line of linesOfStarts(costs, flags.equal ? undefined : settingTarget)) say(line);
   else say("one start may be off by several per cent; --starts 6 gives the mean of six, and a verdict");
 }
 
@@ -239,7 +242,7 @@ async function costsOfThisStart(): Promise<readonly PairedCost[]> {
   await warmUp(operations, settlingSeconds);
   const costs: PairedCost[] = [];
   for (const operation of operations) {
-    // The compactions that the operation before has left end meanwhile.
+    // The compactions left by the previous operation finish during this warm-up.
     await warmUp([operation], warmUpSeconds);
     for (const cost of await pairedCost(turnsOf(operation), numberOf("rounds", flags.quick ? 10 : 80), operation)) {
       costs.push(cost);
@@ -358,10 +361,10 @@ function load(
     const ended = (): void => reject(new Error("the load generator ended"));
     if (!generator.connected) return ended();
     generator.once("exit", ended);
-    generator.once("message", (answer: LoadAnswer) => {
+    generator.once("message", (response: LoadResponse) => {
       generator.off("exit", ended);
-      if ("result" in answer) resolve(answer.result);
-      else reject(new Error(`${system.name}: ${answer.error}`));
+      if ("result" in response) resolve(response.result);
+      else reject(new Error(`${system.name}: ${response.error}`));
     });
     generator.send(order);
   });

@@ -1,6 +1,6 @@
-// Starts several clusters at the same moment, each from a test process of its own, as test runners do. All must serve
-// their clients. Then one test process is killed and the others end politely, and nothing may be left: no process, no
-// port and no data. Prints how long the starts took; they share this machine, so one alone is faster.
+// Starts several clusters concurrently, each from its own test process, as test runners do. All must serve their
+// clients. Then one test process is killed and the others exit gracefully, and nothing may be left: no process, no port
+// and no data. Prints how long the starts took; they share this machine, so a single start is faster.
 //   node scripts/run.cjs scripts/bench/many-clusters.ts [--clusters 10]
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -21,7 +21,7 @@ interface Ready {
 
 const leftLimitMs = 120_000;
 const library = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "start-cluster.ts");
-/** A test: says what it has once an item was put and read, and stops its cluster when its input ends. */
+/** The test program. It prints its cluster's details after a put and a get, and stops the cluster when stdin closes. */
 const program = `
   import {
     CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand, waitUntilTableExists,
@@ -40,7 +40,7 @@ const program = `
   await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: 60 }, { TableName: "Orders" });
   await client.send(new PutItemCommand({ TableName: "Orders", Item }));
   const got = await client.send(new GetItemCommand({ TableName: "Orders", Key: Item, ConsistentRead: true }));
-  if (got.Item?.Id.S !== cluster.endpoint) throw new Error("another cluster answered");
+  if (got.Item?.Id.S !== cluster.endpoint) throw new Error("another cluster responded");
   const { directory, endpoint } = cluster;
   process.stdout.write(JSON.stringify({ directory, endpoint, startedMs }) + "\\n");
   process.stdin.resume().once("end", async () => {

@@ -1,6 +1,5 @@
-// What the bench asks of each system, as plain requests: DynamoDB's bodies for Azimuth and dynalite, keys
-// and values for etcd. Every system holds the same number of 1 KB items, and the keys of a round are drawn
-// from all of them.
+// The benchmark's requests: DynamoDB bodies for Azimuth and the emulators, keys and values for etcd. Every system holds
+// the same number of 1 KB items, and each request picks its key at random from all of them.
 
 export const operationNames = [
   "PutItem",
@@ -18,7 +17,7 @@ export type OperationName = (typeof operationNames)[number];
 /** The operations that etcd has too; its Range is linearizable unless it is asked to be serializable. */
 export const etcdOperations: readonly OperationName[] = ["PutItem", "GetItem strong", "GetItem eventual"];
 
-/** Those that use `pointTable` alone, which is the one that grows with --items. */
+/** The operations that use only `pointTable`, the table that grows with --items. */
 export const pointOperations: readonly OperationName[] = operationNames.filter((name) => !name.startsWith("Query"));
 
 /** dynalite has no transactions. */
@@ -30,7 +29,7 @@ export const itemCount = 10_000;
 export const itemsPerPartition = 10;
 export const pointTable = "bench-points";
 export const rangeTable = "bench-ranges";
-/** Range items again, with a global secondary index over them by group. */
+/** A table with the same items as the range table, and a global secondary index by group. */
 export const indexedTable = "bench-indexed";
 const indexName = "by-group";
 /** With its attribute names and key an item is 1 KB. */
@@ -69,14 +68,14 @@ export function indexedItem(position: number): Record<string, unknown> {
   return { ...pointItem(position), group: { S: group }, sort: { N: String(position % itemsPerPartition) } };
 }
 
-/** Terms of every kind, all true, so that nothing is spared by an early end. */
+/** A filter with terms of every kind, all true, so that evaluation cannot short-circuit. */
 const heavyFilter =
   "attribute_exists(payload) AND begins_with(#kind, :b) AND size(payload) BETWEEN :low AND :high AND " +
   "NOT contains(payload, :absent) AND version IN (:zero, :one, :two) AND (fresh = :true OR version > :two)";
 
-/** `draw` gives a number in [0, 1). `items`: how many the operation's table holds. */
-export function requestOf(operation: OperationName, draw: () => number, items = itemCount): DynamoRequest {
-  const position = Math.floor(draw() * items);
+/** Builds a request. `random` returns a number in [0, 1), and `items` is the size of the operation's table. */
+export function requestOf(operation: OperationName, random: () => number, items = itemCount): DynamoRequest {
+  const position = Math.floor(random() * items);
   const key = { id: { S: keyName(position) } };
   switch (operation) {
     case "PutItem":
@@ -116,8 +115,8 @@ export function requestOf(operation: OperationName, draw: () => number, items = 
     case "Query with filter":
       return filteredQuery(keyName(Math.floor(position / itemsPerPartition)));
     case "TransactWriteItems of 4": {
-      // From so many keys that two transactions hardly ever meet: conflicts are not what is measured.
-      const positions = Array.from({ length: 4 }, () => Math.floor(draw() * 1e8));
+      // The key space is so large that two transactions rarely conflict; conflicts are not what is measured.
+      const positions = Array.from({ length: 4 }, () => Math.floor(random() * 1e8));
       const TransactItems = positions.map((each) => ({ Put: { TableName: pointTable, Item: pointItem(each) } }));
       return requestFor("TransactWriteItems", { TransactItems });
     }
@@ -153,7 +152,7 @@ export function requestFor(target: string, body: unknown): DynamoRequest {
   return { target, body: JSON.stringify(body) };
 }
 
-/** The tables, as CreateTable wants them. */
+/** Returns the CreateTable requests. */
 export function tableRequests(): readonly DynamoRequest[] {
   const id = { AttributeName: "id", AttributeType: "S" };
   const sort = { AttributeName: "sort", AttributeType: "N" };

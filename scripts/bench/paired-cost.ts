@@ -1,7 +1,8 @@
-// Measures what a setting of a whole cluster costs (`npm run bench -- --encryption`). A cluster without it and one for
-// each setting take short turns, and all serve the same number of operations. So V8 compiles, and RocksDB flushes and
-// compacts, at about the same turn in each; in turns of equal time the slower one would pay for other work than the
-// faster. Equal clusters still differ by several per cent for as long as they run. Only new starts even that out.
+// Measures the cost of a cluster-wide setting (`npm run bench -- --encryption`). A baseline cluster and one for each
+// setting take short turns, and all serve the same number of operations. So V8 compiles, and RocksDB flushes and
+// compacts, in about the same turn in each; with turns of equal time, the slower cluster would pay for different work
+// than the faster. Identical clusters still differ by several percent for as long as they run. Only repeated starts
+// average that out.
 import type { LoadLength, LoadResult } from "./load-generator.ts";
 import { cpuMicrosecondsOfThreads } from "./processes.ts";
 import { medianInterval, verdict } from "./record-cost.ts";
@@ -9,9 +10,9 @@ import { median } from "./report.ts";
 import type { System } from "./systems.ts";
 
 export interface Turns<Each> {
-  /** The first is without any setting. */
+  /** The clusters, with the baseline first. */
   readonly systems: readonly Each[];
-  /** Of the turn that opens a round. */
+  /** The duration of a round's first turn. */
   readonly seconds: number;
   load(system: Each, length: LoadLength): Promise<LoadResult>;
 }
@@ -19,17 +20,17 @@ export interface Turns<Each> {
 export interface PairedCost {
   /** The setting and the operation. */
   readonly what: string;
-  /** CPU µs per operation without the setting. */
+  /** The baseline's CPU time per operation, in µs. */
   readonly without: number;
-  /** Of each pair of turns. */
+  /** The ratio of CPU times in each pair of turns. */
   readonly ratios: readonly number[];
-  /** The ratio with the work after the turns, such as RocksDB's compactions. */
+  /** The ratio over the whole run, including work between the turns such as RocksDB's compactions. */
   readonly overall: number;
 }
 
 type Labelled = Pick<System, "processes"> & { readonly label: string };
 
-/** One for each setting. */
+/** Returns the cost of each setting. */
 export async function pairedCost<Each extends Labelled>(
   turns: Turns<Each>, rounds: number, operation: string,
 ): Promise<readonly PairedCost[]> {
@@ -54,7 +55,9 @@ export async function pairedCost<Each extends Labelled>(
   }));
 }
 
-/** One round, every other one in the reverse order. The first turn goes by time, and gives the others their count. */
+/**
+ * Runs one round, every other one in reverse order. The first turn is timed, and the others repeat its operation count.
+ */
 export async function takeTurns<Each>({ systems, seconds, load }: Turns<Each>, round: number): Promise<void> {
   let length: LoadLength = { seconds };
   for (const system of round % 2 === 0 ? systems : systems.toReversed()) {
@@ -68,8 +71,8 @@ export function lineOfStart({ what, without, ratios, overall }: PairedCost): str
 }
 
 /**
- * A line for each setting and operation, by the ratios over the whole time. Their mean counts a long compaction that
- * only some starts meet, which their median would leave out. There have to be two starts at least.
+ * Returns a line for each setting and operation, from the overall ratios of at least two starts. It uses their mean,
+ * which includes a long compaction that only some starts meet; their median would omit it.
  */
 export function linesOfStarts(costs: readonly PairedCost[], aim: number | undefined): readonly string[] {
   return Array.from(Map.groupBy(costs, ({ what }) => what), ([what, starts]) => {
@@ -90,7 +93,7 @@ function meanInterval(values: readonly number[]): { readonly mean: number; reado
   const freedom = values.length - 1;
   const mean = values.reduce((sum, value) => sum + value) / values.length;
   const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / freedom;
-  // Beyond the table this is right to within half a per cent.
+  // Beyond the table, this approximation is within half a percent.
   const t = studentsT[freedom - 1] ?? 1.96 + 2.6 / freedom;
   return { mean, reach: t * Math.sqrt(variance / values.length) };
 }

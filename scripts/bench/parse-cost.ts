@@ -1,5 +1,5 @@
-// Measures what the router's checks of a request cost: the CPU time from the parsed JSON to the plan for PutItem and
-// GetItem, here and at other commits, in turns within one process.
+// Measures the cost of the router's request validation: the CPU time from the parsed JSON to the plan for PutItem and
+// GetItem, in this checkout and at other commits, alternating within one process.
 //   node scripts/run.cjs scripts/bench/parse-cost.ts [COMMIT…]
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";

@@ -1,7 +1,7 @@
-// Loads one table past the size at which partitions split, and shows what the split does to those who write: prints a
-// line every ten seconds, and at the end the throughput before, during and after the first split. Without
-// --partition-mb that is DynamoDB's 10 GB, which needs a quiet machine and 64 GB of free disk. The data is in the
-// system's temporary directory (TMPDIR sets another) and is deleted at the end, also after Ctrl-C.
+// Loads one table past the size at which partitions split, and shows the split's effect on writers: prints a line every
+// ten seconds, and at the end the throughput before, during and after the first split. Without --partition-mb that size
+// is DynamoDB's 10 GB, which needs a quiet machine and 64 GB of free disk. The data is in the system's temporary
+// directory (TMPDIR sets another) and is deleted at the end, also after Ctrl-C.
 //   node scripts/run.cjs scripts/bench/past-ten-gigabytes.ts [--partition-mb 10240]
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -12,7 +12,7 @@ import { parseArgs } from "node:util";
 import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 
-interface Look {
+interface Sample {
   readonly at: number;
   readonly megabytesWritten: number;
   readonly partitions: number;
@@ -23,13 +23,13 @@ const TableName = "Large";
 const writers = 8;
 const itemBytes = 300_000;
 const megabyte = 1024 * 1024;
-/** Three copies, each at worst twice while RocksDB compacts, and the logs. */
+/** The disk space per byte of data: three replicas, each at worst doubled during a compaction, and the logs. */
 const diskPerByte = 6;
 const reserveMegabytes = 4096;
-/** After the split the load goes on for so long. */
+/** The time for which the load continues after the split. */
 const afterMs = 60_000;
 const lookMs = 1000;
-/** So that the partition is not split because it is busy. */
+/** The value for --heat-seconds, so that the partition is not split for being hot. */
 const secondsOfDay = 86_400;
 const tellMs = 10_000;
 
@@ -51,7 +51,7 @@ async function load(): Promise<void> {
   await client.send(new CreateTableCommand({
     TableName, AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
     KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
-    // One partition at first; what is more than that is only counted.
+    // The table starts with one partition. Traffic above this capacity is only metered.
     ProvisionedThroughput: { ReadCapacityUnits: 5, WriteCapacityUnits: 5 },
   }));
   await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: 60 }, { TableName });
@@ -63,29 +63,29 @@ async function load(): Promise<void> {
     }
   };
   const writing = Promise.all(Array.from({ length: writers }, write));
-  const looks: Look[] = [];
+  const samples: Sample[] = [];
   let told = 0;
   say("    time   MB/s   written  partitions  failed");
   for (let splitAt = Infinity; performance.now() < splitAt + afterMs;) {
     await wait(lookMs);
     const megabytesWritten = (written * itemBytes) / megabyte;
     const look = { at: performance.now(), megabytesWritten, ...await partitionsAt(cluster.console) };
-    looks.push(look);
+    samples.push(look);
     if (look.partitions > 1) splitAt = Math.min(splitAt, look.at);
-    const before = looks[told]!;
+    const before = samples[told]!;
     if (look.at - before.at < tellMs) continue;
-    told = looks.length - 1;
+    told = samples.length - 1;
     say([
-      `${((look.at - looks[0]!.at) / 1000).toFixed(0)} s`.padStart(8), rate([before, look]).padStart(6),
+      `${((look.at - samples[0]!.at) / 1000).toFixed(0)} s`.padStart(8), rate([before, look]).padStart(6),
       gigabytes(look.megabytesWritten).padStart(9), String(look.partitions).padStart(11), String(failures).padStart(7),
     ].join(" "));
   }
   isOver = true;
   await writing;
-  summarise(looks, failures);
+  summarise(samples, failures);
 }
 
-async function partitionsAt(console: string): Promise<Pick<Look, "partitions" | "isSplitting">> {
+async function partitionsAt(console: string): Promise<Pick<Sample, "partitions" | "isSplitting">> {
   const response = await fetch(`${console}/api/status`);
   const status = await response.json() as {
     readonly partitions: readonly { readonly table: string | null; readonly splitting: unknown }[];
@@ -94,21 +94,23 @@ async function partitionsAt(console: string): Promise<Pick<Look, "partitions" | 
   return { partitions: own.length, isSplitting: own.some(({ splitting }) => splitting !== null) };
 }
 
-/** "During" is from the last look before the split began to the first one after it. */
-function summarise(looks: readonly Look[], failures: number): void {
-  const begun = Math.max(1, looks.findIndex(({ partitions, isSplitting }) => partitions > 1 || isSplitting));
-  const ended = Math.max(begun, looks.findIndex(({ partitions, isSplitting }) => partitions > 1 && !isSplitting));
-  const minuteBefore = looks.findIndex(({ at }) => at >= looks[begun - 1]!.at - afterMs);
-  say(`split of a partition of ${gigabytes(looks[begun]!.megabytesWritten)}, ${failures} failed writes`);
-  say(`  the minute before  ${rate(looks.slice(minuteBefore, begun))} MB/s`);
-  const seconds = (looks[ended]!.at - looks[begun - 1]!.at) / 1000;
-  say(`  during             ${rate(looks.slice(begun - 1, ended + 1))} MB/s (${seconds.toFixed(1)} s)`);
-  say(`  the minute after   ${rate(looks.slice(ended))} MB/s`);
+/**
+ * Summarizes the samples. "During" runs from the last sample before the split began to the first one after it ended.
+ */
+function summarise(samples: readonly Sample[], failures: number): void {
+  const begun = Math.max(1, samples.findIndex(({ partitions, isSplitting }) => partitions > 1 || isSplitting));
+  const ended = Math.max(begun, samples.findIndex(({ partitions, isSplitting }) => partitions > 1 && !isSplitting));
+  const minuteBefore = samples.findIndex(({ at }) => at >= samples[begun - 1]!.at - afterMs);
+  say(`split of a partition of ${gigabytes(samples[begun]!.megabytesWritten)}, ${failures} failed writes`);
+  say(`  the minute before  ${rate(samples.slice(minuteBefore, begun))} MB/s`);
+  const seconds = (samples[ended]!.at - samples[begun - 1]!.at) / 1000;
+  say(`  during             ${rate(samples.slice(begun - 1, ended + 1))} MB/s (${seconds.toFixed(1)} s)`);
+  say(`  the minute after   ${rate(samples.slice(ended))} MB/s`);
 }
 
-/** From the first look to the last. */
-function rate(looks: readonly Look[]): string {
-  const [first, last] = [looks[0], looks.at(-1)];
+/** Returns the throughput between the first sample and the last. */
+function rate(samples: readonly Sample[]): string {
+  const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined || first === last) return "?";
   return ((last.megabytesWritten - first.megabytesWritten) / ((last.at - first.at) / 1000)).toFixed(1);
 }

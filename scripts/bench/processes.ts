@@ -1,20 +1,20 @@
-// The processes that the bench starts and measures: by pid, one by one. CPU time is what the kernel has
-// counted for a process and all its threads, read from /proc.
+// Starts, stops and measures the benchmark's processes, each by its pid. CPU time is what the kernel has counted for a
+// process and all its threads, read from /proc.
 import { spawn, type ChildProcess } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 
-/** The unit of /proc/PID/stat; Linux has told programs 100 a second on every platform for decades. */
+/** The unit of /proc/PID/stat (USER_HZ), which is 100 per second on every Linux platform. */
 const ticksPerSecond = 100;
 const stopTimeoutMs = 5000;
 
-/** User and system time of all these processes so far, in microseconds. */
+/** Returns the total user and system time of these processes, in microseconds. */
 export function cpuMicroseconds(pids: readonly number[]): number {
   let ticks = 0;
   for (const pid of pids) {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // The name, in parentheses, may hold blanks; user and system time are the 12th and 13th field behind it.
+    // The name, in parentheses, may contain spaces; user and system time are the 12th and 13th field after it.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     ticks += Number(fields[11]) + Number(fields[12]);
   }
@@ -22,8 +22,8 @@ export function cpuMicroseconds(pids: readonly number[]): number {
 }
 
 /**
- * The same to the nanosecond, for short turns. Threads that have ended are missing, so take differences only of
- * processes whose threads stay.
+ * Like `cpuMicroseconds`, but with nanosecond resolution, for short turns. Threads that have exited are missing, so
+ * take differences only for processes whose threads persist.
  */
 export function cpuMicrosecondsOfThreads(pids: readonly number[]): number {
   let nanoseconds = 0;
@@ -35,14 +35,14 @@ export function cpuMicrosecondsOfThreads(pids: readonly number[]): number {
   return nanoseconds / 1000;
 }
 
-/** A process's share of the machine's memory: pages that several processes use, such as Node's code, are divided. */
+/** Returns a process's proportional set size: pages that several processes use, such as Node's code, are divided. */
 export function memoryMegabytes(pid: number): number {
   return Number(/^Pss: +(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1]) / 1024;
 }
 
 export interface Child {
   readonly pid: number;
-  /** The last of what it wrote, for error messages. */
+  /** Returns the end of the process's output, for error messages. */
   output(): string;
   readonly process: ChildProcess;
   stop(): Promise<void>;
@@ -64,9 +64,9 @@ export async function stopChild(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   child.kill("SIGTERM");
-  const patience = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
+  const killTimer = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
   await gone;
-  clearTimeout(patience);
+  clearTimeout(killTimer);
 }
 
 export async function freePorts(count: number): Promise<readonly number[]> {
@@ -82,11 +82,11 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-/** Attempts until it is true; failures count as not yet. */
+/** Repeats `attempt` until it returns true or the time is up. An exception counts as false. */
 export async function untilReady(
-  what: string, patienceMs: number, attempt: () => Promise<boolean>,
+  what: string, timeoutMs: number, attempt: () => Promise<boolean>,
 ): Promise<void> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + timeoutMs;
   let last: unknown;
   while (performance.now() < deadline) {
     try {
@@ -97,5 +97,5 @@ export async function untilReady(
     await wait(50);
   }
   const reason = last instanceof Error ? last.message : "no reason";
-  throw new Error(`${what} was not ready within ${patienceMs / 1000} s: ${reason}`);
+  throw new Error(`${what} was not ready within ${timeoutMs / 1000} s: ${reason}`);
 }

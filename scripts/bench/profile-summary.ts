@@ -1,6 +1,6 @@
-// Sums up CPU profiles: self time by area of the system, and by function. A sample counts for the area of
-// the innermost frame that has one; what Node and V8 do inside counts for whoever called them, and only what
-// nobody of ours called is Node's own.
+// Summarizes CPU profiles: self time by area of the system, and by function. A sample counts for the area of the
+// innermost frame that has one. Time inside Node and V8 counts for the calling area, and as Node's own only if none of
+// our code is on the stack.
 import type { CpuProfile, ProfileNode } from "./profiler.ts";
 
 const areas: readonly (readonly [pattern: RegExp, area: string])[] = [
@@ -71,7 +71,7 @@ function add(sums: Map<string, number>, name: string, amount: number): void {
   sums.set(name, (sums.get(name) ?? 0) + amount);
 }
 
-/** Microseconds per operation: rows are areas, then the costliest functions; columns are processes. */
+/** Formats microseconds per operation. Rows are areas, then the most expensive functions; columns are processes. */
 export function profileTable(
   sumByProcess: ReadonlyMap<string, ProfileSum>, operations: number, functionsShown: number,
 ): string {

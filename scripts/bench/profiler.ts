@@ -1,6 +1,5 @@
-// CPU profiles of running servers, through the inspector that Node opens on a free port when it is told to
-// by NODE_OPTIONS. A profile covers exactly the measured seconds of one operation, and not the start of the
-// process.
+// Takes CPU profiles of running servers, through the inspector that NODE_OPTIONS makes Node open on a free port. A
+// profile covers exactly the measured seconds of one operation, and not the start of the process.
 import { readFileSync, writeFileSync } from "node:fs";
 
 export const inspectorOptions = "--inspect=127.0.0.1:0";
@@ -9,7 +8,7 @@ const samplingIntervalMicroseconds = 500;
 export interface CpuProfile {
   readonly nodes: readonly ProfileNode[];
   readonly samples: readonly number[];
-  /** Microseconds since the sample before. */
+  /** The microseconds since the previous sample. */
   readonly timeDeltas: readonly number[];
 }
 
@@ -19,7 +18,7 @@ export interface ProfileNode {
   readonly children?: readonly number[];
 }
 
-/** The inspector's address, which Node writes to standard error, and so to the process's log. */
+/** Returns the inspector's address, which Node writes to standard error, and so to the process's log. */
 export function inspectorAddress(logFile: string): string {
   const address = /Debugger listening on (ws:\/\/\S+)/.exec(readFileSync(logFile, "utf8"))?.[1];
   if (address === undefined) throw new Error(`no inspector is announced in ${logFile}`);

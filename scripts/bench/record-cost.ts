@@ -1,7 +1,7 @@
-// Measures what the router's record or its authorization costs (`npm run bench -- --record`, `--access`). One cluster
-// is loaded in short turns, now with it and now without it, so that both meet the same caches, compiled code and
-// neighbours. The cost is the median of the differences between two neighbouring turns, with the interval that holds
-// the true median with a probability of 95%.
+// Measures the cost of the router's request record or of authorization (`npm run bench -- --record`, `--access`). One
+// cluster is loaded in short turns, alternately with and without the feature, so that both see the same caches,
+// compiled code and background load. The cost is the median of the differences between adjacent turns, with its 95%
+// confidence interval.
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import type { LoadResult } from "./load-generator.ts";
@@ -10,23 +10,23 @@ import { cpuMicrosecondsOfThreads } from "./processes.ts";
 import { median } from "./report.ts";
 import type { System } from "./systems.ts";
 
-/** The record changes for so long at most; the whole measurement is to be shorter. */
+/** The duration for which the record's level of detail is changed. The whole measurement must be shorter. */
 const askedForMs = 3_600_000;
 
 export interface RecordCostOptions {
   readonly system: System;
   readonly operations: readonly OperationName[];
-  /** Pairs of turns for each operation. */
+  /** The number of pairs of turns for each operation. */
   readonly pairs: number;
-  /** One turn, with what is measured or without it. */
+  /** Runs one turn, with or without the feature. */
   readonly load: (operation: OperationName, isOn: boolean) => Promise<LoadResult>;
   /** Is called before each turn. */
   readonly prepare?: (isOn: boolean) => Promise<void>;
-  /** The share of an operation's CPU time that it may add. */
+  /** The target: the share of an operation's CPU time that the feature may add. */
   readonly aim?: number | undefined;
 }
 
-/** CPU µs per operation. */
+/** The CPU time per operation in one turn, in µs. */
 interface Turn {
   readonly router: number;
   readonly all: number;
@@ -37,7 +37,7 @@ interface Pair {
   readonly on: Turn;
 }
 
-/** A line for each operation. */
+/** Returns one line of results for each operation. */
 export async function recordCostLines(options: RecordCostOptions): Promise<readonly string[]> {
   const { system, operations, pairs, load, prepare, aim } = options;
   const all = system.processes.map(({ pid }) => pid);
@@ -79,7 +79,9 @@ function summary(pairs: readonly Pair[], aim: number | undefined): string {
     verdict(median(added) / total, [low / total, high / total], aim);
 }
 
-/** What an added share and its interval say about the aim, and whether the share differs from nothing. */
+/**
+ * Describes an added share and its confidence interval: whether it differs from zero, and whether it meets the target.
+ */
 export function verdict(share: number, [low, high]: readonly [number, number], aim: number | undefined): string {
   const size = low > 0 ? "a cost" : high < 0 ? "a saving" : "no cost beyond the noise";
   if (aim === undefined) return size;
@@ -89,7 +91,10 @@ export function verdict(share: number, [low, high]: readonly [number, number], a
   return `${share < aim ? "under" : "over"} ${named}, but the interval includes it`;
 }
 
-/** By order statistics: the ranks follow the binomial distribution, here its normal approximation. */
+/**
+ * Returns the median's 95% confidence interval by order statistics, with the normal approximation of the binomial
+ * ranks.
+ */
 export function medianInterval(values: readonly number[]): readonly [number, number] {
   const sorted = values.toSorted((left, right) => left - right);
   const reach = 0.98 * Math.sqrt(sorted.length);
@@ -99,7 +104,7 @@ export function medianInterval(values: readonly number[]): readonly [number, num
 
 export async function setDetail({ pages }: System, detail: RecordDetail): Promise<void> {
   const url = `${pages?.url}/requests?detail=${detail}&forMs=${askedForMs}`;
-  const answer = await createFetchJson(pages?.tls)(url, { method: "POST", timeoutMs: 30_000 });
-  if (answer.kind === "reply" && answer.status === 200) return;
-  throw new Error(`the router refused to keep "${detail}": ${JSON.stringify(answer)}`);
+  const response = await createFetchJson(pages?.tls)(url, { method: "POST", timeoutMs: 30_000 });
+  if (response.kind === "reply" && response.status === 200) return;
+  throw new Error(`the router rejected the level of detail "${detail}": ${JSON.stringify(response)}`);
 }

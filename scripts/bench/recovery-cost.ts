@@ -1,7 +1,7 @@
-// Measures what a change stream with both images, and point-in-time recovery, cost a PutItem. Each kind of table has a
-// cluster of its own, so that work which comes later (archiving, compactions) counts for the table that caused it. The
-// clusters are loaded in short turns, so that all meet the same neighbours on the machine. Every put changes one
-// attribute of its item, since a stream has no record of a put that changes nothing. Run it on its own:
+// Measures what a change stream with both images, and point-in-time recovery, add to a PutItem. Each kind of table has
+// its own cluster, so that deferred work (archiving, compactions) counts for the table that caused it. The clusters are
+// loaded in short turns, so that all see the same background load. Every put changes one attribute of its item, since a
+// stream has no record of a put that changes nothing. Run it on its own:
 //
 //   node scripts/run.cjs scripts/bench/recovery-cost.ts [SECONDS]
 import { readdirSync, readFileSync } from "node:fs";
@@ -19,7 +19,7 @@ const connections = 32;
 interface Loaded {
   readonly TableName: string;
   readonly clients: readonly DynamoConnection[];
-  /** Process ids of nodes and routers. */
+  /** The process ids of the nodes and routers. */
   readonly servers: readonly number[];
 }
 
@@ -27,7 +27,7 @@ const clusters: TestCluster[] = [];
 const tables: Loaded[] = [];
 try {
   for (const name of ["plain", "streamed", "recoverable"]) {
-    // A partition that is split for its heat would make the puts of one table dearer.
+    // Splitting a hot partition would make one table's puts more expensive.
     const cluster = await startTestCluster({ partitionsPerTable: 1, heatSeconds: 600 });
     clusters.push(cluster);
     tables.push(await createTable(cluster, name));
@@ -54,7 +54,7 @@ async function createTable(
   const { hostname: host, port } = new URL(url);
   const target = { host, port: Number(port), ...credentials, region: "us-east-1" };
   const clients = Array.from({ length: connections }, () => new DynamoConnection(target));
-  // The router soon closes a connection that has never asked anything.
+  // The router soon closes a connection that has never sent a request.
   await Promise.all(clients.map((client) => ask(client, "ListTables", {})));
   const [first] = clients as [DynamoConnection];
   await ask(first, "CreateTable", {
@@ -90,6 +90,6 @@ async function load(firstRound: number, forSeconds: number): Promise<number> {
 
 async function ask(client: DynamoConnection, operation: string, input: object): Promise<string> {
   const { status, body } = await client.send({ target: operation, body: JSON.stringify(input) });
-  if (status !== 200) throw new Error(`${operation} was answered with ${status}: ${body}`);
+  if (status !== 200) throw new Error(`${operation} returned ${status}: ${body}`);
   return body;
 }

@@ -1,7 +1,7 @@
-// The bench's numbers as a table: medians of the rounds, one block for each operation.
+// Formats the benchmark's results as a table: medians of the rounds, one block for each operation.
 import type { OperationName } from "./operations.ts";
 
-/** One system, one operation, one round. */
+/** The result of one system and one operation in one round. */
 export interface Cell {
   readonly system: string;
   readonly operation: OperationName;
@@ -13,7 +13,7 @@ export interface Cell {
   readonly operations: number;
 }
 
-/** One round. */
+/** The latency in one round. */
 export interface Latency {
   readonly what: string;
   readonly p50Ms: number;
@@ -60,7 +60,9 @@ export function resultTable(cells: readonly Cell[], latencies: readonly Latency[
   return `${lines.join("\n")}\n`;
 }
 
-/** The ratio of two systems, round by round. It is noise unless the same one is ahead in every round, of several. */
+/**
+ * Compares two systems round by round. The ratio is noise unless the same system is ahead in each of several rounds.
+ */
 export function compare(first: readonly number[], other: readonly number[]): readonly string[] {
   const ratios = other.map((value, round) => (first[round] as number) / value);
   const isClear = ratios.length > 1 && (ratios.every((ratio) => ratio < 1) || ratios.every((ratio) => ratio > 1));

@@ -1,6 +1,6 @@
-// Signs DynamoDB requests with AWS Signature Version 4 as cheaply as it can be done: the derived key and the
-// date are remembered, and only the host and the target are signed besides the body. It runs in the load
-// generator, whose CPU time is not counted.
+// Signs DynamoDB requests with AWS Signature Version 4 as cheaply as possible: the derived key and the date are cached,
+// and only the host and the target are signed besides the body. It runs in the load generator, whose CPU time is not
+// counted.
 import { createHmac, hash } from "node:crypto";
 
 export interface SigningIdentity {

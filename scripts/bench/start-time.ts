@@ -1,4 +1,4 @@
-// How long it takes from `npm start` on an empty directory until a first item is stored in a new table.
+// Measures the time from `npm start` on an empty directory until the first item is stored in a new table.
 import { execFile } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";

@@ -30,18 +30,18 @@ export interface System {
   readonly name: SystemName;
   readonly operations: readonly OperationName[];
   readonly target: LoadTarget;
-  /** Every server process: a node's replica counts as much as the process that answers. */
+  /** All server processes. A follower's CPU time counts as much as that of the process that responds. */
   readonly processes: readonly { readonly name: string; readonly pid: number }[];
-  /** Of Azimuth: where its router's operators' routes are. */
+  /** Azimuth only: the address of the router's admin routes. */
   readonly pages?: { readonly url: string; readonly tls: PortTls | undefined };
   stop(): Promise<void>;
 }
 
-/** Of Azimuth. */
+/** The configuration of an Azimuth cluster. */
 export interface ClusterShape {
-  /** With which each table begins. */
+  /** The initial number of partitions of each table. */
   readonly partitions?: number | undefined;
-  /** Of the table for single items. */
+  /** The number of items in the table for single-item operations. */
   readonly items?: number | undefined;
   readonly keyFile?: string;
 }
@@ -114,7 +114,7 @@ async function startDynoxide(directory: string): Promise<System> {
   return emulator("dynoxide", child, port, operationNames);
 }
 
-/** It is no dependency of the project, because npm refuses it on other systems. */
+/** Installs dynoxide if needed. It is not a dependency of the project, because npm rejects it on other platforms. */
 async function installedDynoxide(): Promise<string> {
   if (process.platform !== "linux" || process.arch !== "x64") throw new MissingSystemError("dynoxide is not for here");
   const folder = join(import.meta.dirname, "..", "..", "node_modules", ".cache", "bench");
@@ -130,7 +130,7 @@ async function installedDynoxide(): Promise<string> {
 function emulator(name: SystemName, child: Child, port: number, operations: readonly OperationName[]): Promise<System> {
   const target: DynamoTarget = { host, port, region: "us-east-1", accessKeyId: "bench", secretAccessKey: "bench" };
   return withChildren([child], async () => {
-    await untilAnswered(name, () => sendOnce(target, requestFor("ListTables", {})));
+    await untilSuccess(name, () => sendOnce(target, requestFor("ListTables", {})));
     await prepareTables(target);
     return {
       name, operations, target: { kind: "dynamodb", ...target },
@@ -158,7 +158,7 @@ async function startEtcd(directory: string): Promise<System> {
   return withChildren(children, async () => {
     const endpoints = ports.slice(0, 3).map((port) => `${host}:${port}`);
     const clients = endpoints.map((endpoint) => new EtcdClient(endpoint));
-    for (const client of clients) await untilAnswered("etcd", () => client.range(Buffer.from("ready"), false));
+    for (const client of clients) await untilSuccess("etcd", () => client.range(Buffer.from("ready"), false));
     await inParallel(itemCount, async (position) => {
       await (clients[0] as EtcdClient).put(Buffer.from(keyName(position)), etcdValue());
     });
@@ -187,8 +187,8 @@ async function stopAll(children: readonly Child[]): Promise<void> {
 
 async function prepareTables(target: DynamoTarget, points = itemCount): Promise<void> {
   for (const request of tableRequests()) {
-    // A young cluster may still wait for its nodes to report.
-    await untilAnswered("CreateTable", () => sendOnce(target, request));
+    // A new cluster may still be waiting for its nodes to report.
+    await untilSuccess("CreateTable", () => sendOnce(target, request));
   }
   const itemOfTable = { [pointTable]: pointItem, [rangeTable]: rangeItem, [indexedTable]: indexedItem };
   for (const [table, itemOf] of Object.entries(itemOfTable)) {
@@ -199,16 +199,16 @@ async function prepareTables(target: DynamoTarget, points = itemCount): Promise<
     });
     await inParallel((table === pointTable ? points : itemCount) / batchItems, async (batch) => {
       const items = Array.from({ length: batchItems }, (_, each) => itemOf(batch * batchItems + each));
-      // A large table takes minutes to fill, in which a request may be refused.
+      // A large table takes minutes to fill, during which a request may be rejected.
       await untilReady(`items of ${table}`, startTimeoutMs, async () => {
-        const answer = (await sendOnce(target, batchOf(table, items))) as { readonly UnprocessedItems?: object };
-        return Object.keys(answer.UnprocessedItems ?? {}).length === 0;
+        const response = (await sendOnce(target, batchOf(table, items))) as { readonly UnprocessedItems?: object };
+        return Object.keys(response.UnprocessedItems ?? {}).length === 0;
       });
     });
   }
 }
 
-function untilAnswered(what: string, ask: () => Promise<unknown>): Promise<void> {
+function untilSuccess(what: string, ask: () => Promise<unknown>): Promise<void> {
   return untilReady(what, startTimeoutMs, async () => {
     await ask();
     return true;

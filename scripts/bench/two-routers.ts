@@ -1,6 +1,6 @@
-// Loads a table with provisioned capacity through two routers at once, with twice what it may take, and compares what
-// is let in with what is provisioned: for a minute with both routers, and for another after one of them was killed. The
-// clients do not retry. Before the first minute the table's savings are used up.
+// Loads a table with provisioned capacity through two routers concurrently, at twice its capacity, and compares the
+// admitted rate with the provisioned one: for a minute with both routers, and for another after one of them is killed.
+// The clients do not retry. The table's burst capacity is used up before the first minute.
 //   node scripts/run.cjs scripts/bench/two-routers.ts [--units 100] [--seconds 60]
 import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
@@ -13,16 +13,16 @@ import { startCluster } from "@azimuth/cli/start-cluster.ts";
 interface Counts {
   admitted: number;
   throttled: number;
-  /** Neither: their router was killed. */
+  /** The requests that failed because their router was killed. */
   lost: number;
-  /** Sent and not yet answered. */
+  /** The requests in flight. */
   waiting: number;
 }
 
 const TableName = "Provisioned";
-/** Both routers together get so many times the provisioned rate, and so does the one that is left. */
+/** The offered load as a multiple of the provisioned rate, for both routers together and then for the survivor. */
 const excess = 2;
-/** The connections that the SDK has for each client; requests beyond them would only wait here. */
+/** The SDK's connections per client. Further requests would only queue in this process. */
 const waitingMax = 50;
 const toleratedShare = 0.05;
 const settleMs = 5_000;
@@ -53,7 +53,7 @@ const loads = clients.map((_, router) => load(router));
 await untilThrottled();
 const both = await measure("both routers");
 const killed = recordedPids(cluster.directory).find(({ name }) => name === "router-2") ?? assert.fail("no router-2");
-// The agent would start it again if it were not told.
+// Killing it through the agent keeps the agent from restarting it.
 await cluster.kill("router-2");
 isDown[1] = true;
 say(`router-2 (process ${killed.pid}) was killed`);
@@ -65,13 +65,13 @@ for (const rate of [both, one]) {
   assert.ok(Math.abs(rate / units - 1) <= toleratedShare, `${rate} is not within 5% of ${units} units a second`);
 }
 
-/** Sends at an even rate, whatever is answered, until its router is killed. */
+/** Sends at a constant rate, regardless of the responses, until its router is killed. */
 async function load(router: number): Promise<void> {
   let due = 0;
   for (let at = performance.now(); !isOver && !isDown[router];) {
     await wait(10);
     const now = performance.now();
-    // A router that is left alone takes over the load of the other.
+    // The surviving router takes over the other's load.
     const share = isDown[1 - router] ? 1 : 1 / clients.length;
     due += ((now - at) / 1000) * units * excess * share;
     at = now;
@@ -93,12 +93,12 @@ async function put(router: number): Promise<void> {
   }
 }
 
-/** Until the savings of both routers and of the table are gone. */
+/** Waits until the burst capacity of both routers and of the table is used up. */
 async function untilThrottled(): Promise<void> {
-  for (let refused = 0; refused < 3;) {
+  for (let throttled = 0; throttled < 3;) {
     const before = total("throttled");
     await wait(1000);
-    refused = total("throttled") - before > units / 2 ? refused + 1 : 0;
+    throttled = total("throttled") - before > units / 2 ? throttled + 1 : 0;
   }
 }
 
@@ -108,10 +108,10 @@ async function measure(name: string): Promise<number> {
   await wait(seconds * 1000);
   const elapsed = (performance.now() - began) / 1000;
   const rates = counts.map((count, router) => (count.admitted - before[router]!.admitted) / elapsed);
-  const refused = counts.reduce((sum, count, router) => sum + count.throttled - before[router]!.throttled, 0) / elapsed;
+  const throttled = counts.reduce((sum, count, router) => sum + count.throttled - before[router]!.throttled, 0) / elapsed;
   const rate = rates.reduce((sum, each) => sum + each, 0);
-  say(`${name}: ${rate.toFixed(1)} of ${units} units a second let in (${((rate / units) * 100).toFixed(1)}%; `
-    + `${rates.map((each) => each.toFixed(1)).join(" + ")}), ${refused.toFixed(0)} a second throttled`);
+  say(`${name}: ${rate.toFixed(1)} of ${units} units/s admitted (${((rate / units) * 100).toFixed(1)}%; `
+    + `${rates.map((each) => each.toFixed(1)).join(" + ")}), ${throttled.toFixed(0)} requests/s throttled`);
   return rate;
 }
 

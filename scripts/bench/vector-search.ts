@@ -1,7 +1,7 @@
-// Loads vectors into a table with a vector index and compares two ways to the nearest items: SearchVectors, and a Scan
-// of the table with the comparison in the client. Prints latency and CPU of each, and the share of the truly nearest
-// that searches find. An index that is large enough for graphs is measured again when they are built. Then it cuts a
-// zone's power and splits a partition of the index, and checks after each. Linux only: it reads /proc.
+// Loads vectors into a table with a vector index and compares two methods of finding the nearest items: SearchVectors,
+// and a Scan with the comparison in the client. Prints the latency and CPU time of each, and the searches' recall. An
+// index that is large enough for graphs is measured again when they are built. Then it cuts a zone's power and splits a
+// partition of the index, and checks the results after each. Linux only: it reads /proc.
 //   node scripts/run.cjs scripts/bench/vector-search.ts [--vectors 100000] [--dimensions 384] [--searches 20]
 // [--no-scan]
 import assert from "node:assert/strict";
@@ -96,14 +96,14 @@ async function load(): Promise<void> {
   say(`${count} vectors of ${dimensions} dimensions were written in ${seconds(performance.now() - began)}`);
 }
 
-/** The index follows the table; a search for the last vectors written tells when it has. */
+/** Waits until the index has caught up with the table, by searching for the last vectors written. */
 async function untilFound(): Promise<void> {
   for (const at of [0, count - 1, count >> 1]) {
     while ((await find(vectors[at]!))[0] !== at) await wait(200);
   }
 }
 
-/** Searches now and then, until no partition answers by comparing all. */
+/** Searches periodically, until every partition uses its graph instead of an exhaustive comparison. */
 async function untilWalked(): Promise<void> {
   for (let before = -1, now = await exactSearches(); now > before; [before, now] = [now, await exactSearches()]) {
     await wait(3000);
@@ -175,7 +175,7 @@ async function checkRecall(when: string): Promise<void> {
   assert.ok(same >= (isExact ? 1 : 0.95) * searches * topK, "searches miss too much");
 }
 
-/** Median latency, and CPU of the whole cluster and of this process, for each run of `work`. */
+/** Measures the median latency of `work`, and the CPU time per run of the whole cluster and of this process. */
 async function measure(times: number, work: () => Promise<void>): Promise<string> {
   const latencies: number[] = [];
   const before = [clusterCpuMs(), process.cpuUsage()] as const;
@@ -191,7 +191,7 @@ async function measure(times: number, work: () => Promise<void>): Promise<string
     `client`;
 }
 
-/** Of the processes that were started with the cluster's directory. */
+/** Returns the CPU time of the processes that were started with the cluster's directory. */
 function clusterCpuMs(): number {
   let ticks = 0;
   for (const id of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
@@ -200,7 +200,7 @@ function clusterCpuMs(): number {
       const fields = readFileSync(`/proc/${id}/stat`, "utf8").split(") ")[1]!.split(" ");
       ticks += Number(fields[11]) + Number(fields[12]);
     } catch {
-      // The process has ended meanwhile.
+      // The process has exited meanwhile.
     }
   }
   return (ticks * 1000) / ticksPerSecond;

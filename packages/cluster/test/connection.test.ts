@@ -38,7 +38,7 @@ function connect() {
 
 const notice = (topic: string, body: object): WireMessage => ({ kind: "notice", topic, body: encodeBody(body as Plain) });
 
-test("a change of the map tells where a new node is, and one that cannot be read changes nothing", () => {
+test("a map change supplies a new node's address, and a malformed one changes nothing", () => {
   const { connection, follower, routes, heard, arrives } = connect();
   const node = { number: 2, name: "node-2", zone: "az-2", endpoint: "there:1", incarnation: "", state: "up" as const };
   arrives(notice(mapTopic, { clusterId: "c", revision: 9 }));
@@ -53,7 +53,7 @@ test("a change of the map tells where a new node is, and one that cannot be read
   connection.stop();
 });
 
-test("what is neither an answer nor a change of the map is the process's own", () => {
+test("messages other than responses and map changes are passed to the process", () => {
   const { connection, heard, arrives, handlers } = connect();
   const body = new Uint8Array(0);
   arrives({ kind: "response", id: 1, status: "ok", body, replica: 0, leads: false });

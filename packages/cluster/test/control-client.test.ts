@@ -40,7 +40,7 @@ function send(
 
 const identity = { requestToken: Buffer.from("sixteen bytes ok"), firstAttempt: 1000 };
 
-test("a command with an identity goes on when an attempt is lost, and says which attempt it is", () => {
+test("a command with a token is retried after a lost attempt, with its attempt number", () => {
   const { result, sent } = send({ identity }, (_to, asked) =>
     asked < 4 ? (["timeout", "disconnected"] as const).map((kind) => ({ kind }))[asked % 2]! : response("ok"));
   assert.equal(result.status, "ok");
@@ -53,15 +53,15 @@ test("a cluster of one process is asked, and none is not", () => {
   assert.deepEqual(send({}, () => response("ok"), [], []).sent, []);
 });
 
-test("a process that refuses for another reason is followed by the next", () => {
+test("after any other rejection the next process is tried", () => {
   const { result, sent } = send({}, (_to, asked) => response(asked < 3 ? "full" : "ok"));
   assert.deepEqual([result.status, sent.length], ["ok", 3]);
 });
 
-test("a command that nobody could recognise is not sent again once it may have been carried out", () => {
+test("a command that cannot be deduplicated is not retried once it may have been executed", () => {
   const { result, sent } = send({}, () => ({ kind: "timeout" }));
   assert.equal(sent.length, 1);
-  assert.deepEqual(result, { status: "unavailable", reason: "no answer from node-1", mayHaveHappened: true });
+  assert.deepEqual(result, { status: "unavailable", reason: "no response from node-1", mayHaveHappened: true });
 });
 
 test("without a leader a command has changed nothing, and each process that was asked is named", () => {
@@ -70,7 +70,7 @@ test("without a leader a command has changed nothing, and each process that was 
   assert.deepEqual(result, { status: "unavailable", reason, mayHaveHappened: false });
 });
 
-test("what each process said last is told together", () => {
+test("the failure reason lists the last result from each process", () => {
   const answers: Readonly<Record<string, RequestResult>> = {
     "node-1": { kind: "disconnected" }, "node-2": response("not-leader", { leader: 1 }),
     "node-3": response("unavailable", { reason: "too many commands wait" }),
@@ -85,6 +85,6 @@ test("who is out of reach is named first, asked or not, and once", () => {
     "node-1": response("not-leader", { leader: 0 }), "node-2": { kind: "disconnected" }, "node-3": { kind: "timeout" },
   };
   const { result } = send({ identity }, (to) => answers[to] as RequestResult, ["node-2", "node-3", "node-4"]);
-  const reason = "no connection to node-2; no answer from node-3 and node-4; no leader known to node-1";
+  const reason = "no connection to node-2; no response from node-3 and node-4; no leader known to node-1";
   assert.deepEqual(result, { status: "unavailable", reason, mayHaveHappened: true });
 });

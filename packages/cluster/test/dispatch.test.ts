@@ -19,7 +19,7 @@ function response(status: string, body: object = {}, by = { replica: 0, leads: f
   return { kind: "response", status, body: encodeBody(body), ...by };
 }
 
-test("a leader whose node was forgotten is not looked for again", () => {
+test("a cached leader whose node was removed is not tried again", () => {
   const clock = new ManualClock();
   const sent: string[] = [];
   let leader = 2;
@@ -82,14 +82,14 @@ function sendWrite(random = createSeededRandom(1), isSilent = (_name: string): b
   return { clock, sent, results, map, pauses, requestToken: context.requestToken };
 }
 
-test("an answer names the range that was asked, though the partition was split meanwhile", () => {
+test("a response names the range of the request, though the partition was split meanwhile", () => {
   const { sent, results, map } = sendWrite();
   map.lastToken = `7${"f".repeat(15)}`;
   sent[0]?.answer(response("ok", {}, { replica: 4097, leads: true }));
   assert.deepEqual(results.map((result) => (result.kind === "ok" ? result.lastToken : "")), ["f".repeat(16)]);
 });
 
-test("a write that was lost is sent again as a later attempt of the same write", () => {
+test("a lost write is retried with the same token and a higher attempt number", () => {
   const { clock, sent, results, requestToken } = sendWrite();
   sent[0]?.answer({ kind: "disconnected" });
   clock.advance(100);
@@ -110,12 +110,12 @@ test("a node that does not know the partition's new range either is asked again 
   assert.equal(sent.length, 2);
 });
 
-test("nodes that were heard of go first, and when none was all are asked", () => {
+test("reachable nodes are tried first, and all nodes if none is reachable", () => {
   assert.equal(sendWrite(undefined, (name) => name !== "node-3").sent[0]?.to, "node-3");
   assert.equal(sendWrite(undefined, () => true).sent.length, 1);
 });
 
-test("three hints are followed at once, the fourth after a pause that chance makes shorter or longer", () => {
+test("three leader hints are followed immediately, the fourth after a pause with jitter", () => {
   const newerMap = (epoch: number, map: { epoch: number }): RequestResult => {
     map.epoch = epoch + 1;
     return { kind: "response", status: "wrong-epoch", body: new Uint8Array(0), replica: 0, leads: false };
@@ -136,7 +136,7 @@ test("three hints are followed at once, the fourth after a pause that chance mak
   }
 });
 
-test("a write of which an attempt was lost may have happened; one that nobody took has not", () => {
+test("a write of which an attempt was lost may have happened; one that no replica accepted has not", () => {
   for (const first of ["unknown", "unavailable"]) {
     const { clock, sent, results } = sendWrite();
     const refuse = (status: string): void => {
@@ -149,7 +149,7 @@ test("a write of which an attempt was lost may have happened; one that nobody to
   }
 });
 
-test("a write to a table that is gone has not happened, unless an attempt was lost while it was there", () => {
+test("a write to a deleted table has not happened, unless an attempt was lost while it existed", () => {
   for (const [first, expected] of [["unknown", "unknown"], ["unknown-partition", "gone"]] as const) {
     const { clock, sent, results, map } = sendWrite();
     map.isGone = true;
@@ -159,7 +159,7 @@ test("a write to a table that is gone has not happened, unless an attempt was lo
   }
 });
 
-test("a router that is told of a split goes to the half that has the item, without waiting for group 0", () => {
+test("a router that learns of a split sends to the half that has the item, without waiting for group 0", () => {
   const sent: Sent[] = [];
   const requester = {
     request: (to: string, fields: RequestFields, _timeoutMs: number, answer: (result: RequestResult) => void) =>
@@ -225,7 +225,7 @@ test("a batch follows its partition's leader, and ends with the map renewed when
   assert.equal(refreshes, 1, "a partition that the map does not have is gone at once");
   send(1);
   for (let round = 0; round <= 15; round++) {
-    assert.equal(results.length, 3, "it is tried again until the deadline");
+    assert.equal(results.length, 3, "it is retried until the deadline");
     const before = sent.length;
     sent.at(-1)?.answer({ kind: "timeout" });
     clock.advance(19);

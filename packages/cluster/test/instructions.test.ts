@@ -36,7 +36,7 @@ test("leadership is handed to another voter", () => {
   for (const replica of [1, 4, 5]) assert.deepEqual(execute(to(replica)), [], `replica ${replica}`);
 });
 
-test("only the leader of the group carries anything out", () => {
+test("only the leader of the group executes an instruction", () => {
   const split: Instruction = { kind: "split", group: 7, child: 9, at: "8" };
   assert.deepEqual(execute(split), [[7, 9]]);
   for (const each of [split, change, { kind: "transfer-leader", group: 7, to: 2 } as const]) {

@@ -57,7 +57,7 @@ test("a table without partitions has none for any token", () => {
   assert.equal(follower([]).partitionFor(7, firstToken), undefined);
 });
 
-test("a split that a replica told of shows until group 0 says the same, or that the table is gone", () => {
+test("a split that a replica reported is kept until group 0 records it or deletes the table", () => {
   const at = `8${"0".repeat(15)}`;
   const told = { epoch: 2, child: 7, at, voters: [1, 2, 3] };
   const ranges = (map: MapFollower) => map.partitionsOf(1).map(({ partition: id, firstToken: first, lastToken: last }) =>
@@ -79,7 +79,7 @@ test("a split that a replica told of shows until group 0 says the same, or that 
   assert.deepEqual(ranges(dropped), [], "what came from it goes with it");
 });
 
-test("what group 0 says of a partition holds until its split is told again", () => {
+test("group 0's record of a partition wins until its split is reported again", () => {
   const at = `8${"0".repeat(15)}`;
   const told = { epoch: 2, child: 7, at, voters: [1, 2, 3] };
   const map = follower([partition(1)]);
@@ -91,7 +91,7 @@ test("what group 0 says of a partition holds until its split is told again", () 
   assert.deepEqual(map.partitionsOf(1).map((each) => each.partition), [1, 7]);
 });
 
-test("a mirror follows the copy it was made from, which hears nothing of what it learns", () => {
+test("a mirror follows its source, which does not see the splits that the mirror learns", () => {
   const map = new MapFollower();
   const mirror = map.mirror();
   let seen = 0;
@@ -104,7 +104,7 @@ test("a mirror follows the copy it was made from, which hears nothing of what it
   assert.equal(mirror.partitionsOf(1).length, 0);
 });
 
-test("a follower takes what is new, once, and tells its listeners", () => {
+test("a follower applies each change once and notifies its listeners", () => {
   const map = new MapFollower();
   let changes = 0;
   const stop = map.onChange(() => changes++);
@@ -123,7 +123,7 @@ test("a follower takes what is new, once, and tells its listeners", () => {
   assert.equal(map.revision, 12);
 });
 
-test("a table is known to be deleted by a map that knows of its id and shows it going or not at all", () => {
+test("a table is known to be deleted if the map has passed its id and lists it as deleting or not at all", () => {
   const map = new MapFollower();
   const table = (tableId: number) => tableOf(tableId, `orders-${tableId}`);
   map.applyDelta(delta({ revision: 5, tables: [table(1), table(3)], nextTable: 4 }));
@@ -144,7 +144,7 @@ test("a table is found by its own id and by those of its indexes", () => {
     ["orders", "customers", "orders", "orders", undefined]);
 });
 
-test("a whole map forgets what it does not list", () => {
+test("a full map removes the records that it does not list", () => {
   const map = new MapFollower();
   const node = { number: 7, name: "node-7" } as unknown as MapDelta["nodes"][number];
   const credential = { accessKeyId: "AKID" } as unknown as MapDelta["credentials"][number];

@@ -11,7 +11,7 @@ import { createMapWatchClient } from "@azimuth/cluster/map/map-watch-client.ts";
 import { wholeMap } from "@azimuth/cluster/map/watch.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 
-test("who knows only nodes that hold group 0 no more takes their copy of the map and goes on asking", () => {
+test("a watcher that knows only former members of group 0 takes their map and continues from it", () => {
   const clock = new ManualClock();
   const follower = new MapFollower();
   const map: ClusterMap = {
@@ -37,7 +37,7 @@ test("who knows only nodes that hold group 0 no more takes their copy of the map
   watch.stop();
 });
 
-test("who knows nobody to ask looks again until there is somebody", () => {
+test("a watcher without candidates polls until there is one", () => {
   const clock = new ManualClock();
   const asked: string[] = [];
   const requester = { request: (to: string) => void asked.push(to) } as unknown as Requester;
@@ -92,7 +92,7 @@ test("a process whose map is current asks one node every three seconds, whatever
   assert.deepEqual(looked, []);
 });
 
-test("a notice that does not follow on what is known makes a process ask at once", () => {
+test("a notice with a revision gap triggers an immediate request", () => {
   const { clock, watch, asked } = watchQuietCluster();
   const notice = { ...wholeMap({
     clusterId: "c", revision: 9, nextTable: 1, nextPartition: 1, control: undefined, nodes: [], tables: [], partitions: [],

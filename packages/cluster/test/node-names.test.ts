@@ -32,7 +32,7 @@ test("without a map group 0 is looked for at one node of each zone", () => {
   assert.deepEqual([names.nameOf(4), names.nameOf(5), names.numberOf("node-4"), names.numberOf("node-9")], ["node-4", undefined, 4, 0]);
 });
 
-test("a router asks voters of group 0, and those that say nothing only when all do", () => {
+test("a router asks voters of group 0, and unreachable ones only when all are unreachable", () => {
   const silent = new Set(["node-3"]);
   const isSilent = (name: string): boolean => silent.has(name);
   const names = createNodeNames({ members, follower: movedMap(), withLearners: false, isSilent });
@@ -58,7 +58,7 @@ test("a single node of group 0 whose name is known is asked before those that we
   assert.deepEqual([names.controlNames(), names.watchCandidates()], [["node-5"], ["node-5", "node-1"]]);
 });
 
-test("when nodes have come and gone, a place in the list names no node that the map knows by another number", () => {
+test("after nodes were added and removed, a position in the list names no node that the map knows by another number", () => {
   // node-1 was removed, so every later node has moved up one position in the list.
   const names = createNodeNames({ members: members.slice(1), follower: movedMap([2, 3]), withLearners: false });
   assert.deepEqual([1, 2, 3].map(names.nameOf), [undefined, "node-2", "node-3"]);

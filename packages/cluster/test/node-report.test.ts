@@ -14,7 +14,7 @@ const reported = {
   corrupted: false, items: 0, bytes: 0, voters: [1, 2], learners: [3], joint: false,
 };
 
-test("a report says of a group only what there is to say", () => {
+test("a group's report omits empty members", () => {
   assert.deepEqual(groupReportOf(status, false), reported);
   const lastSplit = { epoch: 2, child: 9, at: "8", voters: [1, 2] };
   const counts = { items: 3, bytes: 40, builtIndexes: [5], localIndexes: [{ indexId: 6, items: 1, bytes: 2 }], lastSplit };

@@ -13,7 +13,7 @@ const report = (sequence: number, ...groups: readonly GroupReport[]): NodeReport
   ({ node: 1, incarnation: "disk", session: "first", sequence, groups });
 const idle = [1, 2, 3, 4, 5, 6, 7].map((id) => group(id));
 
-test("only what differs from the last whole report is sent, and makes a whole one again", () => {
+test("only the changes since the last full report are sent, and the receiver restores the rest", () => {
   const thinner = new ReportThinner();
   const first = thinner.thin(report(1, ...idle, group(8)));
   assert.equal(first.groups.length, 8);
@@ -30,7 +30,7 @@ test("only what differs from the last whole report is sent, and makes a whole on
   assert.deepEqual(completer.complete(quiet), report(7, ...idle, group(8)));
 });
 
-test("all is told when a replica came, went or changed places, when much has changed, and after a while", () => {
+test("a full report is sent when a replica is added, removed or moved, after many changes, and periodically", () => {
   const isWhole = (...groups: readonly GroupReport[]): boolean => {
     const thinner = new ReportThinner();
     thinner.thin(report(1, ...idle));
@@ -46,7 +46,7 @@ test("all is told when a replica came, went or changed places, when much has cha
   assert.deepEqual(told.flatMap(({ since, sequence }) => (since === undefined ? [sequence] : [])), [0, 21, 42]);
 });
 
-test("without its base a report of changes says nothing", () => {
+test("a delta report without its base is unusable", () => {
   const thinner = new ReportThinner();
   const first = thinner.thin(report(1, ...idle));
   const changes = thinner.thin(report(2, ...idle));

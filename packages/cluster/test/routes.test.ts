@@ -20,7 +20,7 @@ function setUp(...reachable: readonly string[]) {
   return { book: new Routes(transport, members), routes };
 }
 
-test("a map from before the cluster's last start leads nobody to the addresses of then", () => {
+test("a map from before the cluster's last start does not redirect to its old addresses", () => {
   const { book, routes } = setUp("new:1", "new:2");
   book.follow([record(1, "old:1"), record(2, "old:2"), record(3, "old:3")]);
   for (let failure = 0; failure < 10; failure++) book.peerDown("node-1");

@@ -30,13 +30,13 @@ export type AdminRoutes = Readonly<Record<string, (request: AdminRequest) => Adm
 
 const requestTimeoutMs = 10_000;
 const bodyBytesMax = 64 * 1024;
-const refusalByForeign = {
-  origin: "requests from web pages are refused",
+const messageByHeader = {
+  origin: "requests from web pages are rejected",
   host: "this process is not known by that host name: use its address, or add the name to --http-names",
 };
 
 /** An error that ends a route. Its status and message become the response. */
-class Refusal extends Error {
+class RouteError extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -62,7 +62,7 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
     const route = Object.hasOwn(options.routes, `${request.method} ${path}`)
       ? options.routes[`${request.method} ${path}`]
       : undefined;
-    const answer = async (): Promise<AdminAnswer> => {
+    const respond = async (): Promise<AdminAnswer> => {
       const error = `no such page: ${request.method} ${path}`;
       if (route === undefined) return { status: 404, json: { error } };
       const { host, origin } = request.headers;
@@ -70,16 +70,16 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       const servesAnyHost = isExemptFromHostRule(asked, [options.host, ...options.names ?? []]);
       const sender = { method: request.method ?? "", host, origin };
       const foreign = findForeign({ ...operatorsPorts.process, servesAnyHost }, sender);
-      if (foreign !== undefined) return { status: 403, json: { error: refusalByForeign[foreign] } };
+      if (foreign !== undefined) return { status: 403, json: { error: messageByHeader[foreign] } };
       if (lacksCertificate(request, options.tls)) return { status: 403, json: { error: needsCertificate } };
       const { socket } = request;
       const mayKnowSecrets = async (): Promise<boolean> => isFromMember(request)
         || (isOnThisMachine(socket.remoteAddress, { host, origin }) && !(await isOfAnotherUser(socket)));
       return route({ query: new URLSearchParams(search), mayKnowSecrets, readJson: () => readJson(request) });
     };
-    answer()
+    respond()
       .catch((error: unknown): AdminAnswer => {
-        if (error instanceof Refusal) return { status: error.status, json: { error: error.message } };
+        if (error instanceof RouteError) return { status: error.status, json: { error: error.message } };
         // The client closed the connection in the middle of the body.
         if (error === request.errored) return { status: 400, json: { error: "the document is incomplete" } };
         options.log.unexpected("admin request", error, { path });
@@ -113,14 +113,14 @@ async function readJson(request: IncomingMessage): Promise<unknown> {
   let length = 0;
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > bodyBytesMax) throw new Refusal(413, `the document is longer than ${bodyBytesMax} bytes`);
+    if (length > bodyBytesMax) throw new RouteError(413, `the document is longer than ${bodyBytesMax} bytes`);
     chunks.push(chunk);
   }
   if (length === 0) return undefined;
   try {
     return JSON.parse(Buffer.concat(chunks).toString("utf8"));
   } catch {
-    throw new Refusal(400, "the document is not JSON");
+    throw new RouteError(400, "the document is not JSON");
   }
 }
 

@@ -39,11 +39,11 @@ function fromState(initial: readonly [number, number, number, number], path: str
   };
   for (let warmUp = 0; warmUp < 12; warmUp++) next32();
   const split = (label: string): Random => fromState(hashToState(`${path}/${label}`), `${path}/${label}`, secrets);
-  return drawingFrom(next32, split, secrets);
+  return randomFrom(next32, split, secrets);
 }
 
 /** Builds a Random from `next32`, which returns 32 random bits. */
-export function drawingFrom(next32: () => number, split: Random["split"], secrets?: Random): Random {
+export function randomFrom(next32: () => number, split: Random["split"], secrets?: Random): Random {
   const next = (): number => ((next32() >>> 5) * 67108864 + (next32() >>> 6)) / 9007199254740992;
   const random: Random = {
     next,

@@ -13,7 +13,7 @@ test("an address is a host and a port, with brackets around IPv6", () => {
   assert.deepEqual(parseAddress("::1:8000"), { host: "::1", port: 8000 }, "without brackets, the last part is the port");
 });
 
-test("what is none is told apart", () => {
+test("malformed addresses are rejected", () => {
   const texts = ["", "8000", ":8000", "host", "host:", "host:x", "host:99999", "[]:1", "[::1]", "[::1:1", "a b:1", "http://a:1", "[a]b:1"];
   for (const text of texts) assert.equal(parseAddress(text), undefined, text);
 });

@@ -68,7 +68,7 @@ test("a page cannot press a button, and a tool can", async () => {
   assert.deepEqual(await ask("POST", { host: "node-1:7201" }), { status: 200, body: '{"pressed":true}' });
 });
 
-test("addresses that are no pages are answered with 404, malformed ones too", async () => {
+test("unknown paths get a 404, malformed ones too", async () => {
   for (const target of ["//", "/%", "//[", "*", "http://x:99999999/", "/secret/", "/__proto__", "/?/secret"]) {
     assert.equal((await ask("GET", {}, target)).status, 404, target);
   }

@@ -35,7 +35,7 @@ test("while the process runs, the time is that of the clock below", () => {
   assert.equal(awake.now(), 1530);
 });
 
-test("while the process stands still the time does, before its first tick afterwards as well as behind it", () => {
+test("the clock stops while the process stalls, both before and after its next tick", () => {
   const { awake, run, pass, tick } = setUp();
   run(100);
   pass(60_000);

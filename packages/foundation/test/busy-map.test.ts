@@ -36,7 +36,7 @@ test("a loop over it leaves out what is deleted, replaced or added on the way", 
   assert.deepEqual(seen, ["a", "d"]);
 });
 
-test("entries that are gone do not reach the old generation of the heap, as those of a Map do", () => {
+test("deleted entries do not reach the old generation of the heap, as those of a Map do", () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");
   const oldBytes = () => getHeapSpaceStatistics().find((space) => space.space_name === "old_space")!.space_used_size;

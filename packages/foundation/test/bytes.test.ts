@@ -63,20 +63,20 @@ test("the end of a prefix is above all that starts with it and not above anythin
   );
 });
 
-test("reading past the end is refused", () => {
+test("reading past the end is rejected", () => {
   assert.throws(() => new ByteReader(new Uint8Array(3)).uint32(), /past the end/);
   assert.throws(() => new ByteReader(new Uint8Array([5, 1])).bytes(), /past the end/);
   assert.throws(() => new ByteReader(new Uint8Array([0x80, 0x80])).varint(), /past the end/);
 });
 
-test("numbers that are not safe integers are refused in both directions", () => {
+test("numbers that are not safe integers are rejected in both directions", () => {
   assert.throws(() => new ByteWriter().uint64(2 ** 53), /out of range/);
   assert.throws(() => new ByteWriter().varint(-1), /out of range/);
   assert.throws(() => new ByteReader(new Uint8Array(8).fill(0xff)).uint64(), /safe integers/);
   assert.throws(() => new ByteReader(new Uint8Array(9).fill(0xff)).varint(), /safe integers/);
 });
 
-test("hex and UTF-8 go there and back, and bytes that are not UTF-8 are refused", () => {
+test("hex and UTF-8 round-trip, and bytes that are not UTF-8 are rejected", () => {
   assert.equal(toHex(fromHex("00ff10")), "00ff10");
   assert.equal(fromUtf8(utf8("zoë ☂")), "zoë ☂");
   assert.throws(() => fromUtf8(new Uint8Array([0xff])));

@@ -9,14 +9,14 @@ const sentence = (text: string) => (error: unknown): boolean => {
   return true;
 };
 
-test("words that mean nothing are refused in one sentence", () => {
+test("unknown arguments are rejected with a one-line message", () => {
   const options = { seed: { type: "string" }, list: { type: "boolean", default: false } } as const;
   assert.deepEqual({ ...parseWords(options, ["--seed", "7"]) }, { seed: "7", list: false });
   assert.throws(() => parseWords(options, ["--sed", "7"]), sentence("Unknown option '--sed'"));
   assert.throws(() => parseWords(options, ["--seed"]), sentence("Option '--seed <value>' argument missing"));
   assert.throws(() => parseWords(options, ["--seed", "--list"]), sentence("Option '--seed' argument is ambiguous."));
-  const stray = "Unexpected argument 'x'. This command does not take positional arguments";
-  assert.throws(() => parseWords(options, ["x"]), sentence(stray));
+  const positional = "Unexpected argument 'x'. This command does not take positional arguments";
+  assert.throws(() => parseWords(options, ["x"]), sentence(positional));
 });
 
 test("a number is plain digits within its limits", () => {

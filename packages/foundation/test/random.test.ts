@@ -6,12 +6,12 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 
 const draws = (random: { next(): number }): number[] => Array.from({ length: 20 }, () => random.next());
 
-test("the same seed gives the same draws, another seed others", () => {
+test("the same seed gives the same numbers, and another seed different ones", () => {
   assert.deepEqual(draws(createSeededRandom(7)), draws(createSeededRandom("7")));
   assert.notDeepEqual(draws(createSeededRandom(7)), draws(createSeededRandom(8)));
 });
 
-test("splitting depends on the seed and the label, not on what was drawn", () => {
+test("splitting depends on the seed and the label, not on the numbers generated before", () => {
   const fresh = createSeededRandom(7);
   const used = createSeededRandom(7);
   draws(used);
@@ -57,6 +57,6 @@ test("picking from nothing is an error", () => {
   assert.throws(() => createSeededRandom(1).pick([]), RangeError);
 });
 
-test("two real generators draw differently", () => {
+test("two real generators give different numbers", () => {
   assert.notDeepEqual(createRealRandom().bytes(16), createRealRandom().bytes(16));
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { makeFolders } from "../src/real-folders.ts";
 
-test("folders are made with those above them, and the first new one is told", (context) => {
+test("folders are created with their parents, and the first new one is returned", (context) => {
   const root = mkdtempSync(join(tmpdir(), "azimuth-folders-"));
   context.after(() => rmSync(root, { recursive: true }));
   assert.equal(makeFolders(join(root, "a", "b", "c")), join(root, "a"));
@@ -19,6 +19,6 @@ test("folders are made with those above them, and the first new one is told", (c
   assert.throws(() => makeFolders(join(root, "file", "d")), { code: "ENOTDIR" });
 });
 
-test("where nothing can be made that is said at once", { skip: process.platform !== "linux" }, () => {
+test("a folder that cannot be created fails immediately", { skip: process.platform !== "linux" }, () => {
   assert.throws(() => makeFolders("/proc/azimuth/data"), { code: "ENOENT" });
 });

@@ -46,7 +46,7 @@ test("lines that cannot be written are counted, and the next that can says how m
   assert.deepEqual([notice["level"], notice["lines"], notice["reason"]], ["warn", 2, "ENOSPC: no space left on device, write"]);
 });
 
-test("a reader that answers late hears of each lost line once", () => {
+test("each lost line is counted once, even if its failure is reported late", () => {
   const waiting: ((error?: Error) => void)[] = [];
   const written: string[] = [];
   const output = createLogOutput((lines, done) => {
@@ -69,7 +69,7 @@ test("a file gets its lines in a folder that is made for it", (context) => {
   assert.equal(readFileSync(path, "utf8"), "1\n2\n");
 });
 
-test("a process whose log is on a full disk goes on", { skip: !existsSync("/dev/full") }, async () => {
+test("a process whose log is on a full disk keeps running", { skip: !existsSync("/dev/full") }, async () => {
   const full = openSync("/dev/full", "w");
   const child = startLogging(full);
   closeSync(full);
@@ -77,7 +77,7 @@ test("a process whose log is on a full disk goes on", { skip: !existsSync("/dev/
   assert.deepEqual([said, code], ["alive", 0]);
 });
 
-test("a process goes on when nobody reads its log any more", async () => {
+test("a process keeps running when its log's reader is gone", async () => {
   const child = startLogging("pipe");
   child.stdout?.destroy();
   const [said, [code]] = await Promise.all([text(child.stderr as Readable), once(child, "exit")]);

@@ -33,7 +33,7 @@ test("more than a socket holds arrives whole and in order, past both streams as 
   assert.ok(counts.atOnce > 0 && counts.later > 10 && counts.atOnce + counts.later === 400, JSON.stringify(counts));
 });
 
-test("writes through the stream use memory again only when it has left", async (context) => {
+test("writes through the stream reuse a buffer only after it has been written", async (context) => {
   const [near, far] = await pair(context);
   const pieces: Buffer[] = [];
   far.on("data", (piece: Buffer) => pieces.push(piece));

@@ -62,6 +62,6 @@ test("an item that a transaction holds cancels the read, and nothing is verified
 });
 
 test("what cannot be verified is not told", async () => {
-  const { result } = await read(({ step }) => (step === "look" ? seen(1) : { kind: "unavailable", reason: "no answer from node-1" }));
-  assert.deepEqual(result, { kind: "unavailable", reason: "no answer from node-1" });
+  const { result } = await read(({ step }) => (step === "look" ? seen(1) : { kind: "unavailable", reason: "no response from node-1" }));
+  assert.deepEqual(result, { kind: "unavailable", reason: "no response from node-1" });
 });

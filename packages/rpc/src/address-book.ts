@@ -1,15 +1,18 @@
-// Remembers the addresses of host names, for connections that are opened again and again. The system's lookup blocks
-// one of the few threads that also write and sync files, for ten seconds and more when a network is cut. So there is
-// one lookup at a time in the whole process. A name that was found before is answered at once with the address it
-// had, while a new lookup is queued. A host that moved is therefore found at the first try after that lookup.
+// A DNS cache for connections that are reopened often. The system's lookup blocks one of the few threads that also
+// write and sync files, for ten seconds or more during a network partition. So the whole process runs one lookup at a
+// time. A name that was resolved before is served immediately from the cache, while a new lookup is queued. A host that
+// moved is therefore found at the first attempt after that lookup.
 import { lookup as systemLookup } from "node:dns";
 import { isIP } from "node:net";
 
-/** `done` is called once, not before the call has returned; undefined when there is no such name or no answer. */
+/**
+ * Resolves a host name. It calls `done` once and asynchronously, with undefined if the name is unknown or the lookup
+ * fails.
+ */
 export type Lookup = (host: string, done: (address: string | undefined) => void) => void;
 
 export interface AddressBook {
-  /** `done` is called once: at once for what is known, else after a lookup. */
+  /** Calls `done` once: immediately for a known address, otherwise after a lookup. */
   find(host: string, done: (address: string | undefined) => void): void;
 }
 
@@ -18,7 +21,7 @@ const lookupBySystem: Lookup = (host, done) =>
 
 export function createAddressBook(lookup: Lookup = lookupBySystem): AddressBook {
   const known = new Map<string, string>();
-  /** Hosts to be looked up, with the callbacks that wait for each; the first one's lookup is under way. */
+  /** The hosts to look up, each with its waiting callbacks. The lookup of the first is in progress. */
   const queue = new Map<string, ((address: string | undefined) => void)[]>();
 
   const lookUpFirst = (): void => {

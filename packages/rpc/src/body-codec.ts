@@ -45,7 +45,7 @@ export function decodeShaped<T>(bytes: Uint8Array, shape: BodyShape): T {
 
 /** Throws MalformedBody unless `value` is an object with these members. */
 export function expectShape(value: unknown, shape: BodyShape): void {
-  if (!isPlainObject(value)) throw new MalformedBody("a body, or a part of it, is no object");
+  if (!isPlainObject(value)) throw new MalformedBody("a body, or a part of it, is not an object");
   for (const name in shape) {
     if (!hasType(value[name], shape[name] as BodyShape[string])) throw new MalformedBody(`a body has no ${name}`);
   }

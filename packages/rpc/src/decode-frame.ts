@@ -10,7 +10,7 @@ import { envelopeField, raftTypes, snapshotStatuses } from "./wire-numbers.ts";
 const noBytes = new Uint8Array(0);
 const noEntries: readonly Entry[] = [];
 
-/** The messages of a frame in order; undefined when the bytes are not a frame. */
+/** Returns the messages of a frame in order, or undefined if the bytes are not a valid frame. */
 export function decodeFrame(bytes: Buffer): readonly WireMessage[] | undefined {
   const reader = new ProtobufReader(bytes);
   const messages: WireMessage[] = [];
@@ -30,7 +30,7 @@ export function decodeFrame(bytes: Buffer): readonly WireMessage[] | undefined {
   return messages;
 }
 
-/** Undefined for a kind of message that a newer process may send and this one does not know. */
+/** Reads one envelope. Returns undefined for an unknown kind of message, which a newer process may send. */
 function readEnvelope(reader: ProtobufReader): WireMessage | undefined {
   const outer = reader.enter();
   let message: WireMessage | undefined;

@@ -1,6 +1,6 @@
 // Encodes messages into the bytes of a `Frame` (proto/azimuth.proto). There is one function per message, with the
 // fields in the order and under the numbers of the contract; decode-frame.ts is its mirror. Every `xBytesMax` is an
-// upper bound of what its message takes, so that the writer reserves memory once per envelope.
+// upper bound of its message's size, so that the writer reserves memory once per envelope.
 import { unreachable } from "@azimuth/foundation/assert.ts";
 import type { ConfigState, Message as RaftMessage, SnapshotMeta } from "@azimuth/raft/types.ts";
 import type { Heartbeat, SnapshotChunkMessage, SnapshotReplyMessage, WireMessage } from "./messages.ts";
@@ -8,7 +8,7 @@ import type { RequestMessage, ResponseMessage } from "./messages.ts";
 import { lengthFieldBytesMax, ProtobufWriter, scalarFieldBytesMax } from "./protobuf-writer.ts";
 import { envelopeField, raftTypeNumbers, snapshotStatusNumbers } from "./wire-numbers.ts";
 
-/** Room for every scalar field and the nesting of the largest message, without its byte and text fields. */
+/** The space for all scalar fields and the nesting of the largest message, without its byte and text fields. */
 const fixedBytesMax = 20 * scalarFieldBytesMax + 8 * lengthFieldBytesMax;
 const entryBytesMax = 3 * scalarFieldBytesMax + 2 * lengthFieldBytesMax;
 const heartbeatBytesMax = 8 * scalarFieldBytesMax + lengthFieldBytesMax;
@@ -16,14 +16,14 @@ const pairBytesMax = 3 * lengthFieldBytesMax;
 
 const singleFrameBytes = 1024;
 
-/** Bytes of a whole frame; the transport appends message by message instead. */
+/** Encodes a whole frame. The transport appends message by message instead. */
 export function encodeFrame(messages: readonly WireMessage[]): Buffer {
   const writer = new ProtobufWriter(singleFrameBytes);
   for (const message of messages) appendMessage(writer, message);
   return writer.take();
 }
 
-/** Appends one envelope. Frames are concatenations of envelopes, so this is all there is to a frame. */
+/** Appends one envelope. A frame is simply a concatenation of envelopes. */
 export function appendMessage(writer: ProtobufWriter, message: WireMessage): void {
   writer.reserve(messageBytesMax(message));
   const envelope = writer.open(1);
@@ -66,7 +66,7 @@ export function appendMessage(writer: ProtobufWriter, message: WireMessage): voi
   writer.close(envelope);
 }
 
-/** An upper bound of the bytes that a message takes in a frame. A UTF-16 unit is at most 3 bytes of UTF-8. */
+/** Returns an upper bound of a message's size in a frame. A UTF-16 unit is at most 3 bytes of UTF-8. */
 function messageBytesMax(message: WireMessage): number {
   let total = fixedBytesMax;
   switch (message.kind) {

@@ -1,17 +1,20 @@
-// Makes the network between this process and some of its peers slow, lossy or deaf in one direction, as the faults that
-// strike this process say. A lane is one direction of one connection. Frames leave it in the order in which they came,
-// as on TCP: a frame that is late holds up those behind it. A lost frame is sent again after a pause that doubles each
-// time, and the connection breaks when that has happened too often. While no fault concerns the peer, a frame passes at
-// once. A cut in both directions is the work of network-partition.ts.
+// Injects network faults between this process and some of its peers: delay, packet loss and one-way partitions. A lane
+// is one direction of one connection. Frames leave it in the order in which they entered, as on TCP, so a late frame
+// blocks those behind it. A lost frame is retransmitted with exponential backoff, and the connection breaks after too
+// many retransmissions. While no fault applies to the peer, a frame passes immediately. Partitions in both directions
+// are in network-partition.ts.
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Address } from "./transport.ts";
 
-/** As Linux does it: the first pause before a packet is sent again. */
-const firstRepeatMs = 200;
-/** Linux repeats for a quarter of an hour. Here a peer that is silent for seconds is given up anyway. */
-const repeatsMax = 4;
+/** The first retransmission timeout, as on Linux. */
+const firstRetransmitMs = 200;
+/**
+ * The limit of retransmissions. Linux continues for 15 minutes, but here a peer is disconnected after seconds of
+ * silence.
+ */
+const retransmitsMax = 4;
 
 export interface FaultyNetworkDeps {
   readonly clock: Clock;
@@ -24,8 +27,8 @@ interface LateFrame {
   readonly deliver: () => void;
 }
 
-/** How long a frame waits that is given up. */
-const lostForGoodMs = firstRepeatMs * (2 ** repeatsMax - 1);
+/** The time after which a frame that is never delivered breaks its connection. */
+const giveUpMs = firstRetransmitMs * (2 ** retransmitsMax - 1);
 
 export class FaultyNetwork {
   readonly #deps: FaultyNetworkDeps;
@@ -38,14 +41,14 @@ export class FaultyNetwork {
     });
   }
 
-  /** `broken` runs when too much was lost. */
+  /** Creates a lane. `broken` runs when a frame has exhausted its retransmissions. */
   lane(peer: Address, broken: () => void): Lane {
     const lane = new Lane(this.#deps, peer, broken, () => this.#lanes.delete(lane));
     this.#lanes.add(lane);
     return lane;
   }
 
-  /** Peers that this process hears, but that do not hear it. */
+  /** The peers that this process can receive from but not send to. */
   get deafPeers(): readonly Address[] {
     return this.#deps.faults.of("cut").flatMap(({ fault, peers = [] }) => (fault.oneWay === true ? peers : []));
   }
@@ -66,24 +69,24 @@ export class Lane {
     this.#closed = closed;
   }
 
-  /** Frames that are on their way. */
+  /** The number of delayed frames. */
   get length(): number {
     return this.#late.length;
   }
 
-  /** Runs `deliver` at once, or when the frame has come through; never, when the lane is closed before. */
+  /** Runs `deliver` immediately or after the frame's delay. It never runs if the lane is closed first. */
   pass(deliver: () => void): void {
     const { clock, faults } = this.#deps;
     if (!faults.anyActive && this.#late.length === 0) return deliver();
     const pauseMs = this.#delayMs();
-    const repeatedMs = this.#repeatedMs();
-    if (pauseMs === 0 && repeatedMs === 0 && this.#late.length === 0) return deliver();
-    const at = Math.max(this.#late.at(-1)?.at ?? 0, clock.now() + pauseMs + (repeatedMs ?? lostForGoodMs));
-    this.#late.push({ at, deliver: repeatedMs === undefined ? this.#broken : deliver });
+    const retransmitMs = this.#retransmitMs();
+    if (pauseMs === 0 && retransmitMs === 0 && this.#late.length === 0) return deliver();
+    const at = Math.max(this.#late.at(-1)?.at ?? 0, clock.now() + pauseMs + (retransmitMs ?? giveUpMs));
+    this.#late.push({ at, deliver: retransmitMs === undefined ? this.#broken : deliver });
     if (this.#late.length === 1) this.#wait();
   }
 
-  /** What is on its way arrives at once when its fault has ended. */
+  /** Delivers the delayed frames immediately if their fault has ended. */
   changed(): void {
     if (this.#late.length === 0 || this.#isFaulty()) return;
     this.#timer?.cancel();
@@ -110,15 +113,15 @@ export class Lane {
     return delayMs;
   }
 
-  /** How long it takes until a copy arrives; undefined: none does. */
-  #repeatedMs(): number | undefined {
+  /** Returns the time until a transmission succeeds, or undefined if none does. */
+  #retransmitMs(): number | undefined {
     const { faults, random } = this.#deps;
     let waitMs = 0;
     for (const { fault: { percent }, peers } of faults.of("loss")) {
       if (!peers?.includes(this.#peer)) continue;
-      for (let repeats = 0; random.chance(percent / 100); repeats++) {
-        if (repeats === repeatsMax) return undefined;
-        waitMs += firstRepeatMs * 2 ** repeats;
+      for (let retransmits = 0; random.chance(percent / 100); retransmits++) {
+        if (retransmits === retransmitsMax) return undefined;
+        waitMs += firstRetransmitMs * 2 ** retransmits;
       }
     }
     return waitMs;
@@ -130,7 +133,7 @@ export class Lane {
     if (next === undefined) return;
     const { clock } = this.#deps;
     this.#timer = clock.after(Math.max(0, next.at - clock.now()), () => {
-      // A timer of Node may come a moment early.
+      // Node's timers may fire slightly early.
       const now = clock.now() + 1;
       while (this.#late[0] !== undefined && this.#late[0].at <= now) this.#late.shift()?.deliver();
       this.#wait();

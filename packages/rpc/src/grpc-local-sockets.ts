@@ -1,7 +1,7 @@
-// Unix sockets between the processes of one user on one machine. They carry the same gRPC as a node's port and need no
-// TLS: they lie in a folder that only this user can enter, who can read the cluster's authority anyway. That folder is
-// among the temporary files, because a socket's path must be short and a data directory must stay fit to be copied.
-// Whatever fails here, the port serves.
+// Unix sockets between the processes of one user on one machine. They serve the same gRPC as a node's port and need no
+// TLS: they are in a folder that only this user can enter, who can read the cluster's certificate authority anyway.
+// That folder is in the temporary directory, because a socket's path must be short and a data directory must remain
+// copyable. On any failure here, processes fall back to the TCP port.
 import { hash } from "node:crypto";
 import { lstatSync, mkdirSync, rmSync } from "node:fs";
 import { connect, createServer, type NetConnectOpts, type Server, type Socket } from "node:net";
@@ -9,9 +9,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
 export interface LocalSockets {
-  /** Stands in for a port of loopback that the process `name` is about to take. It listens when this returns. */
+  /**
+   * Listens on the socket that stands for the loopback port of the process `name`. It is listening when this returns.
+   */
   listen(name: string, port: number, accept: (socket: Socket) => void): Server | undefined;
-  /** "port": something listens at the port, but that process has no socket here. "nobody": nothing listens at all. */
+  /** Returns the path of a process's socket; "port" if only its TCP port is listening; "nobody" if neither is. */
   find(name: string, host: string, port: number): Promise<{ readonly path: string } | "port" | "nobody">;
 }
 
@@ -20,10 +22,12 @@ export interface OwnedSockets extends LocalSockets {
   remove(name: string, port: number): void;
 }
 
-/** Of `sun_path` on macOS, the shortest. */
+/** The size of `sun_path` on macOS, which has the shortest. */
 const pathBytesMax = 103;
 
-/** Only processes with the same `authority` folder find each other. Undefined without one, and on Windows. */
+/**
+ * Opens the sockets of the processes that share an `authority` folder. Returns undefined without one, and on Windows.
+ */
 export function openLocalSockets(authority: string | undefined, parent = tmpdir()): OwnedSockets | undefined {
   const user = process.getuid?.();
   if (authority === undefined || user === undefined) return undefined;
@@ -36,7 +40,8 @@ export function openLocalSockets(authority: string | undefined, parent = tmpdir(
     listen(name, port, accept) {
       const path = pathOf(name, port);
       if (path === undefined) return undefined;
-      // Left by a crash. If it is a living process's, this one fails at the port, where that one goes on serving.
+      // A crash leaves the socket behind. If its owner is still alive, this process fails to bind the port, where the
+      // owner continues to serve.
       rmSync(path, { force: true });
       return createServer(accept).on("error", () => {}).listen(path);
     },
@@ -48,7 +53,7 @@ export function openLocalSockets(authority: string | undefined, parent = tmpdir(
       const path = pathOf(name, port);
       if (path === undefined) return "port";
       if (await isListening({ path })) return { path };
-      // A process that starts right now may have opened its socket, and then its port, since the first try.
+      // A process that is starting may have opened its socket, and then its port, since the first attempt.
       if (!await isListening({ host, port })) return "nobody";
       return await isListening({ path }) ? { path } : "port";
     },
@@ -64,7 +69,9 @@ function isListening(options: NetConnectOpts): Promise<boolean> {
   });
 }
 
-/** Checked at each use: the system may have cleared the folder away, and another user made one of its name. */
+/**
+ * Creates or verifies the private folder at each use: the system may have deleted it, and another user recreated it.
+ */
 function ensurePrivate(folder: string, user: number): boolean {
   try {
     if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) mkdirSync(folder, { mode: 0o700, recursive: true });

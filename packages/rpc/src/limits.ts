@@ -1,42 +1,46 @@
-// Every limit of the connections between processes: sizes of frames and queues, periods of pings, dials and retries.
+// All limits of the connections between processes: sizes of frames and queues, and timing of pings, dials and retries.
 
 export interface TransportLimits {
-  /** A frame is closed once it holds this many bytes; a message is never divided, so one frame may be larger. */
+  /** The size at which a frame is closed. A message is never divided, so a frame may be larger. */
   readonly frameBytes: number;
   /** The largest frame that is accepted. */
   readonly frameBytesMax: number;
-  /** Bytes given to a stream and not yet taken by its socket, before later messages are gathered instead. */
+  /**
+   * The bytes that may wait in a stream for its socket. Beyond that, later messages are batched in the link's queue.
+   */
   readonly unwrittenBytesMax: number;
-  /** Bytes queued for one peer before Raft messages, which are repeated anyway, are dropped. */
+  /** The bytes queued for one peer above which Raft messages, which Raft resends anyway, are dropped. */
   readonly queueBytesForRaftMax: number;
-  /** Bytes queued for one peer before its connection is broken. */
+  /** The bytes queued for one peer above which its connection is broken. */
   readonly queueBytesMax: number;
   readonly dialTimeoutMs: number;
-  /** The first pause after a failed dial; it doubles up to the longest. */
+  /** The first pause after a failed dial. It doubles up to `retryPauseMaxMs`. */
   readonly retryPauseMinMs: number;
   readonly retryPauseMaxMs: number;
   /**
-   * A peer that owes us something and says nothing for this long is given up. Only time counts in which this process
-   * runs: one that stood still itself has others' messages to read first.
+   * The time after which a silent peer is disconnected if a response from it is due. Only time in which this process
+   * runs counts, because after a stall it first has to read what arrived meanwhile.
    */
   readonly silenceMsMax: number;
   /**
-   * Connections on which no answer is awaited are pinged this often, and given up when a ping is unanswered this
-   * long.
+   * The keepalive period, and the time after which an unacknowledged ping breaks the connection. Pings detect a dead
+   * peer from which no response is due.
    */
   readonly pingPeriodMs: number;
   readonly pingTimeoutMs: number;
-  /** A connection without a stream is closed after this. */
+  /** The time after which a connection that has opened no stream is closed. */
   readonly idleMs: number;
-  /** How long an ended connection may take to hand over what was written last. */
+  /** The time that an ended stream has to flush its last writes. */
   readonly closeTimeoutMs: number;
-  /** Bytes that a peer may send before this process has taken them. */
+  /** The flow-control window for receiving. A grpc-js server cannot set it, and has HTTP/2's default of 64 KB. */
   readonly windowBytes: number;
-  /** The longest HTTP/2 frame that is accepted; frames between our own processes mostly fit into one. */
+  /** Builtin driver only: the largest HTTP/2 frame and header block that are accepted. */
   readonly dataFrameBytesMax: number;
   readonly headerBytesMax: number;
-  /** Answers to a peer's pings and settings that its socket has not taken. */
-  readonly waitingAnswersMax: number;
+  /**
+   * Builtin driver only: the number of unsent acknowledgements of pings and settings at which a connection is closed.
+   */
+  readonly pendingAcksMax: number;
 }
 
 export const defaultTransportLimits: TransportLimits = {
@@ -56,5 +60,5 @@ export const defaultTransportLimits: TransportLimits = {
   windowBytes: 2 << 20,
   dataFrameBytesMax: 512 << 10,
   headerBytesMax: 16 << 10,
-  waitingAnswersMax: 1000,
+  pendingAcksMax: 1000,
 };

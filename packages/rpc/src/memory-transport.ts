@@ -1,6 +1,6 @@
 // A Transport for tests within one process: the same contract as grpc-transport.ts, without sockets. Messages go
-// through the real codec, so that what could not travel between processes cannot travel here; they arrive at
-// the end of the turn, in order. `partition` breaks connections and keeps them broken until `heal`.
+// through the real codec, so that only what can be sent between processes can be sent here; they arrive at the end of
+// the turn, in order. `partition` breaks connections and keeps them broken until `heal`.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { decodeFrame } from "./decode-frame.ts";
@@ -10,11 +10,11 @@ import { ProtobufWriter } from "./protobuf-writer.ts";
 import type { Address, Transport, TransportHandlers } from "./transport.ts";
 
 export interface MemoryNetwork {
-  /** A transport for a process of that name. After it was closed the name may be used again. */
+  /** Creates the transport of a process. Once it is closed, the name may be used again. */
   createTransport(self: Address): Transport;
-  /** Breaks the connection of two processes; messages under way are lost. They may connect again at once. */
+  /** Breaks the connection between two processes and loses the messages in flight. They may reconnect immediately. */
   disconnect(left: Address, right: Address): void;
-  /** Breaks it and lets no message pass until `heal`. */
+  /** Breaks the connection and drops all messages until `heal`. */
   partition(left: Address, right: Address): void;
   heal(left: Address, right: Address): void;
 }
@@ -23,9 +23,7 @@ export function createMemoryNetwork(deps: { readonly clock: Clock }): MemoryNetw
   return new Network(deps.clock);
 }
 
-/**
- * The memory that each process reserves for writing frames: little, because a test's network may have many processes.
- */
+/** The buffer size of each process's frame writer. It is small, because a test's network may have many processes. */
 const slabBytes = 16 * 1024;
 
 interface Queue {
@@ -121,7 +119,7 @@ class Process implements Transport {
     this.#network.clock.defer(done);
   }
 
-  /** The connection to the peer is gone, with all that was queued. */
+  /** Drops the connection to the peer, with everything that was queued. */
   lose(peer: Address): void {
     this.#queueByPeer.get(peer)?.writer.take();
     if (!this.#connectedTo.delete(peer)) return;

@@ -2,7 +2,7 @@
 // MessagePack (body-codec.ts) of plain values: strings, numbers, booleans, null, byte strings, arrays, objects.
 import type { Message as RaftMessage } from "@azimuth/raft/types.ts";
 
-/** Plain data that MessagePack carries. Byte strings come back as Uint8Array (Buffer). */
+/** Plain data that MessagePack can encode. Byte strings are decoded as Uint8Array (Buffer). */
 export type Plain =
   | string
   | number
@@ -29,7 +29,7 @@ export interface RaftEnvelope {
   readonly message: RaftMessage;
 }
 
-/** Heartbeats and their responses of all groups shared by two nodes; also the sign that the node is alive. */
+/** The heartbeats and heartbeat responses of all groups that two nodes share. It also shows that the node is alive. */
 export interface HeartbeatsMessage {
   readonly kind: "heartbeats";
   readonly beats: readonly Heartbeat[];
@@ -43,28 +43,31 @@ export interface Heartbeat {
   readonly commit: number;
   readonly readPosition: number;
   readonly response: boolean;
-  /** The leader goes quiet: a follower that matches term and commit stops its election timer. */
+  /**
+   * True if the leader stops sending heartbeats. A follower with the same term and commit index stops its election
+   * timer.
+   */
   readonly quiesce: boolean;
 }
 
-/** Part of a snapshot stream. The first chunk (sequence 0) is the header and carries `meta`. */
+/** Part of a snapshot stream. The first chunk (sequence 0) is the header and contains `meta`. */
 export interface SnapshotChunkMessage {
   readonly kind: "snapshot-chunk";
   readonly group: number;
   readonly from: number;
   readonly to: number;
   readonly term: number;
-  /** Identifies one attempt. */
+  /** The id of this attempt to send the snapshot. */
   readonly stream: number;
   readonly sequence: number;
-  /** MessagePack of SnapshotMeta in the header. */
+  /** The SnapshotMeta as MessagePack, in the header only. */
   readonly meta: Uint8Array | undefined;
   readonly pairs: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[];
   readonly checksum: number;
   readonly last: boolean;
 }
 
-/** The receiver's answer to a chunk: go on, refused, or done. */
+/** The receiver's response to a chunk: continue, rejected or done. */
 export interface SnapshotReplyMessage {
   readonly kind: "snapshot-reply";
   readonly group: number;
@@ -78,19 +81,19 @@ export interface SnapshotReplyMessage {
 /** A request that expects one response with the same id. */
 export interface RequestMessage {
   readonly kind: "request";
-  /** Unique per sender while it runs. */
+  /** An id that is unique for the lifetime of the sending process. */
   readonly id: number;
-  /** What is asked: "write", "read", "control", "watch", "status", … */
+  /** The method: "write", "read", "control", "watch", "status", … */
   readonly method: string;
-  /** The partition (Raft group) concerned; 0 for the control plane or none. */
+  /** The partition (Raft group) that is addressed; 0 for the control plane or none. */
   readonly group: number;
-  /** Version of the partition's range that the sender knows. */
+  /** The version of the partition's range that the sender knows. */
   readonly epoch: number;
-  /** Ties log lines together; the x-amzn-RequestId. */
+  /** The x-amzn-RequestId, which correlates log lines. */
   readonly trace: string;
-  /** Identity of a write over its retries, 16 bytes; empty for others. */
+  /** The idempotency token of a write, 16 bytes. It is empty for other requests. */
   readonly requestToken: Uint8Array;
-  /** 0 the first time a write is sent, higher on retries. */
+  /** The attempt number of a write: 0 the first time, higher on retries. */
   readonly attempt: number;
   readonly body: Uint8Array;
 }
@@ -98,16 +101,16 @@ export interface RequestMessage {
 export interface ResponseMessage {
   readonly kind: "response";
   readonly id: number;
-  /** "ok", or why not: "not-leader", "wrong-epoch", "unknown-partition", "unavailable", "error", … */
+  /** "ok", or the kind of failure: "not-leader", "wrong-epoch", "unknown-partition", "unavailable", "error", … */
   readonly status: string;
   readonly body: Uint8Array;
-  /** Id of the partition's replica that answers; 0 when none does. */
+  /** The id of the responding replica, or 0 if there is none. */
   readonly replica: number;
-  /** That replica leads its partition. */
+  /** True if that replica is its partition's leader. */
   readonly leads: boolean;
 }
 
-/** A message that expects no answer: map updates, node reports, instructions to replicas. */
+/** A one-way message: a map update, a node report or an instruction to a replica. */
 export interface NoticeMessage {
   readonly kind: "notice";
   readonly topic: string;

@@ -1,10 +1,10 @@
-// Cuts this process off from some of its peers, as a broken network would: nothing passes in either
-// direction, and neither side gets an error. Calls and connections hang until they time out, as on a real
-// network. When the peers are joined again, everything that still hangs is given up at once.
+// Injects a network partition between this process and some of its peers: nothing passes in either direction, and
+// neither side gets an error. Dials and connections hang until they time out, as on a real network. When the partition
+// heals, everything that still hangs is aborted immediately.
 //
-// Only one of the two processes needs to be told; the other one meets a process that does not answer.
-// Messages lost in a cut are never delivered later. So a connection that was cut is always broken before the
-// next message passes, as the Transport door promises.
+// Only one of the two processes needs to know of the partition; the other sees a peer that does not respond. Messages
+// lost in a partition are never delivered later. So an affected connection is always broken before the next message
+// passes, as the Transport interface requires.
 import type { Address } from "./transport.ts";
 
 export class NetworkPartition {
@@ -19,7 +19,7 @@ export class NetworkPartition {
     return this.#peers.has(peer);
   }
 
-  /** Replaces the peers that this process is cut off from; returns those that are joined again and the new ones. */
+  /** Replaces the set of partitioned peers. Returns those that were removed (`joined`) and added (`cut`). */
   set(peers: readonly Address[]): { readonly joined: readonly Address[]; readonly cut: readonly Address[] } {
     const before = this.#peers;
     this.#peers = new Set(peers);
@@ -30,7 +30,9 @@ export class NetworkPartition {
     return { joined, cut: this.peers.filter((peer) => !before.has(peer)) };
   }
 
-  /** Something that waits for this peer; `giveUp` runs when the peer is joined again, unless `forget` was called. */
+  /**
+   * Registers something that hangs on this peer. `giveUp` runs when the partition heals, unless `forget` was called.
+   */
   hang(peer: Address, giveUp: () => void): void {
     this.#hanging.set(giveUp, peer);
   }

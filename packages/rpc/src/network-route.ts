@@ -1,17 +1,17 @@
-// The HTTP route by which the host agent cuts a process off from others, as a broken network would, and joins it
-// again. POST /network?cut=node-1,router-1 names the peers that the process may no longer reach or hear; `cut=` joins
-// it with all. `networkOf`, beside it, makes the name by which processes know that they belong to one cluster.
+// The HTTP route by which the host agent partitions a process from others and heals the partition. POST
+// /network?cut=node-1,router-1 names the peers that the process can no longer exchange messages with; `cut=` reconnects
+// it to all. This file also has `networkOf`, the name by which processes recognize their cluster.
 import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { GrpcTransport } from "./grpc-transport.ts";
 
-/** Names of processes, as flags and pages give them. */
+/** Parses a comma-separated list of process names. */
 export function namesIn(text: string): readonly string[] {
   return text.split(",").map((name) => name.trim()).filter((name) => name !== "");
 }
 
 /**
- * The name of their cluster that two processes compare before they exchange messages. Clusters of one name may run on
- * one machine, one of them on ports that the other had before; `instance` tells them apart.
+ * Returns the cluster name that two processes compare before they exchange messages. Clusters with the same name may
+ * run on one machine, one of them on ports that the other used before; `instance` distinguishes them.
  */
 export function networkOf({ cluster, instance }: { readonly cluster: string; readonly instance: string }): string {
   return instance === "" ? cluster : `${cluster}/${instance}`;

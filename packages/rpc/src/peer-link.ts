@@ -1,13 +1,12 @@
-// The link to one peer process: the queue of messages to it, its connections, and when to dial again. What carries
-// the bytes is up to the transport. Messages are encoded as they are sent, into the frame of the current turn; at
-// the end of the turn the frame goes to the connection. While the connection has more than a window unwritten,
-// frames are gathered instead, so that a slow peer gets fewer and larger ones. Both sides may have opened a
-// connection: the one opened by the smaller name is used by both, any other stays as a spare.
+// The link to one peer process: its send queue, its connections, and when to redial. The transport supplies the
+// connections. Messages are encoded as they are sent, into the frame of the current turn of the event loop; at the end
+// of the turn the frame is written. While the connection has more than a window unwritten, messages are queued instead,
+// so that a slow peer gets fewer and larger frames. Both sides may have opened a connection: both use the one opened by
+// the process with the smaller name, and any other is a spare.
 //
-// Invariants: at most one dial or retry pause is under way; without a connection and without a dial nothing is
-// queued; `down` is called whenever messages of the current connection may have been lost, so that no request waits
-// for an answer that was lost. Messages left on a connection that became a spare and then broke are noticed by
-// timeouts only.
+// Invariants: at most one dial or retry pause is in progress; without a connection or a dial nothing is queued; `down`
+// is called whenever messages of the current connection may have been lost, so that no request waits for a lost
+// response. If a connection becomes a spare and then breaks, only timeouts reveal the messages lost on it.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { appendMessage } from "./encode-frame.ts";
@@ -16,13 +15,13 @@ import type { WireMessage } from "./messages.ts";
 import { ProtobufWriter } from "./protobuf-writer.ts";
 
 export interface Connection {
-  /** Name of the process that opened it. */
+  /** The name of the process that opened the connection. */
   readonly opener: string;
-  /** Identifies one run of the peer's process. */
+  /** The id of the current run of the peer's process. */
   readonly incarnation: string;
-  /** Hands over a frame; `written` is called once the socket has taken it, perhaps at once. */
+  /** Writes a frame. Calls `written` once the socket has taken it, possibly synchronously. */
   write(frame: Buffer, written: () => void): void;
-  /** Breaks the connection. It reports no more. */
+  /** Breaks the connection, which then reports no more events. */
   destroy(): void;
 }
 
@@ -31,20 +30,20 @@ export interface PeerLinkDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly limits: TransportLimits;
-  /** Begins to connect; ends in `attach` or `dialFailed`. */
+  /** Starts to connect. The attempt ends in `attach` or `dialFailed`. */
   dial(endpoint: string): void;
   up(): void;
   down(): void;
 }
 
-const silentLooksMax = 4;
+const silentChecksMax = 4;
 
 export class PeerLink {
   readonly #deps: PeerLinkDeps;
   readonly #writer = new ProtobufWriter();
   #frames: Buffer[] = [];
   #frameBytes = 0;
-  /** Bytes the current connection has not taken yet; a new count begins with every change of connection. */
+  /** The bytes that the current connection has not written yet. Each change of connection starts a new count. */
   #window = { unwritten: 0 };
   #flushScheduled = false;
   #connections: Connection[] = [];
@@ -53,18 +52,18 @@ export class PeerLink {
   #state: "idle" | "dialing" | "pausing" | "closed" = "idle";
   #failedDials = 0;
   #pause: Timer | undefined;
-  /** Something was to be sent during the pause. */
+  /** True if something was to be sent during the retry pause. */
   #wanted = false;
   #downScheduled = false;
   #droppedMessages = 0;
-  /** Runs while there is a connection. */
+  /** The timer that checks for silence while there is a connection. */
   #silenceWatch: Timer | undefined;
-  /** Something was sent that is answered, and nothing has come since. */
+  /** True if a message that expects a response was sent, and nothing has arrived since. */
   #isAwaited = false;
-  #silentLooks = 0;
-  /** The connection has taken something since the last look. */
+  #silentChecks = 0;
+  /** True if the connection has completed a write since the last silence check. */
   #isMoving = false;
-  /** Since when it cannot be reached, though it was before or should be. */
+  /** The time at which the peer became unreachable. */
   #lostAt: number | undefined;
 
   constructor(deps: PeerLinkDeps) {
@@ -75,12 +74,12 @@ export class PeerLink {
     return this.#current !== undefined;
   }
 
-  /** For how long the peer has been out of reach; undefined while connected, and before the first dial. */
+  /** The time for which the peer has been unreachable. It is undefined while connected, and before the first dial. */
   get lostMs(): number | undefined {
     return this.#lostAt === undefined ? undefined : this.#deps.clock.now() - this.#lostAt;
   }
 
-  /** Nothing to remember it by: no route, no connection, no dial. */
+  /** True if the link has no state worth keeping: no route, no connection and no dial. */
   get isForgettable(): boolean {
     return this.#endpoint === undefined && this.#connections.length === 0 && this.#state === "idle";
   }
@@ -102,7 +101,7 @@ export class PeerLink {
       this.#lose(message);
       return;
     }
-    if (this.#refuses(message)) return;
+    if (this.#rejects(message)) return;
     if (message.kind === "request" || message.kind === "heartbeats") this.#isAwaited = true;
     appendMessage(this.#writer, message);
     if (this.#writer.length >= this.#deps.limits.frameBytes) this.#cutFrame();
@@ -112,13 +111,13 @@ export class PeerLink {
     }
   }
 
-  /** A connection with the peer, opened by either side, is ready. */
+  /** Adds an established connection, which either side may have opened. */
   attach(connection: Connection): void {
     if (this.#state === "closed") {
       connection.destroy();
       return;
     }
-    // A connection opened by the peer leaves our own dial under way.
+    // A connection that the peer opened does not end our own dial.
     if (this.#state === "pausing") this.#endPause();
     else if (connection.opener !== this.#deps.peer) this.#state = "idle";
     this.#failedDials = 0;
@@ -134,7 +133,7 @@ export class PeerLink {
     if (this.#current === undefined) {
       this.#current = this.#preferred();
       const { clock, limits } = this.#deps;
-      this.#silenceWatch ??= clock.every(limits.silenceMsMax / silentLooksMax, () => this.#look());
+      this.#silenceWatch ??= clock.every(limits.silenceMsMax / silentChecksMax, () => this.#checkSilence());
       this.#deps.up();
     }
     const preferred = this.#preferred();
@@ -143,13 +142,13 @@ export class PeerLink {
     this.#flush();
   }
 
-  /** Something came from the peer. */
+  /** Records that something arrived from the peer. */
   heard(): void {
     this.#isAwaited = false;
-    this.#silentLooks = 0;
+    this.#silentChecks = 0;
   }
 
-  /** A connection broke. */
+  /** Removes a connection that broke. */
   detach(connection: Connection): void {
     const position = this.#connections.indexOf(connection);
     if (position < 0) return;
@@ -168,7 +167,7 @@ export class PeerLink {
     this.#deps.up();
   }
 
-  /** Breaks every connection; a new one is made when there is something to send. */
+  /** Breaks every connection. A new one is dialed when there is something to send. */
   disconnect(): void {
     const sparesFirst = this.#connections.toSorted((left, right) => this.#isCurrent(left) - this.#isCurrent(right));
     for (const connection of sparesFirst) {
@@ -177,7 +176,7 @@ export class PeerLink {
     }
   }
 
-  /** Connects without anything to send, so that `lostMs` tells of now. */
+  /** Dials even though there is nothing to send, so that `lostMs` stays current. */
   probe(): void {
     if (this.#current === undefined) this.#connecting();
   }
@@ -211,14 +210,14 @@ export class PeerLink {
   }
 
   /**
-   * Silence is counted in looks, not by the clock: after this process has stood still one look follows, and then what
-   * has come meanwhile is read. Nor is a peer silent that still takes what has long been waiting for it.
+   * Disconnects a silent peer. Silence is counted in checks, not by the clock: after this process has stalled, only one
+   * check runs before the input is read. A peer that is still consuming a backlog of writes does not count as silent.
    */
-  #look(): void {
-    if (this.#isMoving && this.#window.unwritten > 0) this.#silentLooks = 0;
+  #checkSilence(): void {
+    if (this.#isMoving && this.#window.unwritten > 0) this.#silentChecks = 0;
     this.#isMoving = false;
-    if (!this.#isAwaited || ++this.#silentLooks <= silentLooksMax) return;
-    this.#deps.log.warn("a peer does not answer: breaking the connection", { peer: this.#deps.peer });
+    if (!this.#isAwaited || ++this.#silentChecks <= silentChecksMax) return;
+    this.#deps.log.warn("a peer does not respond: breaking the connection", { peer: this.#deps.peer });
     this.heard();
     this.disconnect();
   }
@@ -266,7 +265,7 @@ export class PeerLink {
     this.#frameBytes = 0;
   }
 
-  /** Starts a dial if none is under way and one may start now; false when what is sent now would be lost. */
+  /** Starts a dial if none is in progress and one may start now. Returns false if a message sent now would be lost. */
   #connecting(): boolean {
     if (this.#state === "dialing") return true;
     if (this.#state === "pausing") this.#wanted = true;
@@ -282,8 +281,8 @@ export class PeerLink {
     this.#state = "idle";
   }
 
-  /** True when the queue is too long for this message; far too long, and the connection is broken. */
-  #refuses(message: WireMessage): boolean {
+  /** Returns true if the queue is too long for this message. Above `queueBytesMax` it also breaks the connection. */
+  #rejects(message: WireMessage): boolean {
     const { limits, log, peer } = this.#deps;
     const queuedBytes = this.queuedBytes;
     if (queuedBytes < limits.queueBytesForRaftMax) {
@@ -307,7 +306,7 @@ export class PeerLink {
     return true;
   }
 
-  /** Drops a message for want of a connection. A request that waits for an answer is told at the end of the turn. */
+  /** Drops a message because there is no connection. For a request, `down` is called at the end of the turn. */
   #lose(message: WireMessage): void {
     if (message.kind !== "request" || this.#downScheduled) return;
     this.#downScheduled = true;

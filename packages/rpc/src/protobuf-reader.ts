@@ -1,12 +1,18 @@
-// Reads protobuf's wire format: a cursor over one buffer that callers drive field by field:
-//   const outer = reader.enter(); while (reader.next()) switch (reader.field) { … default: reader.skip() }
+// Reads protobuf's wire format. It is a cursor over one buffer that callers drive field by field:
+//
+//   const outer = reader.enter();
+//   while (reader.next()) switch (reader.field) { … default: reader.skip() }
 //   reader.leave(outer);
-// Byte fields come back as views of the input, not copies. For any input, a reader returns values of the
-// right type or throws MalformedFrame, and never reads outside the innermost message it has entered.
+//
+// Byte fields are returned as views of the input, not copies. For any input, a reader returns values of the right type
+// or throws MalformedFrame, and never reads outside the innermost message it has entered.
 
 const maximumSafe = Number.MAX_SAFE_INTEGER;
 const shortTextLength = 24;
-/** Methods and statuses are the same few words again and again. By length and first letter; one byte per character. */
+/**
+ * A cache of recent ASCII strings, hashed by length and first letter. Methods and statuses are always the same few
+ * words.
+ */
 const recentTexts = Array.from({ length: 251 }, () => "");
 
 export const wireVarint = 0;
@@ -14,7 +20,7 @@ export const wireFixed64 = 1;
 export const wireLengthDelimited = 2;
 export const wireFixed32 = 5;
 
-/** Bytes that are not the message they should be. Caught where frames arrive, and nowhere else. */
+/** The error for bytes that are not a valid message. It is caught only where frames arrive. */
 export class MalformedFrame extends Error {
   override readonly name = "MalformedFrame";
 }
@@ -23,7 +29,7 @@ export class ProtobufReader {
   readonly #buffer: Buffer;
   #offset = 0;
   #end: number;
-  /** Number and wire type of the field that `next` found. */
+  /** The number and wire type of the field that `next` found. */
   field = 0;
   #wire = 0;
 
@@ -32,7 +38,7 @@ export class ProtobufReader {
     this.#end = buffer.length;
   }
 
-  /** Reads the next tag; false at the end of the current message. */
+  /** Reads the next tag. Returns false at the end of the current message. */
   next(): boolean {
     if (this.#offset >= this.#end) return false;
     const tag = this.#varint();
@@ -41,7 +47,7 @@ export class ProtobufReader {
     return true;
   }
 
-  /** Enters the nested message of the current field; give what it returns to `leave`. */
+  /** Enters the nested message of the current field. Pass the result to `leave`. */
   enter(): number {
     const length = this.#length();
     const outer = this.#end;
@@ -68,7 +74,7 @@ export class ProtobufReader {
     return this.#buffer.readUInt32LE(offset);
   }
 
-  /** A view that shares memory with the input. */
+  /** Returns a view that shares memory with the input. */
   bytes(): Uint8Array {
     const length = this.#length();
     const offset = this.#advance(length);
@@ -90,7 +96,7 @@ export class ProtobufReader {
     return text;
   }
 
-  /** Repeated integers, packed or one by one. */
+  /** Reads repeated integers, packed or not. */
   integersInto(values: number[]): void {
     if (this.#wire === wireVarint) {
       values.push(this.#varint());
@@ -101,7 +107,7 @@ export class ProtobufReader {
     this.leave(outer);
   }
 
-  /** Passes over a field that is not known: a newer process may send one. */
+  /** Skips an unknown field, which a newer process may send. */
   skip(): void {
     switch (this.#wire) {
       case wireVarint:

@@ -1,11 +1,11 @@
-// Writes protobuf's wire format into slabs of memory, in one pass. Three ideas make it fast:
+// Writes protobuf's wire format into slabs of memory, in one pass. Fields that are zero, false or empty are omitted, as
+// in proto3. Three ideas make it fast:
 // - space is reserved once per message (`reserve` with an upper bound), so that fields are written unchecked;
 // - the length before a nested message is always a varint of four bytes, patched afterwards: protobuf allows
 //   such padding, so no second pass over the data is needed to learn sizes first;
-// - `take` cuts off what was written and the rest of the slab serves the next frame. A frame may wait in a socket's
-//   queue as long as it likes: a slab is written from its beginning again only when all frames taken from it came
-//   back by `giveBack`. So a link writes into the same memory all the time, and leaves no garbage.
-// Fields that are zero, false or empty are left out, as proto3 has it.
+// - `take` cuts off what was written, and the rest of the slab serves the next frame. A frame may wait in a socket's
+//   queue for any time: a slab is reused only when all frames taken from it were returned by `giveBack`. So a link
+//   keeps writing into the same memory and produces no garbage.
 import { assert } from "@azimuth/foundation/assert.ts";
 
 const defaultSlabBytes = 256 * 1024;
@@ -14,9 +14,9 @@ const nestedLengthBytes = 4;
 const nestedLengthMax = 2 ** 28 - 1;
 const shortTextLength = 24;
 
-/** Upper bound of one field's tag (field numbers below 16) and its longest varint. */
+/** An upper bound of one field's tag (field numbers below 16) and its longest varint. */
 export const scalarFieldBytesMax = 11;
-/** Upper bound of the overhead of one nested message or byte field: tag and length. */
+/** An upper bound of the overhead of one nested message or byte field: tag and length. */
 export const lengthFieldBytesMax = 6;
 
 export class ProtobufWriter {
@@ -24,7 +24,7 @@ export class ProtobufWriter {
   #slab: Buffer = noSlab;
   #start = 0;
   #offset = 0;
-  /** Frames of this slab that somebody may still read. */
+  /** The number of this slab's frames that may still be read. */
   #lent = 0;
 
   /** A slab is allocated when it is first needed, with this size or the reserved one if that is larger. */
@@ -32,12 +32,12 @@ export class ProtobufWriter {
     this.#slabBytes = slabBytes;
   }
 
-  /** Bytes written since the last `take`. */
+  /** The number of bytes written since the last `take`. */
   get length(): number {
     return this.#offset - this.#start;
   }
 
-  /** Makes room for `extra` more bytes; everything written until the next call must fit in them. */
+  /** Reserves space for `extra` more bytes. Everything written until the next call must fit in them. */
   reserve(extra: number): void {
     if (this.#lent === 0 && this.#offset === this.#start) this.#start = this.#offset = 0;
     if (this.#offset + extra <= this.#slab.length) return;
@@ -51,7 +51,7 @@ export class ProtobufWriter {
     this.#lent = 0;
   }
 
-  /** The bytes written since the last call. */
+  /** Returns the bytes written since the last call. */
   take(): Buffer {
     const taken = this.#slab.subarray(this.#start, this.#offset);
     this.#start = this.#offset;
@@ -59,7 +59,9 @@ export class ProtobufWriter {
     return taken;
   }
 
-  /** For a frame that was taken and that nobody reads any more; once. One that never comes back stays as it is. */
+  /**
+   * Releases a frame that is no longer read; call it at most once. A frame that is never released is never overwritten.
+   */
   giveBack(frame: Buffer): void {
     if (frame.buffer === this.#slab.buffer) this.#lent--;
   }
@@ -102,7 +104,7 @@ export class ProtobufWriter {
     this.#offset += slab.write(value, this.#offset, "utf8");
   }
 
-  /** Length and characters of a short text; false, with nothing written, when one is not ASCII. */
+  /** Writes the length and characters of a short string. Returns false, with nothing written, unless it is ASCII. */
   #ascii(value: string): boolean {
     const slab = this.#slab;
     const start = this.#offset + 1;
@@ -116,7 +118,7 @@ export class ProtobufWriter {
     return true;
   }
 
-  /** Repeated integers, packed. */
+  /** Writes repeated integers, packed. */
   integers(field: number, values: readonly number[]): void {
     if (values.length === 0) return;
     const start = this.open(field);
@@ -124,7 +126,7 @@ export class ProtobufWriter {
     this.close(start);
   }
 
-  /** Begins a nested message; give what it returns to `close`. */
+  /** Begins a nested message. Pass the result to `close`. */
   open(field: number): number {
     this.#slab[this.#offset++] = (field << 3) | 2;
     this.#offset += nestedLengthBytes;

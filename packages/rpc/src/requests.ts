@@ -1,9 +1,9 @@
-// Matches responses to requests. It gives each request an id, remembers its callback, and ends every request exactly
+// Matches responses to requests. It gives each request an id, stores its callback, and completes every request exactly
 // once: by its response, by its timeout, or because the connection to the peer broke. After a broken connection or a
-// timeout the request may or may not have been carried out; the caller decides what to do then.
+// timeout the request may or may not have been executed; the caller decides what to do then.
 //
-// Timeouts are checked once per period, not by a timer per request, because thousands are under way and
-// nearly all are answered long before. A request may therefore wait up to one period longer than asked.
+// Timeouts are checked once per period, not by a timer per request, because thousands are in flight and nearly all
+// complete long before. A request may therefore wait up to one period longer than its timeout.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -19,8 +19,8 @@ export type RequestResult =
   | { readonly kind: "disconnected" };
 
 /**
- * How long to wait for an answer. A peer that says nothing for `silenceMs` is given up. One that answers others is
- * busy, and comes to this request too: to send it again would only give it more to do, so it has `mostMs`.
+ * The timeouts of a request. It fails after `silenceMs` if the peer sends no responses at all. A peer that responds to
+ * other requests is merely busy, and a retry would only add to its load, so the request then waits up to `mostMs`.
  */
 export interface Timeouts {
   readonly silenceMs: number;
@@ -28,14 +28,14 @@ export interface Timeouts {
 }
 
 export interface Requester {
-  /** `done` is called once, never before `request` has returned. `timeout`: in milliseconds, whatever is heard. */
+  /** Sends a request, and calls `done` once and asynchronously. A numeric `timeout` is fixed, in milliseconds. */
   request(to: Address, fields: RequestFields, timeout: number | Timeouts, done: (result: RequestResult) => void): void;
-  /** To be given every response that arrives. One whose request has already ended is ignored. */
+  /** Must be called for every response. A response to a request that has already completed is ignored. */
   handleResponse(from: Address, message: ResponseMessage): void;
-  /** To be given every peerDown: ends all that waits for that peer. */
+  /** Must be called for every peerDown. It fails all pending requests to that peer. */
   handlePeerDown(peer: Address): void;
   readonly outstanding: number;
-  /** Ends everything as disconnected. */
+  /** Fails all pending requests as disconnected. */
   close(): void;
 }
 
@@ -62,7 +62,9 @@ class TrackedRequests implements Requester {
   readonly #transport: Transport;
   readonly #clock: Clock;
   readonly #waitingById = new BusyMap<number, Waiting>();
-  /** Begins at random, so that a response to an earlier run of this process is not taken for one of ours. */
+  /**
+   * The next request id. It starts at random, so that a response to an earlier run of this process matches no request.
+   */
   #nextId: number;
   readonly #heardAt = new Map<Address, number>();
   #sweep: Timer | undefined;

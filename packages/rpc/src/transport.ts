@@ -1,18 +1,18 @@
-// The transport door: the interface by which processes send each other messages, addressed by process name ("node-1",
-// "router-1", "console"). Services use nothing else, so that the simulator can put its own network in place of gRPC.
-// Delivery is best effort: a message may be lost when a connection breaks, and the sender is not told which.
-// Within one unbroken connection order is kept. Messages of one turn of the event loop to one peer travel
-// together. The real transport (grpc-transport.ts) runs one long-lived bidirectional gRPC stream per pair of
-// processes, contract in proto/azimuth.proto.
+// The injected interface by which processes send each other messages, addressed by process name ("node-1", "router-1",
+// "console"). Services use nothing else, so that the simulator can substitute its own network for gRPC. Delivery is
+// best effort: messages may be lost when a connection breaks, and the sender does not learn which. Within one unbroken
+// connection, order is preserved. The messages of one turn of the event loop to one peer are batched. The real
+// transport (grpc-transport.ts) runs one long-lived bidirectional gRPC stream per pair of processes, as defined in
+// proto/azimuth.proto.
 import type { WireMessage } from "./messages.ts";
 
 export type Address = string;
 
 export interface TransportHandlers {
   message(from: Address, message: WireMessage): void;
-  /** A connection to the peer broke or could not be made. Messages sent shortly before may be lost. */
+  /** Is called when a connection to the peer broke or could not be made. Recently sent messages may be lost. */
   peerDown(peer: Address): void;
-  /** A connection to the peer was established, by either side. */
+  /** Is called when a connection to the peer was established, by either side. */
   peerUp(peer: Address): void;
 }
 
@@ -20,9 +20,9 @@ export interface Transport {
   readonly self: Address;
   /** Must be called once, before anything is delivered. */
   start(handlers: TransportHandlers): void;
-  /** Tells where a peer listens, as `host:port`. Peers that connect to us need no route. */
+  /** Sets the `host:port` on which a peer listens. Peers that connect to this process need no route. */
   setRoute(peer: Address, endpoint: string): void;
-  /** Queues a message. Without a connection it makes one; when that fails the message is lost. */
+  /** Queues a message, and dials if there is no connection. If that fails, the message is lost. */
   send(to: Address, message: WireMessage): void;
   isConnected(peer: Address): boolean;
   close(done: () => void): void;

@@ -1,5 +1,5 @@
-// The numbers of proto/azimuth.proto that both directions of the codec need: which field of Envelope holds which
-// message, and the values of its enumerations. A test holds them against the contract itself.
+// The numbers of proto/azimuth.proto that both the encoder and the decoder need: which field of Envelope holds which
+// message, and the values of its enumerations. A test checks them against the proto file.
 import type { MessageType } from "@azimuth/raft/types.ts";
 import type { SnapshotReplyMessage } from "./messages.ts";
 
@@ -13,7 +13,7 @@ export const envelopeField = {
   notice: 7,
 } as const;
 
-/** In the order of the enumeration RaftMessageType. */
+/** The Raft message types, in the order of the enumeration RaftMessageType. */
 export const raftTypes: readonly MessageType[] = [
   "append",
   "append-response",
@@ -27,7 +27,7 @@ export const raftTypes: readonly MessageType[] = [
   "timeout-now",
 ];
 
-/** In the order of the enumeration SnapshotReply.Status. */
+/** The snapshot statuses, in the order of the enumeration SnapshotReply.Status. */
 export const snapshotStatuses: readonly SnapshotReplyMessage["status"][] = ["continue", "refused", "installed"];
 
 export const raftTypeNumbers = numbersOf(raftTypes);

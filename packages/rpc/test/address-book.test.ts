@@ -1,4 +1,4 @@
-// Tests of the address book: one lookup at a time, known names answered at once, moved hosts found again.
+// Tests of the DNS cache: one lookup at a time, known names resolved immediately, moved hosts found again.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createAddressBook } from "@azimuth/rpc/address-book.ts";
@@ -13,7 +13,7 @@ function createWorld() {
   return { find, found, hosts, answer };
 }
 
-test("an address is its own answer and is never looked up", () => {
+test("an IP address resolves to itself and is never looked up", () => {
   const { find, found, hosts } = createWorld();
   find("127.0.0.1");
   find("::1");
@@ -21,7 +21,7 @@ test("an address is its own answer and is never looked up", () => {
   assert.deepEqual(hosts(), []);
 });
 
-test("one lookup is under way at a time, and one answers all who ask for the name meanwhile", () => {
+test("one lookup runs at a time, and serves all concurrent requests for its name", () => {
   const { find, found, hosts, answer } = createWorld();
   find("node-1");
   find("node-2");
@@ -35,7 +35,7 @@ test("one lookup is under way at a time, and one answers all who ask for the nam
   assert.equal(hosts().length, 2);
 });
 
-test("a known name is answered at once, also while lookups hang, and follows a host that moves", () => {
+test("a known name is resolved immediately, also while lookups hang, and follows a host that moves", () => {
   const { find, found, hosts, answer } = createWorld();
   find("node-1");
   answer("10.0.0.1");
@@ -50,7 +50,7 @@ test("a known name is answered at once, also while lookups hang, and follows a h
   assert.deepEqual(found.at(-1), ["node-1", "10.0.0.9"]);
 });
 
-test("a lookup that fails leaves the address that was known, and a name never found is tried again", () => {
+test("a lookup that fails leaves the address that was known, and a name never found is retried", () => {
   const { find, found, hosts, answer } = createWorld();
   find("node-1");
   answer(undefined);

@@ -1,4 +1,4 @@
-// Tests of the MessagePack codec of message bodies: which values come back unchanged, and what is refused.
+// Tests of the MessagePack codec of message bodies: which values round-trip, and what is rejected.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";

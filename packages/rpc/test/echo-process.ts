@@ -1,5 +1,5 @@
-// A separate process that answers requests, for tests that kill or freeze it. Its argument is the driver, and it
-// prints its port. On a notice it responds three times and shuts down.
+// A separate process that echoes requests, for tests that kill or freeze it. Its argument is the driver, and it prints
+// its port. It echoes a notice three times and then shuts down.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";

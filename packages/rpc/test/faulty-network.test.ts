@@ -18,7 +18,7 @@ function setUp() {
 
 const told = (fault: ToldFault["fault"], peer = "node-2"): ToldFault => ({ id: "1", restMs: null, fault, peers: [peer] });
 
-test("frames to a peer that no fault concerns pass at once", () => {
+test("frames to a peer that no fault concerns pass immediately", () => {
   const { faults, arrived, send } = setUp();
   faults.set([told({ kind: "delay", target: "node-1", ms: 50 }, "node-3")]);
   send("a");
@@ -64,7 +64,7 @@ test("a lost frame comes late and holds up those behind it; when none comes thro
   assert.deepEqual(arrived, ["broken"]);
 });
 
-test("what is on its way when the connection ends never arrives", () => {
+test("delayed frames never arrive once the connection ends", () => {
   const { clock, faults, arrived, lane, send } = setUp();
   faults.set([told({ kind: "delay", target: "node-1", ms: 50 })]);
   send("a");

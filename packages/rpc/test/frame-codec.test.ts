@@ -13,7 +13,7 @@ import { append, arbitraryMessage, notice, request } from "./sample-messages.ts"
 const contract = protobuf.loadSync(fileURLToPath(new URL("../../../proto/azimuth.proto", import.meta.url)));
 const frameType = contract.lookupType("azimuth.Frame");
 
-/** Any bytes as a plain Uint8Array, so that Buffers and views compare by content. */
+/** Converts all bytes to plain Uint8Arrays, so that Buffers and views compare by content. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return { bytes: Buffer.from(value).toString("hex") };
   if (Array.isArray(value)) return value.map(plain);
@@ -31,7 +31,7 @@ const contentByKind: Record<WireMessage["kind"], keyof typeof envelopeField> = {
   notice: "notice",
 };
 
-/** The message as protobufjs wants it: enumerations as numbers, entries' kind as the flag of the contract. */
+/** Converts a message for protobufjs: enumerations become numbers, and an entry's kind becomes the contract's flag. */
 function toProtobufObject(message: WireMessage): Record<string, unknown> {
   const { kind, ...fields } = message;
   const content = { ...fields } as Record<string, unknown>;
@@ -80,7 +80,7 @@ test("protobufjs decodes by the contract what is encoded here", () => {
   );
 });
 
-test("random bytes and damaged frames are refused or decoded, never thrown about", () => {
+test("random bytes and damaged frames are rejected or decoded, without an exception", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
       decodeFrame(Buffer.from(bytes));
@@ -98,18 +98,18 @@ test("random bytes and damaged frames are refused or decoded, never thrown about
   );
 });
 
-test("a truncated frame is refused", () => {
+test("a truncated frame is rejected", () => {
   const frame = encodeFrame([request(1)]);
   assert.equal(decodeFrame(frame.subarray(0, frame.length - 1)), undefined);
 });
 
-test("a length that reaches past its message is refused even when the frame is longer", () => {
+test("a length that reaches past its message is rejected even when the frame is longer", () => {
   // An envelope of 4 bytes whose notice claims 100, followed by enough bytes in the frame.
   const frame = Buffer.concat([Buffer.from([0x0a, 4, 0x3a, 100, 0x0a, 1]), Buffer.alloc(200)]);
   assert.equal(decodeFrame(frame), undefined);
 });
 
-test("an integer above the safe ones is refused", () => {
+test("an integer above the safe ones is rejected", () => {
   const frame = Buffer.from([0x0a, 13, 0x32, 11, 0x08, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1]);
   assert.equal(decodeFrame(frame), undefined);
 });

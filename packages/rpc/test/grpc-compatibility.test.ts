@@ -15,7 +15,7 @@ import { TestProcess } from "./transport-conformance.ts";
 const path = "/azimuth.Peer/Channel";
 const asIs = (bytes: Buffer): Buffer => bytes;
 const clock = createRealClock();
-/** Some fit into a frame of HTTP/2, some into no window. */
+/** Message sizes from less than one HTTP/2 frame to more than any flow-control window. */
 const sizes = [0, 1, 1000, 16_384, 70_000, 3_000_000, 5];
 
 function metadataOf(name: string): grpc.Metadata {
@@ -38,8 +38,8 @@ async function listening(driver: DriverName): Promise<{ readonly local: TestProc
 
 const close = (local: TestProcess): Promise<void> => new Promise((resolve) => local.transport.close(resolve));
 
-/** Answers every request with its own body. */
-function answering(local: TestProcess): void {
+/** Responds to every request with its own body. */
+function echoRequests(local: TestProcess): void {
   local.onMessage = (from, message) => {
     assert.ok(message.kind === "request");
     const { id, body } = message;
@@ -48,9 +48,9 @@ function answering(local: TestProcess): void {
 }
 
 for (const driver of driverNames) {
-  test(`${driver}: a caller that runs grpc-js is answered, and told how the stream ended`, { timeout: 30_000 }, async () => {
+  test(`${driver}: a grpc-js client receives responses and the final status`, { timeout: 30_000 }, async () => {
     const { local, port } = await listening(driver);
-    answering(local);
+    echoRequests(local);
     const client = new grpc.Client(`127.0.0.1:${port}`, grpc.credentials.createInsecure(), {
       "grpc.max_receive_message_length": -1,
     });
@@ -70,7 +70,7 @@ for (const driver of driverNames) {
     client.close();
   });
 
-  test(`${driver}: a called process that runs grpc-js is understood, and its end noticed`, { timeout: 30_000 }, async () => {
+  test(`${driver}: a grpc-js server is understood, and its shutdown noticed`, { timeout: 30_000 }, async () => {
     const server = new grpc.Server({ "grpc.max_receive_message_length": -1 });
     const definition = {
       path, requestStream: true, responseStream: true,
@@ -95,7 +95,7 @@ for (const driver of driverNames) {
     await close(local);
   });
 
-  test(`${driver}: a caller of another method learns that there is none`, { timeout: 30_000 }, async () => {
+  test(`${driver}: a call of another method fails as unimplemented`, { timeout: 30_000 }, async () => {
     const { local, port } = await listening(driver);
     const client = new grpc.Client(`127.0.0.1:${port}`, grpc.credentials.createInsecure());
     const code = await new Promise((resolve) =>

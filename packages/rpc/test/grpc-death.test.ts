@@ -1,5 +1,5 @@
-// Tests how soon a process notices that another one has died: at once if it was killed; if it is frozen or
-// cut off, once it has owed an answer for too long.
+// Tests failure detection: a killed process is noticed immediately, and a frozen or partitioned one when a response is
+// overdue.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -33,7 +33,7 @@ async function withEcho(driver: DriverName, body: (local: TestProcess, echo: Chi
 }
 
 for (const driver of driverNames) {
-  test(`${driver}: a killed process is noticed at once`, { timeout: 20_000 }, async () => {
+  test(`${driver}: a killed process is noticed immediately`, { timeout: 20_000 }, async () => {
     await withEcho(driver, async (local, echo) => {
       const killed = clock.now();
       echo.kill("SIGKILL");

@@ -13,7 +13,7 @@ const clock = createRealClock();
 
 for (const drivers of driverMixes) testTransport(drivers.join(" with "), () => new GrpcWorld({ drivers }));
 
-inWorld("a process that does not listen is answered on the stream it opened", async (world) => {
+inWorld("a process that does not listen receives messages on the stream it opened", async (world) => {
   const node = await world.start("node-1");
   const router = await world.start("router-1", { listen: false });
   router.transport.send("node-1", notice("hello"));
@@ -23,7 +23,7 @@ inWorld("a process that does not listen is answered on the stream it opened", as
   assert.deepEqual(router.topics(), ["welcome"]);
 });
 
-inWorld("a process of another cluster is refused", async (world) => {
+inWorld("a process of another cluster is rejected", async (world) => {
   const node = await world.start("node-1");
   const stranger = await world.start("node-2", { clusterId: "another" });
   stranger.transport.send("node-1", request(1));
@@ -31,7 +31,7 @@ inWorld("a process of another cluster is refused", async (world) => {
   assert.deepEqual([node.events, node.received, stranger.events], [[], [], ["down node-1"]]);
 });
 
-inWorld("a process that answers under another name than was meant is not talked to", async (world) => {
+inWorld("a process with a different name than expected is sent nothing", async (world) => {
   const one = await world.start("node-1");
   const two = await world.start("node-2");
   one.transport.setRoute("node-3", world.endpointByName.get("node-2") as string);
@@ -52,7 +52,7 @@ inWorld("dials are repeated while something is to be sent, until the peer listen
   repeat.cancel();
 });
 
-inWorld("random bytes on the port harm nobody", async (world) => {
+inWorld("random bytes on the port do no harm", async (world) => {
   const one = await world.start("node-1");
   const two = await world.start("node-2");
   const port = Number((world.endpointByName.get("node-1") as string).split(":")[1]);
@@ -113,7 +113,7 @@ inWorld("a new run of a process replaces the connection of the old one", async (
 const stateOf = (world: GrpcWorld, name: string, peer: string) =>
   world.transportByName.get(name)?.peers().find((report) => report.name === peer)?.state;
 
-inWorld("a process that is cut off neither hears nor is heard, and all goes on once it is joined again", async (world) => {
+inWorld("a partitioned process neither sends nor receives, and recovers when the partition heals", async (world) => {
   const one = await world.start("node-1");
   const two = await world.start("node-2");
   const three = await world.start("node-3");
@@ -135,7 +135,7 @@ inWorld("a process that is cut off neither hears nor is heard, and all goes on o
   assert.equal(stateOf(world, "node-2", "node-1"), "connected");
 });
 
-inWorld("what a short cut swallowed is told by a broken connection before anything else passes", async (world) => {
+inWorld("a short partition breaks the connection before any later message is delivered", async (world) => {
   const one = await world.start("node-1");
   const two = await world.start("node-2");
   one.transport.send("node-2", notice("before"));
@@ -153,7 +153,7 @@ inWorld("what a short cut swallowed is told by a broken connection before anythi
   assert.deepEqual([two.topics(), two.events], [["before", "after"], ["up node-1", "down node-1", "up node-1"]]);
 });
 
-inWorld("a process that nobody hears still hears the others, and is heard again when its fault ends", async (world) => {
+inWorld("in a one-way partition a process still receives, and can send again when the fault ends", async (world) => {
   const one = await world.start("node-1");
   const two = await world.start("node-2");
   one.transport.send("node-2", notice("before"));

@@ -65,9 +65,9 @@ export class GrpcWorld implements World {
 type StartOptions = Partial<Pick<GrpcTransportConfig, "clusterId" | "tls" | "local" | "limits">> & { readonly listen?: boolean };
 
 /** Declares the test once for each mix of drivers. */
-export function inWorld(sentence: string, body: (world: GrpcWorld) => Promise<void>): void {
+export function inWorld(name: string, body: (world: GrpcWorld) => Promise<void>): void {
   for (const drivers of driverMixes) {
-    test(`${drivers.join(" with ")}: ${sentence}`, { timeout: 20_000 }, async () => {
+    test(`${drivers.join(" with ")}: ${name}`, { timeout: 20_000 }, async () => {
       const world = new GrpcWorld({ drivers });
       try {
         await body(world);

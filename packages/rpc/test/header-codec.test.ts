@@ -17,7 +17,7 @@ test("requests in Huffman code that build on each other are read as the RFC says
   ]);
 });
 
-test("a field that its peer's table has no room for is forgotten", () => {
+test("a field that does not fit into the dynamic table is evicted", () => {
   const reader = new HeaderReader();
   const added = bytes("40 0161 0162");
   assert.deepEqual(fieldsOf(reader.read(Buffer.concat([added, bytes("be")]))), ["a=b"]);
@@ -33,7 +33,7 @@ test("what is written is read again, texts of any length", () => {
   }));
 });
 
-test("a block that was cut off or is made of random bytes is read or refused, never more", () => {
+test("a block that was cut off or is made of random bytes is read or rejected, never more", () => {
   const whole = encodeHeaders(new Map([["name", "value"]]));
   for (let length = 1; length < whole.length; length++) {
     assert.equal(new HeaderReader().read(whole.subarray(0, length)), undefined);

@@ -1,4 +1,4 @@
-// Tests what a listening process does about callers that speak HTTP/2 and misuse it: their connection ends, and no more.
+// Tests that a client which violates HTTP/2 loses its connection to the builtin driver, and does no other harm.
 import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
 import { test } from "node:test";
@@ -19,7 +19,7 @@ const call = encodeHeaders([
 const opening = [preface, controlFrame(frameType.settings, 0, 0, noBytes)];
 const callFrame = controlFrame(frameType.headers, flag.endHeaders, 1, call);
 
-/** Gives `body` a connection on which nothing was said, and expects that the process ends it. */
+/** Gives `body` a fresh connection, and expects the process to close it. */
 async function ends(limits: Partial<TransportLimits>, body: (socket: Socket, local: TestProcess) => void): Promise<string[]> {
   const { promise, resolve: onListening } = Promise.withResolvers<number>();
   const local = new TestProcess(createGrpcTransport({
@@ -36,9 +36,9 @@ async function ends(limits: Partial<TransportLimits>, body: (socket: Socket, loc
   return local.events;
 }
 
-const sentence = (text: string, body: () => Promise<void>): void => void test(text, { timeout: 30_000 }, body);
+const name = (text: string, body: () => Promise<void>): void => void test(text, { timeout: 30_000 }, body);
 
-sentence("a caller that does not answer pings is given up", async () => {
+name("a caller that does not answer pings is given up", async () => {
   const events = await ends({ pingPeriodMs: 20, pingTimeoutMs: 60 }, (socket) => {
     socket.resume();
     socket.write(Buffer.concat([...opening, callFrame]));
@@ -46,11 +46,11 @@ sentence("a caller that does not answer pings is given up", async () => {
   assert.deepEqual(events, ["up caller", "down caller"]);
 });
 
-sentence("a connection on which no stream is opened is closed", async () => {
+name("a connection on which no stream is opened is closed", async () => {
   assert.deepEqual(await ends({ idleMs: 50 }, (socket) => socket.resume().write(Buffer.concat(opening))), []);
 });
 
-sentence("a caller that sends more than its window is cut off", async () => {
+name("a caller that sends more than its window is cut off", async () => {
   // The beginning of a longer message.
   const data = controlFrame(frameType.data, 0, 1, Buffer.from([0, 0, 9, 0, 0, ...new Uint8Array(70_000)]));
   const events = await ends({ windowBytes: 65_535 }, (socket) => {
@@ -59,13 +59,13 @@ sentence("a caller that sends more than its window is cut off", async () => {
   assert.deepEqual(events, ["up caller", "down caller"]);
 });
 
-sentence("headers that never end are cut off", async () => {
+name("headers that never end are cut off", async () => {
   const begin = controlFrame(frameType.headers, 0, 1, noBytes);
   const more = Array.from({ length: 2000 }, () => controlFrame(frameType.continuation, 0, 1, noBytes));
   assert.deepEqual(await ends({}, (socket) => socket.resume().write(Buffer.concat([...opening, begin, ...more]))), []);
 });
 
-sentence("headers in parts, with padding and a priority, are understood", async () => {
+name("headers in parts, with padding and a priority, are understood", async () => {
   const padded = Buffer.concat([Buffer.of(3), Buffer.alloc(5), call.subarray(0, 20), Buffer.alloc(3)]);
   const first = controlFrame(frameType.headers, flag.padded | flag.priority, 1, padded);
   const second = controlFrame(frameType.continuation, flag.endHeaders, 1, call.subarray(20));
@@ -76,13 +76,13 @@ sentence("headers in parts, with padding and a priority, are understood", async 
   assert.deepEqual(events, ["up caller", "down caller"]);
 });
 
-sentence("headers whose parts come in several reads are understood, though each read uses the same memory", async () => {
+name("headers whose parts come in several reads are understood, though each read uses the same memory", async () => {
   const ping = (text: string): Buffer => controlFrame(frameType.ping, 0, 0, Buffer.from(text));
   const first = controlFrame(frameType.headers, 0, 1, call.subarray(0, 20));
   const second = controlFrame(frameType.continuation, flag.endHeaders, 1, call.subarray(20));
   const reset = controlFrame(frameType.resetStream, 0, 1, Buffer.alloc(4));
   const events = await ends({}, (socket) => {
-    // The answer to a ping shows that what came with it was read.
+    // The acknowledgement of a ping shows that the data sent with it was read.
     socket.on("data", (answer: Buffer) => {
       if (answer.includes("read one")) socket.write(Buffer.concat([ping("read two"), first]));
       if (answer.includes("read two")) socket.write(Buffer.concat([second, reset]));
@@ -92,9 +92,9 @@ sentence("headers whose parts come in several reads are understood, though each 
   assert.deepEqual(events, ["up caller", "down caller"]);
 });
 
-sentence("a caller that asks for answers and takes none is cut off", async () => {
+name("a caller that asks for answers and takes none is cut off", async () => {
   const pings = Buffer.concat(Array.from({ length: 5000 }, () => controlFrame(frameType.ping, 0, 0, Buffer.alloc(8))));
-  await ends({ waitingAnswersMax: 100 }, (socket) => {
+  await ends({ pendingAcksMax: 100 }, (socket) => {
     socket.write(Buffer.concat([...opening, callFrame, pings]));
     socket.resume();
   });

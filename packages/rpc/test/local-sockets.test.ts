@@ -58,7 +58,7 @@ test("a process that starts has its local socket before another process can reac
     });
     transport.start({ message() {}, peerUp() {}, peerDown() {} });
   });
-  // A port that the system chooses is known to nobody before.
+  // With port 0, no peer can know the port in advance.
   const [port] = await reachedAtLast(0);
   assert.deepEqual(await reachedAtLast(port), [port, true]);
   assert.deepEqual(reachedAtSocket, [true, false]);

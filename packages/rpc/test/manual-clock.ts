@@ -48,7 +48,7 @@ export class ManualClock implements Clock {
     }
   }
 
-  /** The process stands still: timers that became due fire once, late. */
+  /** Simulates a stalled process: timers that became due fire once, late. */
   stall(milliseconds: number): void {
     this.#now += milliseconds;
     this.advance(0);

@@ -185,7 +185,7 @@ test("what was queued for a broken connection is not sent on the next one", () =
   assert.deepEqual([first.ids(), second.ids(), events], [[], [], ["up", "down", "up"]]);
 });
 
-test("what was on its way over another connection does not count against the preferred one", () => {
+test("unwritten bytes of another connection do not count against the preferred one", () => {
   const { clock, link } = createWorld();
   const first = new TestConnection("node-2");
   link.attach(first);
@@ -208,7 +208,7 @@ test("what was on its way over another connection does not count against the pre
   assert.equal(link.queuedBytes, 0);
 });
 
-test("a peer that does not answer is given up, and one that nobody waits for is not", () => {
+test("a silent peer is disconnected only if a response from it is due", () => {
   const { clock, events, link } = createWorld();
   const connection = new TestConnection("node-1");
   link.attach(connection);
@@ -228,7 +228,7 @@ test("a peer that does not answer is given up, and one that nobody waits for is 
   assert.equal(clock.timerCount, 0);
 });
 
-test("a process that stood still reads what has come meanwhile before it gives a peer up", () => {
+test("a process that stalled reads its input before it disconnects a peer", () => {
   const { clock, events, link } = createWorld();
   link.attach(new TestConnection("node-1"));
   for (let stall = 0; stall < 3; stall++) {
@@ -239,7 +239,7 @@ test("a process that stood still reads what has come meanwhile before it gives a
   assert.deepEqual(events, ["up"]);
 });
 
-test("a peer that takes its time over megabytes is not given up", () => {
+test("a peer that slowly consumes megabytes is not disconnected", () => {
   const { clock, events, link } = createWorld();
   const connection = new TestConnection("node-1");
   link.attach(connection);

@@ -32,7 +32,7 @@ test("pieces are the same in whatever chunks they arrive, and those not lent out
   }));
 });
 
-test("a piece that is too long is refused as soon as its head is known", () => {
+test("a piece that is too long is rejected as soon as its head is known", () => {
   const long = piece(99);
   assert.equal(new PieceReader(form).push(long.subarray(0, 2), unexpected), false);
   const reader = new PieceReader(form);

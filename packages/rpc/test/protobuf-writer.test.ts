@@ -1,4 +1,4 @@
-// When a writer's memory may be written again: a frame that somebody still reads must stay as it is.
+// Tests when a writer reuses its memory: a frame that is still being read must not change.
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { ProtobufWriter } from "../src/protobuf-writer.ts";
@@ -11,7 +11,7 @@ function frameOf(writer: ProtobufWriter, text: string): Buffer {
   return writer.take();
 }
 
-test("memory is written again once all frames in it came back", () => {
+test("a slab is reused once all its frames are released", () => {
   const writer = new ProtobufWriter(slabBytes);
   const first = frameOf(writer, "first");
   const second = frameOf(writer, "second");
@@ -25,7 +25,7 @@ test("memory is written again once all frames in it came back", () => {
   assert.equal(fourth.byteOffset, first.byteOffset);
 });
 
-test("a frame that did not come back is never written over, however much follows", () => {
+test("a frame that was not released is never overwritten, however much follows", () => {
   const writer = new ProtobufWriter(slabBytes);
   const kept = frameOf(writer, "kept");
   for (let i = 0; i < 50; i++) writer.giveBack(frameOf(writer, `frame ${i}`));

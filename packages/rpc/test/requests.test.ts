@@ -42,7 +42,7 @@ function createWorld() {
   return { clock, sent, requester, results, ask, answer };
 }
 
-test("each response reaches the request it answers, in whatever order", () => {
+test("each response reaches its request, in whatever order", () => {
   const { sent, results, ask, answer, requester } = createWorld();
   ask("a", "node-1");
   ask("b", "node-2");
@@ -78,7 +78,7 @@ test("a request times out within a period after its time, and only once", () => 
   assert.equal(clock.timerCount, 0);
 });
 
-test("when a peer goes down everything outstanding there ends at once, and nothing elsewhere", () => {
+test("when a peer goes down everything outstanding there ends immediately, and nothing elsewhere", () => {
   const { results, ask, requester } = createWorld();
   ask("a", "node-1");
   ask("b", "node-2");
@@ -106,7 +106,7 @@ test("closing ends everything and leaves no timer", () => {
   assert.equal(clock.timerCount, 0);
 });
 
-test("a peer that answers others is busy and has more time than one that says nothing", () => {
+test("a peer that responds to other requests gets more time than a silent one", () => {
   const { clock, results, ask, answer } = createWorld();
   const timeouts = { silenceMs: 1000, mostMs: 3000 };
   ask("silent", "node-1", timeouts);

@@ -7,9 +7,9 @@ import type { Transport } from "@azimuth/rpc/transport.ts";
 import { append, notice, request } from "./sample-messages.ts";
 
 export interface World {
-  /** A started process. Peers reach it by its name. */
+  /** Starts a process. Peers reach it by its name. */
   start(name: string): Promise<TestProcess>;
-  /** Ends the process without farewell. */
+  /** Ends the process abruptly. */
   kill(process: TestProcess): Promise<void>;
   close(): Promise<void>;
 }
@@ -34,7 +34,7 @@ export class TestProcess {
     });
   }
 
-  /** Resolves as soon as `holds` does, looked at after every message and event. */
+  /** Resolves as soon as `holds` returns true. It is checked after every message and event. */
   until(holds: () => boolean): Promise<void> {
     if (holds()) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push({ holds, resolve }));
@@ -61,8 +61,8 @@ export class TestProcess {
 }
 
 export function testTransport(kind: string, createWorld: () => World): void {
-  const inWorld = (sentence: string, body: (world: World) => Promise<void>): void => {
-    test(`${kind}: ${sentence}`, { timeout: 20_000 }, async () => {
+  const inWorld = (name: string, body: (world: World) => Promise<void>): void => {
+    test(`${kind}: ${name}`, { timeout: 20_000 }, async () => {
       const world = createWorld();
       try {
         await body(world);
@@ -113,7 +113,7 @@ export function testTransport(kind: string, createWorld: () => World): void {
     }
   });
 
-  inWorld("processes that call each other at the same moment both get through", async (world) => {
+  inWorld("processes that call each other simultaneously both get through", async (world) => {
     const one = await world.start("node-1");
     const two = await world.start("node-2");
     one.transport.send("node-2", notice("from one"));
@@ -138,11 +138,11 @@ export function testTransport(kind: string, createWorld: () => World): void {
     await world.kill(two);
     await one.untilEvent("down node-2");
     assert.equal(one.transport.isConnected("node-2"), false);
-    const reborn = await world.start("node-2");
+    const restarted = await world.start("node-2");
     one.events.length = 0;
     one.transport.send("node-2", notice("second"));
-    await reborn.until(() => reborn.received.length === 1);
-    assert.deepEqual(reborn.topics(), ["second"]);
+    await restarted.until(() => restarted.received.length === 1);
+    assert.deepEqual(restarted.topics(), ["second"]);
     assert.equal(one.events.at(-1), "up node-2");
   });
 

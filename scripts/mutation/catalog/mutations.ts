@@ -460,7 +460,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: "say that nothing was done when an attempt may have been",
     file: "packages/cluster/src/delivery/dispatch.ts",
-    from: `    if (this.#parcel.method === "write") this.#mayHaveHappened = true;`,
+    from: `    if (this.#payload.method === "write") this.#mayHaveHappened = true;`,
     to: "",
   },
   {

@@ -103,7 +103,7 @@ test("a request that fails names every node that is out of reach, whoever was as
   }
   await world.advance(world.time.now() + 10_000);
   assert.equal(messages.length, 2);
-  const reason = "no answer from node-2 and node-3; no leader known to node-1";
+  const reason = "no response from node-2 and node-3; no leader known to node-1";
   for (const message of messages) {
     assert.deepEqual(message, [500, `This attempt changed nothing and may be repeated: ${reason}.`]);
   }

@@ -49,22 +49,22 @@ export interface ControlClientDeps {
 }
 
 /** The process to try first, shared by all commands. */
-interface Aim {
+interface Target {
   leader: string | undefined;
   turn: number;
 }
 
 export function createControlClient(deps: ControlClientDeps): ControlClient {
-  const aim: Aim = { leader: undefined, turn: 0 };
+  const preferred: Target = { leader: undefined, turn: 0 };
   return {
-    send: (command, options, done) => new Errand(deps, aim, command, options, done).attempt(),
+    send: (command, options, done) => new PendingCommand(deps, preferred, command, options, done).attempt(),
   };
 }
 
 /** One command in flight, across all its attempts. */
-class Errand {
+class PendingCommand {
   readonly #deps: ControlClientDeps;
-  readonly #aim: Aim;
+  readonly #preferred: Target;
   readonly #options: ControlSendOptions;
   readonly #done: (result: ControlResult) => void;
   readonly #deadline: number;
@@ -74,11 +74,11 @@ class Errand {
   #mayHaveHappened = false;
 
   constructor(
-    deps: ControlClientDeps, aim: Aim, command: ControlRequest, options: ControlSendOptions,
+    deps: ControlClientDeps, preferred: Target, command: ControlRequest, options: ControlSendOptions,
     done: (result: ControlResult) => void,
   ) {
     this.#deps = deps;
-    this.#aim = aim;
+    this.#preferred = preferred;
     this.#options = options;
     this.#done = done;
     this.#retryCauses = new RetryCauses(deps.outOfReach);
@@ -103,21 +103,21 @@ class Errand {
     const leftMs = Math.max(1, this.#deadline - clock.now());
     const { silenceMs, mostMs } = attemptTimeouts;
     const timeouts = { silenceMs: Math.min(leftMs, silenceMs), mostMs: Math.min(leftMs, mostMs) };
-    requester.request(target, request, timeouts, (result) => this.#answered(target, result));
+    requester.request(target, request, timeouts, (result) => this.#handleResponse(target, result));
   };
 
   #nextTarget(): string | undefined {
-    if (this.#aim.leader !== undefined) return this.#aim.leader;
+    if (this.#preferred.leader !== undefined) return this.#preferred.leader;
     const candidates = this.#deps.candidates();
-    return candidates[this.#aim.turn++ % candidates.length];
+    return candidates[this.#preferred.turn++ % candidates.length];
   }
 
-  #answered(target: string, result: RequestResult): void {
+  #handleResponse(target: string, result: RequestResult): void {
     if (result.kind === "response" && result.status === "ok") {
-      this.#aim.leader = target;
+      this.#preferred.leader = target;
       return this.#done({ status: "ok", outcome: decodeBody<ControlOutcome>(result.body) });
     }
-    this.#aim.leader = undefined;
+    this.#preferred.leader = undefined;
     if (result.kind !== "response") {
       this.#retryCauses.noteSilence(target, result);
       return this.#lost();
@@ -135,7 +135,7 @@ class Errand {
     const hinted = this.#deps.nameOfNode(leader);
     this.#retryCauses.note(target, hinted === undefined ? "no leader known to" : `${hinted} taken for the leader by`);
     if (hinted === undefined || hinted === target) return this.#pauseThenRetry();
-    this.#aim.leader = hinted;
+    this.#preferred.leader = hinted;
     if (this.#deps.clock.now() < this.#deadline) this.attempt();
     else this.#giveUp();
   }

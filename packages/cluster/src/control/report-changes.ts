@@ -15,7 +15,7 @@ const changedShareMax = 0.25;
 export class ReportThinner {
   #whole: NodeReport | undefined;
   #groupsById = new Map<number, GroupReport>();
-  #told = 0;
+  #deltaCount = 0;
 
   /** Makes the next report a full one. */
   forget(): void {
@@ -28,17 +28,17 @@ export class ReportThinner {
     if (this.#whole === undefined || changed === undefined) {
       this.#whole = report;
       this.#groupsById = new Map(report.groups.map((group) => [group.group, group]));
-      this.#told = 0;
+      this.#deltaCount = 0;
       return report;
     }
-    this.#told++;
+    this.#deltaCount++;
     return { ...report, groups: changed, since: this.#whole.sequence };
   }
 
   /** Returns the changed replicas, or undefined if a full report is required or preferable. */
   #changesIn({ groups, incarnation }: NodeReport): readonly GroupReport[] | undefined {
     const isOther = incarnation !== this.#whole?.incarnation || groups.length !== this.#groupsById.size;
-    if (isOther || this.#told >= changesMax) return undefined;
+    if (isOther || this.#deltaCount >= changesMax) return undefined;
     const changed: GroupReport[] = [];
     for (const group of groups) {
       const before = this.#groupsById.get(group.group);

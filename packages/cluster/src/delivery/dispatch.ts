@@ -23,7 +23,7 @@ import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 import type { Timeouts, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
 import type { PartitionRecord } from "../map/cluster-map.ts";
-import type { SplitTold } from "../map/halves.ts";
+import type { ReportedSplit } from "../map/halves.ts";
 import type { MapFollower } from "../map/map-follower.ts";
 import { RetryCauses } from "./retry-causes.ts";
 
@@ -158,8 +158,8 @@ export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
     },
     batch({ partition, method, body }, deadline, done) {
       const context = { trace: "", deadline, requestToken: noToken, firstAttempt: 0 };
-      const parcel = { method, body, address: { partition }, atLeader: true };
-      new Delivery(deps, leaderByPartition, parcel, context, done).attempt();
+      const payload = { method, body, address: { partition }, atLeader: true };
+      new Delivery(deps, leaderByPartition, payload, context, done).attempt();
     },
   };
 }
@@ -176,7 +176,7 @@ type Address =
   /** The partition of a batch. */
   | { readonly partition: number };
 
-interface Parcel {
+interface Payload {
   readonly method: string;
   readonly body: Uint8Array;
   readonly address: Address;
@@ -188,7 +188,7 @@ interface Parcel {
 class Delivery {
   readonly #deps: DispatchDeps;
   readonly #leaders: Map<number, number>;
-  readonly #parcel: Parcel;
+  readonly #payload: Payload;
   readonly #context: DispatchContext;
   readonly #done: (result: DispatchResult) => void;
   readonly #retryCauses: RetryCauses;
@@ -205,17 +205,17 @@ class Delivery {
   constructor(
     deps: DispatchDeps,
     leaders: Map<number, number>,
-    parcel: Parcel,
+    payload: Payload,
     context: DispatchContext,
     done: (result: DispatchResult) => void,
   ) {
     this.#deps = deps;
     this.#leaders = leaders;
-    this.#parcel = parcel;
+    this.#payload = payload;
     this.#context = context;
     this.#done = done;
     this.#retryCauses = new RetryCauses(deps.outOfReach);
-    this.#isBatch = "partition" in parcel.address;
+    this.#isBatch = "partition" in payload.address;
     this.#began = deps.clock.now();
   }
 
@@ -226,7 +226,7 @@ class Delivery {
     const partition = this.#find();
     if (partition === undefined) return this.#isBatch ? this.#done({ kind: "gone" }) : this.#refreshThenRetry();
     if (!this.#isBatch && buggify("a router forgets who leads")) this.#leaders.delete(partition.partition);
-    this.#atLeader = this.#parcel.atLeader || this.#isLeaderSought(partition);
+    this.#atLeader = this.#payload.atLeader || this.#isLeaderSought(partition);
     const node = this.#atLeader ? this.#leaderGuess(partition) : this.#nearestReplica(partition);
     const name = follower.node(node)?.name;
     if (name === undefined) {
@@ -240,7 +240,7 @@ class Delivery {
 
   #find(): PartitionRecord | undefined {
     const { follower } = this.#deps;
-    const { address } = this.#parcel;
+    const { address } = this.#payload;
     if ("partition" in address) return follower.group(address.partition);
     const { tableId, token, isStream = false } = address;
     if (!isStream && follower.table(tableId)?.formerName !== undefined) return undefined;
@@ -250,20 +250,20 @@ class Delivery {
   #send(partition: PartitionRecord, node: number, name: string, remainingMs: number): void {
     const { trace, requestToken, firstAttempt } = this.#context;
     const request = {
-      method: this.#atLeader && !this.#parcel.atLeader ? leaderReadMethod : this.#parcel.method,
+      method: this.#atLeader && !this.#payload.atLeader ? leaderReadMethod : this.#payload.method,
       group: partition.partition,
       epoch: partition.epoch,
       trace,
       requestToken,
       attempt: firstAttempt + this.#attempts,
-      body: this.#parcel.body,
+      body: this.#payload.body,
     };
     this.#deps.requester.request(name, request, this.#timeout(remainingMs), (result) => {
       if (result.kind !== "response") {
         this.#retryCauses.noteSilence(name, result);
         return this.#lost(partition);
       }
-      this.#answered(partition, node, name, result);
+      this.#handleResponse(partition, node, name, result);
     });
   }
 
@@ -277,7 +277,7 @@ class Delivery {
     return { silenceMs: Math.min(remainingMs, silenceMs), mostMs };
   }
 
-  #answered(partition: PartitionRecord, node: number, name: string, response: Response): void {
+  #handleResponse(partition: PartitionRecord, node: number, name: string, response: Response): void {
     const { body, replica, leads } = response;
     switch (response.status) {
       case "ok":
@@ -314,11 +314,11 @@ class Delivery {
    * the same node.
    */
   #rangeChanged(partition: PartitionRecord, node: number, body: Uint8Array): void {
-    const told = body.length === 0 ? undefined : decodeBody<SplitTold>(body);
-    const hasLearned = told !== undefined && this.#deps.follower.learnSplit(partition.partition, told);
+    const split = body.length === 0 ? undefined : decodeBody<ReportedSplit>(body);
+    const hasLearned = split !== undefined && this.#deps.follower.learnSplit(partition.partition, split);
     if (hasLearned) {
       probe("a router heard of a split from a replica");
-      if (this.#atLeader) this.#leaders.set(told.child, node);
+      if (this.#atLeader) this.#leaders.set(split.child, node);
     }
     if (this.#isBatch) return this.#endBatch(hasLearned);
     const now = this.#find();
@@ -357,7 +357,7 @@ class Delivery {
 
   /** Handles an attempt without a response, or whose outcome the node does not know. It may still take effect. */
   #lost(partition: PartitionRecord): void {
-    if (this.#parcel.method === "write") this.#mayHaveHappened = true;
+    if (this.#payload.method === "write") this.#mayHaveHappened = true;
     if (!this.#isBatch) this.#attempts++;
     this.#turn++;
     this.#leaders.delete(partition.partition);

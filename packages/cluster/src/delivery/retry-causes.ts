@@ -3,7 +3,7 @@
 // be the reason why the others cannot serve the command.
 import type { RequestResult } from "@azimuth/rpc/requests.ts";
 
-const noAnswer = "no answer from";
+const noResponse = "no response from";
 const noConnection = "no connection to";
 
 export class RetryCauses {
@@ -21,23 +21,23 @@ export class RetryCauses {
   }
 
   noteSilence(name: string, { kind }: Exclude<RequestResult, { kind: "response" }>): void {
-    this.note(name, kind === "timeout" ? noAnswer : noConnection);
+    this.note(name, kind === "timeout" ? noResponse : noConnection);
   }
 
   /**
    * Returns a text such as "no connection to node-1; no leader known to node-2 and node-3", unreachable nodes first.
    */
   toString(): string {
-    const namesByWhat = new Map<string, string[]>([[noConnection, []], [noAnswer, []]]);
+    const namesByWhat = new Map<string, string[]>([[noConnection, []], [noResponse, []]]);
     const silent = this.#outOfReach().filter((name) => this.#whatByName.get(name) !== noConnection);
-    for (const [name, what] of new Map([...this.#whatByName, ...silent.map((name) => [name, noAnswer] as const)])) {
+    for (const [name, what] of new Map([...this.#whatByName, ...silent.map((name) => [name, noResponse] as const)])) {
       const names = namesByWhat.get(what);
       if (names === undefined) namesByWhat.set(what, [name]);
       else names.push(name);
     }
-    const told = [...namesByWhat].filter(([, names]) => names.length > 0);
-    if (told.length === 0) return "no time was left to ask anyone";
-    return told.map(([what, names]) => `${what} ${listed(names.sort())}`).join("; ");
+    const causes = [...namesByWhat].filter(([, names]) => names.length > 0);
+    if (causes.length === 0) return "the deadline passed before any attempt";
+    return causes.map(([what, names]) => `${what} ${listed(names.sort())}`).join("; ");
   }
 }
 

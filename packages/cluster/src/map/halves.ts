@@ -16,7 +16,7 @@ export interface SplitDone {
 }
 
 /** A replica's response to a request with an epoch from before its last split. `epoch` is that of both halves. */
-export interface SplitTold extends SplitDone {
+export interface ReportedSplit extends SplitDone {
   readonly epoch: number;
 }
 

@@ -10,7 +10,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { AccountEntry, ClusterMap, CredentialRecord, NodeRecord, PartitionRecord } from "./cluster-map.ts";
-import { halvesOf, type SplitTold } from "./halves.ts";
+import { halvesOf, type ReportedSplit } from "./halves.ts";
 import type { GroupLookup } from "./replica-fate.ts";
 import type { MapDelta } from "./watch.ts";
 
@@ -105,7 +105,7 @@ export class MapFollower implements GroupLookup {
    * Returns false if the split is already known or does not fit this copy. Use it only on copies that route requests,
    * not on those by which a node creates and destroys its replicas.
    */
-  learnSplit(partition: number, split: SplitTold): boolean {
+  learnSplit(partition: number, split: ReportedSplit): boolean {
     const record = this.#partitions.get(partition);
     if (record === undefined || record.epoch + 1 !== split.epoch) return false;
     if (split.at <= record.firstToken || split.at > record.lastToken) return false;

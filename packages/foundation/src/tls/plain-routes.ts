@@ -9,7 +9,7 @@ const onLoopback: readonly string[] = [
 ];
 
 export const needsCertificate =
-  "This is answered only over HTTPS, with a certificate of the cluster: `azimuth certificate` prints one.";
+  "This route is served only over HTTPS, with a certificate of the cluster: `azimuth certificate` prints one.";
 
 /** Returns whether a route, such as "GET /health", is served without a certificate. */
 export function isPlainRoute(route: string, { isLoopback }: { readonly isLoopback: boolean }): boolean {

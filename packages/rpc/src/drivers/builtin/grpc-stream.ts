@@ -1,7 +1,6 @@
-// A bidirectional gRPC call on a connection of its own, for either side: metadata first, then messages with their
-// length before them, a status last (gRPC's doc/PROTOCOL-HTTP2.md). Any gRPC program can be the other side.
-// Messages of a caller are read only after `respond`; each side learns exactly once, and never within its own call, how
-// the stream ended.
+// A bidirectional gRPC call on its own connection, for the client or the server: metadata first, then length-prefixed
+// messages, then a status (gRPC's doc/PROTOCOL-HTTP2.md). The other side may be any gRPC implementation. ../driver.ts
+// has the contract.
 import type { Socket } from "node:net";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { grpcCode, type GrpcStatus, type ServerStream, type StreamHandlers } from "../driver.ts";
@@ -15,7 +14,7 @@ export interface GrpcStreamConfig {
   readonly clock: Clock;
   readonly limits: TransportLimits;
   readonly handlers: StreamHandlers;
-  /** Undefined for the side that is called. */
+  /** The call to make, or undefined on the server. */
   readonly call?: GrpcCall | undefined;
 }
 
@@ -33,9 +32,9 @@ export class GrpcStream implements ServerStream {
   readonly #connection: Http2Connection;
   readonly #messages: PieceReader;
   #isCalled = false;
-  #isAnswered = false;
+  #hasResponded = false;
   #isClosed = false;
-  /** What the called side has said of the end. */
+  /** The last headers from the server, which contain the status once the stream has ended. */
   #lastHeaders: Headers | undefined;
 
   constructor(config: GrpcStreamConfig) {
@@ -53,7 +52,7 @@ export class GrpcStream implements ServerStream {
       limits,
       role: call === undefined ? "server" : "client",
       handlers: {
-        headers: (headers) => (call === undefined ? this.#takeCall(headers) : this.#takeAnswer(headers)),
+        headers: (headers) => (call === undefined ? this.#takeCall(headers) : this.#takeResponse(headers)),
         data: (bytes) => this.#takeData(bytes),
         ended: () => this.end(call === undefined ? { code: grpcCode.ok, details: "" } : statusIn(this.#lastHeaders)),
         broken: (details) => this.#close({ code: grpcCode.unavailable, details }),
@@ -67,11 +66,10 @@ export class GrpcStream implements ServerStream {
 
   respond(metadata: Headers): void {
     if (this.#isClosed) return;
-    this.#isAnswered = true;
+    this.#hasResponded = true;
     this.#connection.sendHeaders(new Map([[":status", "200"], contentType, ...metadata]));
   }
 
-  /** `written` is called once the socket has taken the message, and never if the stream ends before. */
   write(message: Buffer, written: () => void): void {
     const head = Buffer.allocUnsafe(messageHeadBytes);
     head[0] = 0;
@@ -79,7 +77,6 @@ export class GrpcStream implements ServerStream {
     this.#connection.sendData(head, message, written);
   }
 
-  /** The other side has to wait, once what is under way has come. */
   pause(): void {
     this.#connection.pause();
   }
@@ -88,11 +85,10 @@ export class GrpcStream implements ServerStream {
     this.#connection.resume();
   }
 
-  /** Ends the stream. The side that was called tells the other one the status. */
   end(status: GrpcStatus): void {
     if (this.#isClosed) return;
     if (this.#config.call === undefined && this.#isCalled) {
-      const opening = this.#isAnswered ? [] : ([[":status", "200"], contentType] as const);
+      const opening = this.#hasResponded ? [] : ([[":status", "200"], contentType] as const);
       const trailers = [["grpc-status", String(status.code)], ["grpc-message", status.details]] as const;
       this.#connection.sendHeaders(new Map([...opening, ...trailers]), true);
     }
@@ -107,23 +103,23 @@ export class GrpcStream implements ServerStream {
   }
 
   #takeCall(headers: Headers): void {
-    // What a caller sends after its messages says nothing.
+    // A client's trailers are ignored.
     if (this.#isCalled) return;
     this.#isCalled = true;
     if (headers.get(":path") !== path) return this.end({ code: grpcCode.unimplemented, details: "unknown method" });
     this.#config.handlers.opened(headers);
   }
 
-  #takeAnswer(headers: Headers): void {
+  #takeResponse(headers: Headers): void {
     this.#lastHeaders = headers;
-    if (this.#isAnswered || headers.has("grpc-status")) return;
+    if (this.#hasResponded || headers.has("grpc-status")) return;
     if (headers.get(":status") !== "200") return this.end(statusIn(headers));
-    this.#isAnswered = true;
+    this.#hasResponded = true;
     this.#config.handlers.opened(headers);
   }
 
   #takeData(bytes: Buffer): void {
-    if (!this.#isAnswered) return;
+    if (!this.#hasResponded) return;
     if (!this.#messages.push(bytes, this.#takeMessage)) {
       this.end({ code: grpcCode.resourceExhausted, details: "a message is too long" });
     }

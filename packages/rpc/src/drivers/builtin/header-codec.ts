@@ -1,14 +1,14 @@
-// Reads and writes blocks of HTTP/2 headers (HPACK, RFC 7541). The reader understands all that a peer may send:
-// fields by number, fields that it added to the table of its connection, texts in Huffman code. The writer sends
-// every field as plain text, because a connection between processes has two or three blocks in its life.
+// Reads and writes HTTP/2 header blocks (HPACK, RFC 7541). The reader understands everything that a peer may send: the
+// static table, the dynamic table and Huffman-coded strings. The writer sends every field as a plain literal, because a
+// connection between processes has only two or three header blocks in its life.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { codeBits, numberedFields } from "./header-tables.ts";
 
-/** Values by name, in lower case. Of fields with one name the first counts. */
+/** Header values by lower-case name. If a name is repeated, its first value counts. */
 export type Headers = ReadonlyMap<string, string>;
 type Field = readonly [name: string, value: string];
 
-/** The table's size unless its reader asks for another, which this one does not. */
+/** The default size of the dynamic table, which this reader never changes. */
 const tableBytesMax = 4096;
 const fieldOverheadBytes = 32;
 
@@ -40,16 +40,16 @@ function encodeLength(length: number): Buffer {
   return Buffer.from(bytes);
 }
 
-/** Reads the blocks of one connection in their order. */
+/** Reads the header blocks of one connection, in order. */
 export class HeaderReader {
-  /** Fields that the peer added, the newest first. */
+  /** The dynamic table, newest field first. */
   readonly #added: Field[] = [];
   #addedBytes = 0;
   #addedBytesMax = tableBytesMax;
   #block: Buffer = Buffer.alloc(0);
   #at = 0;
 
-  /** Undefined when the block is malformed; the connection cannot be used any more then. */
+  /** Returns the headers, or undefined if the block is malformed, after which the connection is unusable. */
   read(block: Buffer): Headers | undefined {
     this.#block = block;
     this.#at = 0;
@@ -93,7 +93,7 @@ export class HeaderReader {
     while (this.#addedBytes > this.#addedBytesMax) this.#addedBytes -= bytesOf(this.#added.pop() as Field);
   }
 
-  /** An integer whose first part is the last `bits` bits of the byte that comes next. */
+  /** Reads an integer whose prefix is the low `bits` bits of the next byte. */
   #integer(bits: number): number | undefined {
     const mask = 2 ** bits - 1;
     let value = (this.#block[this.#at++] ?? 0) & mask;
@@ -123,17 +123,20 @@ function bytesOf([name, value]: Field): number {
 
 const codeBitsMax = 30;
 const endOfText = 256;
-/** Bytes in the order of their codes: shorter ones first, then by value. */
+/** The symbols in the order of their Huffman codes: shorter codes first, then by value. */
 const bytesByCode = codeBits.map((_, byte) => byte).toSorted((left, right) =>
   (codeBits[left] as number) - (codeBits[right] as number) || left - right);
 const countByBits = Array.from({ length: codeBitsMax + 1 }, (_, bits) =>
   codeBits.filter((each) => each === bits).length);
 
-/** Undefined when the bytes are no Huffman code, or do not end as one has to: with less than 8 bits, all set. */
+/**
+ * Decodes a Huffman-coded string. Returns undefined for an invalid code, or unless the padding is under 8 bits, all
+ * set.
+ */
 function decodeText(coded: Buffer): string | undefined {
   const text: number[] = [];
   let start = 0;
-  // Of the code that is being read: its bits, how many they are, the first code of that length and its position.
+  // The code being read: its bits, its length, and the first code of that length with its position.
   let code = 0;
   let bits = 0;
   let firstCode = 0;

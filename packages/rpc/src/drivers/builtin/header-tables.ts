@@ -1,8 +1,7 @@
-// The two tables of HPACK, the compression of HTTP/2's headers: the fields that have a number from the start (RFC 7541,
-// appendix A), and how many bits the Huffman code of each byte has (appendix B). The code is canonical: the lengths
-// determine it.
+// The two tables of HPACK, HTTP/2's header compression: the static table (RFC 7541, appendix A), and the length of each
+// byte's Huffman code (appendix B). The code is canonical, so the lengths determine it.
 
-/** `name` or `name=value`; the first has number 1. */
+/** The static table, as `name` or `name=value`. The first entry has index 1. */
 export const numberedFields: readonly string[] = [
   ":authority", ":method=GET", ":method=POST", ":path=/", ":path=/index.html", ":scheme=http", ":scheme=https",
   ":status=200", ":status=204", ":status=206", ":status=304", ":status=400", ":status=404", ":status=500",
@@ -15,7 +14,9 @@ export const numberedFields: readonly string[] = [
   "strict-transport-security", "transfer-encoding", "user-agent", "vary", "via", "www-authenticate",
 ];
 
-/** By byte; the last, 256, marks the end of a text and never occurs in one. */
+/**
+ * The length in bits of each byte's code. The last, 256, is the end-of-string symbol, which never occurs in a string.
+ */
 export const codeBits: readonly number[] = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28, 28,
   28, 28, 28, 6, 10, 10, 12, 13, 6, 8, 11, 10, 10, 8, 11, 8, 6, 6, 6, 5, 5, 5, 6, 6, 6, 6, 6, 6, 6, 7, 8, 15, 6, 12,

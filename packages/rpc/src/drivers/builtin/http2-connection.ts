@@ -1,10 +1,10 @@
-// One HTTP/2 connection (RFC 9113) that carries one stream, for either side of it. It is written by hand because a
-// process sends thousands of small frames a second, each of which costs twice as much through node:http2: what fits the
-// windows leaves in one write, and what arrives is handed on where it lies.
+// One HTTP/2 connection (RFC 9113) with a single stream, for the client or the server. It is hand-written because a
+// process sends thousands of small frames per second, and each costs more through node:http2. Here, data that fits the
+// flow-control windows leaves in one write, and incoming data is passed on without a copy.
 //
-// The other side may be any HTTP/2 program. What breaks the protocol ends the connection and no more. A connection says
-// once how it ended; bytes that its peer makes it hold are limited: by the windows of flow control, by the longest
-// frame, and by how many answers to pings and settings may wait to be taken.
+// The other side may be any HTTP/2 implementation. A protocol violation closes the connection and has no other effect.
+// A connection reports once how it ended. The memory that a peer can make it hold is bounded by the flow-control
+// windows, the maximum frame size, and the limit on unsent acknowledgements of pings and settings.
 import type { Socket } from "node:net";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -19,11 +19,11 @@ import { PieceReader } from "./piece-reader.ts";
 
 export interface Http2Handlers {
   headers(headers: Headers): void;
-  /** The bytes are valid during the call. */
+  /** Receives the content of a DATA frame. The bytes are valid only during the call. */
   data(bytes: Buffer): void;
-  /** The other side has ended the stream in good order. */
+  /** Is called when the other side has ended the stream normally. */
   ended(): void;
-  /** The connection is gone. Not called after `close`. */
+  /** Is called when the connection is lost, but not after `close`. */
   broken(reason: string): void;
 }
 
@@ -35,7 +35,7 @@ export interface Http2Config {
   readonly handlers: Http2Handlers;
 }
 
-/** Until the other side says otherwise (RFC 9113, 6.5.2). */
+/** The defaults that apply until the peer's settings arrive (RFC 9113, 6.5.2). */
 const initialWindow = 65_535;
 const initialFrameBytesMax = 16_384;
 const noBytes = Buffer.alloc(0);
@@ -60,22 +60,22 @@ export class Http2Connection {
   readonly #frames: PieceReader;
   readonly #headerReader = new HeaderReader();
   readonly #keepAlive: Timer;
-  /** The client's stream is the first; a server learns its number. */
+  /** The stream id. It is 1 on a client; a server learns it from the first headers. */
   #stream: number;
   #opening: Timer | undefined;
   #prefaceLeft: Buffer;
   #isOver = false;
-  /** Periods of pings since something came. */
+  /** The number of ping periods since anything was received. */
   #silentPeriods = 0;
-  #waitingAnswers = 0;
-  /** A block of headers that goes on in the next frame. */
+  #pendingAcks = 0;
+  /** An incomplete header block that continues in the next frame. */
   #headerBlock: HeaderBlock | undefined;
   readonly #window: number;
-  /** Bytes that the other side may still send, and those it has sent and not been given back. */
+  /** The rest of the receive window, and the bytes received since the last window update. */
   #receivable: number;
   #taken = 0;
   #isPaused = false;
-  /** Bytes that the other side takes: on the connection, on the stream, in one frame. */
+  /** The peer's limits: its connection window, its stream window and its maximum frame size. */
   #sendable = initialWindow;
   #sendableOnStream = initialWindow;
   #peerWindow = initialWindow;
@@ -96,7 +96,7 @@ export class Http2Connection {
     socket.on("data", read);
     socket.once("data", () => readDirectly(socket, read));
     socket.on("error", (error) => this.#break(error.message));
-    socket.on("end", () => this.#break("the other side hung up"));
+    socket.on("end", () => this.#break("the peer closed the connection"));
     socket.on("close", () => this.#break("the socket is closed"));
     const settings = settingsFrame({ role, window: this.#window, frameBytesMax: limits.dataFrameBytesMax });
     const more = windowUpdates(this.#window - initialWindow, [0]);
@@ -113,7 +113,7 @@ export class Http2Connection {
     this.#socket.write(controlFrame(frameType.headers, flags, this.#stream, encodeHeaders(headers)));
   }
 
-  /** Sends both parts, as one frame if possible; `written` is called once the socket has them, perhaps at once. */
+  /** Sends both parts, in one frame if possible. Calls `written` once the socket has them, possibly synchronously. */
   sendData(head: Buffer, bytes: Buffer, written: () => void): void {
     assert(head.length > 0 && bytes.length > 0, "there is something to send");
     if (this.#isOver) return;
@@ -126,7 +126,7 @@ export class Http2Connection {
     this.#sendQueued();
   }
 
-  /** The other side is stopped once it has filled its window. */
+  /** Stops window updates, so that the other side blocks once its window is full. */
   pause(): void {
     this.#isPaused = true;
   }
@@ -137,14 +137,14 @@ export class Http2Connection {
     this.#giveBack();
   }
 
-  /** Gives the stream up if it has not ended, and hangs up when all that was written has left. */
+  /** Cancels the stream if it has not ended, and closes the socket after the pending writes. */
   close(code: number = errorCode.none): void {
     if (this.#isOver) return;
     this.#end();
     const { clock, limits, role } = this.#config;
     const reset = controlFrame(frameType.resetStream, 0, this.#stream, number32(errorCode.cancel));
-    const farewell = controlFrame(frameType.goAway, 0, 0, Buffer.concat([number32(this.#stream), number32(code)]));
-    this.#socket.end(role === "client" ? Buffer.concat([reset, farewell]) : farewell);
+    const goAway = controlFrame(frameType.goAway, 0, 0, Buffer.concat([number32(this.#stream), number32(code)]));
+    this.#socket.end(role === "client" ? Buffer.concat([reset, goAway]) : goAway);
     const timeouts = clock.after(limits.closeTimeoutMs, () => this.#socket.destroy());
     this.#socket.on("close", () => timeouts.cancel());
   }
@@ -171,7 +171,7 @@ export class Http2Connection {
 
   #ping(): void {
     const { pingTimeoutMs, pingPeriodMs } = this.#config.limits;
-    if (this.#silentPeriods++ >= pingTimeoutMs / pingPeriodMs) return this.#break("pings are not answered");
+    if (this.#silentPeriods++ >= pingTimeoutMs / pingPeriodMs) return this.#break("pings are not acknowledged");
     this.#socket.write(controlFrame(frameType.ping, 0, 0, Buffer.alloc(8)));
   }
 
@@ -205,7 +205,7 @@ export class Http2Connection {
     if (problem !== undefined) this.#fail(errorCode.protocol, problem);
   };
 
-  /** As all of these, returns what is wrong with the frame. */
+  /** Handles a DATA frame. Like the other handlers, it returns a description of the protocol error, if any. */
   #takeData(flags: number, stream: number, content: Buffer): string | undefined {
     this.#receivable -= content.length;
     if (this.#receivable < 0) return "more data than the window allows";
@@ -237,19 +237,20 @@ export class Http2Connection {
       case frameType.continuation:
         return stream === this.#headerBlock?.stream ? this.#takeHeaderPart(flags, content) : "headers of two streams";
       case frameType.resetStream:
-        if (stream === this.#stream && stream !== 0) this.#fail(errorCode.none, "the other side gave the stream up");
+        if (stream === this.#stream && stream !== 0) this.#fail(errorCode.none, "the peer reset the stream");
         return undefined;
       case frameType.settings:
         return (flags & flag.acknowledged) === 0 ? this.#takeSettings(content) : undefined;
       case frameType.pushPromise:
-        return "a promise that nobody asked for";
+        return "an unexpected push promise";
       case frameType.ping:
         if (content.length !== 8) return "a malformed ping";
-        return (flags & flag.acknowledged) === 0 ? this.#answer(frameType.ping, content) : undefined;
+        return (flags & flag.acknowledged) === 0 ? this.#acknowledge(frameType.ping, content) : undefined;
       case frameType.windowUpdate:
         return content.length === 4 ? this.#widen(stream, content.readUInt32BE(0) & windowMax) : "a malformed window";
       default:
-        // A farewell is followed by the end of the connection, if its stream does not go on. Others may be ignored.
+        // GOAWAY needs no handling, because the connection closes once its stream has ended. Unknown frames are
+        // ignored.
         return undefined;
     }
   }
@@ -267,7 +268,7 @@ export class Http2Connection {
       this.#opening?.cancel();
       this.#stream = block.stream;
     } else if (block.stream !== this.#stream) {
-      return this.#answer(frameType.resetStream, number32(errorCode.refusedStream), block.stream);
+      return this.#acknowledge(frameType.resetStream, number32(errorCode.refusedStream), block.stream);
     }
     this.#config.handlers.headers(headers);
     if ((block.flags & flag.endStream) !== 0 && !this.#isOver) this.#config.handlers.ended();
@@ -282,7 +283,7 @@ export class Http2Connection {
     this.#peerWindow = window;
     this.#frameBytesMax = frameBytesMax;
     this.#sendQueued();
-    return this.#answer(frameType.settings, noBytes);
+    return this.#acknowledge(frameType.settings, noBytes);
   }
 
   #widen(stream: number, bytes: number): string | undefined {
@@ -293,11 +294,14 @@ export class Http2Connection {
     return undefined;
   }
 
-  /** Answers what the other side may send as often as it likes, unless it does not take the answers. */
-  #answer(type: number, content: Buffer, stream = 0): string | undefined {
-    if (++this.#waitingAnswers > this.#config.limits.waitingAnswersMax) return "answers are not taken";
+  /**
+   * Acknowledges a frame that the peer may send without limit, and fails if the peer does not read the
+   * acknowledgements.
+   */
+  #acknowledge(type: number, content: Buffer, stream = 0): string | undefined {
+    if (++this.#pendingAcks > this.#config.limits.pendingAcksMax) return "acknowledgements are not read";
     const flags = stream === 0 ? flag.acknowledged : 0;
-    this.#socket.write(controlFrame(type, flags, stream, content), () => this.#waitingAnswers--);
+    this.#socket.write(controlFrame(type, flags, stream, content), () => this.#pendingAcks--);
     return undefined;
   }
 
@@ -311,7 +315,7 @@ export class Http2Connection {
       if (length <= 0) return;
       const { bytes, written } = first;
       const isWhole = length === bytes.length;
-      // Before the write, whose callback may send more.
+      // The queue is updated before the write, whose callback may send more.
       if (isWhole) this.#queue.shift();
       else first.bytes = bytes.subarray(length);
       this.#writeData(length, noBytes, bytes.subarray(0, length), isWhole ? written : ignore);

@@ -1,8 +1,7 @@
-// The frames of HTTP/2 (RFC 9113, sections 4 to 6): their numbers, and how those are written and read that
-// http2-connection.ts uses.
+// HTTP/2 frames (RFC 9113, sections 4 to 6): their constants, and the encoding of those that http2-connection.ts uses.
 import type { PieceForm } from "./piece-reader.ts";
 
-/** What a client sends first. */
+/** The connection preface, which a client sends first. */
 export const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
 
 export const frameType = {
@@ -16,7 +15,7 @@ export const flag = { endStream: 1, acknowledged: 1, endHeaders: 4, padded: 8, p
 export const errorCode = { none: 0, protocol: 1, frameSize: 6, refusedStream: 7, cancel: 8 } as const;
 
 export const frameHeadBytes = 9;
-/** Also the mask that takes the reserved bit off a number. */
+/** The largest flow-control window. It is also the mask that clears the reserved bit of a 32-bit field. */
 export const windowMax = 2 ** 31 - 1;
 
 const settingNumber = { enablePush: 2, streamsMax: 3, window: 4, frameBytesMax: 5 } as const;
@@ -50,7 +49,7 @@ export function controlFrame(type: number, flags: number, stream: number, conten
   return frame;
 }
 
-/** Lets the other side send so many bytes more, on each of these streams; 0 is the whole connection. */
+/** Builds frames that widen the peer's window by `bytes` on each of these streams. Stream 0 is the whole connection. */
 export function windowUpdates(bytes: number, streams: readonly number[]): Buffer {
   if (bytes === 0) return Buffer.alloc(0);
   const content = Buffer.alloc(4);
@@ -78,13 +77,13 @@ export function settingsFrame({ role, window, frameBytesMax }: OwnSettings): Buf
   return controlFrame(frameType.settings, 0, 0, content);
 }
 
-/** What the other side says of sending to it. */
+/** The peer's settings that limit what may be sent to it. */
 export interface PeerSettings {
   window?: number;
   frameBytesMax?: number;
 }
 
-/** Undefined when the settings are malformed. */
+/** Parses a SETTINGS frame, or returns undefined if it is malformed. */
 export function readSettings(content: Buffer): PeerSettings | undefined {
   if (content.length % settingBytes !== 0) return undefined;
   const settings: PeerSettings = {};
@@ -102,7 +101,7 @@ export function readSettings(content: Buffer): PeerSettings | undefined {
   return settings;
 }
 
-/** The content without the padding that its flags tell of; undefined when there is more padding than content. */
+/** Returns a frame's content without its padding, or undefined if the padding is longer than the content. */
 export function unpad(flags: number, content: Buffer): Buffer | undefined {
   if ((flags & flag.padded) === 0) return content;
   const end = content.length - (content[0] ?? 0);

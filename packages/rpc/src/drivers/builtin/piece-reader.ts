@@ -1,14 +1,14 @@
-// Cuts bytes that arrive in chunks of any size into pieces that tell their own length in their first bytes: the frames
-// of HTTP/2, and the messages of gRPC within them. Chunks are only lent to it, and frames only lent on. So the one
-// new buffer for what arrives is that of the message: each further one makes V8 collect its whole heap sooner.
+// Reassembles length-prefixed pieces from chunks of any size: HTTP/2 frames, and the gRPC messages within them. Chunks
+// and frames are only borrowed, so the only allocation for incoming data is that of the message. Each further one would
+// make V8 run a major garbage collection sooner.
 
 export interface PieceForm {
-  /** Bytes that are needed to know the length. */
+  /** The number of bytes needed to determine the length. */
   readonly headBytes: number;
   readonly pieceBytesMax: number;
-  /** True: a piece is valid only while it is being taken. False: it has memory of its own. */
+  /** True if a piece is valid only during the callback, and false if it gets its own memory. */
   readonly isLent: boolean;
-  /** Length of the whole piece, its head included, that begins at `at`. */
+  /** Returns the length, including the head, of the piece that begins at `at`. */
   lengthAt(bytes: Buffer, at: number): number;
 }
 
@@ -18,14 +18,14 @@ export class PieceReader {
   #unfinished: Buffer | undefined;
   #filled = 0;
   #isHead = false;
-  /** In which lent pieces are put together. */
+  /** The reusable buffer in which borrowed pieces are assembled. */
   #spare = Buffer.alloc(0);
 
   constructor(form: PieceForm) {
     this.#form = form;
   }
 
-  /** Calls `take` for every piece that the chunk completes. False when a piece is longer than allowed. */
+  /** Calls `take` for every piece that the chunk completes. Returns false if a piece is too long. */
   push(chunk: Buffer, take: (piece: Buffer) => void): boolean {
     const { headBytes, pieceBytesMax, isLent } = this.#form;
     let at = 0;
@@ -65,7 +65,7 @@ export class PieceReader {
     return copied;
   }
 
-  /** The head is complete: makes room for the rest. */
+  /** Allocates the whole piece once its head is complete. */
   #growToPiece(): boolean {
     const head = this.#unfinished as Buffer;
     const length = this.#form.lengthAt(head, 0);

@@ -9,7 +9,7 @@ export interface DynamoTarget extends SigningIdentity {
   readonly port: number;
 }
 
-export interface DynamoAnswer {
+export interface DynamoResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -19,7 +19,7 @@ export class DynamoConnection {
   readonly #sign: Sign;
   readonly #host: string;
   #received: Buffer = Buffer.alloc(0);
-  #settle: { resolve(response: DynamoAnswer): void; reject(error: Error): void } | undefined;
+  #settle: { resolve(response: DynamoResponse): void; reject(error: Error): void } | undefined;
 
   constructor(target: DynamoTarget) {
     this.#host = `${target.host}:${target.port}`;
@@ -30,7 +30,7 @@ export class DynamoConnection {
     this.#socket.on("close", () => this.#fail(new Error("the server closed the connection")));
   }
 
-  send({ target, body }: DynamoRequest): Promise<DynamoAnswer> {
+  send({ target, body }: DynamoRequest): Promise<DynamoResponse> {
     const bytes = Buffer.from(body);
     const { date, authorization } = this.#sign(this.#host, target, bytes);
     const head =

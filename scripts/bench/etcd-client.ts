@@ -27,7 +27,7 @@ export class EtcdClient {
   #call(path: string, request: Buffer): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       this.#client.makeUnaryRequest(path, asIs, asIs, request, (error, response) => {
-        if (error === null && answer !== undefined) resolve(response);
+        if (error === null && response !== undefined) resolve(response);
         else reject(error ?? new Error("no response"));
       });
     });

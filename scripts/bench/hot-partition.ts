@@ -39,7 +39,7 @@ writeFileSync(target, plot(runs));
 for (const { name, admitted, partitions, reason } of runs) {
   const first = mean(admitted.slice(2, heatSeconds));
   const last = mean(admitted.slice(-10));
-  process.stdout.write(`${name}: ${first.toFixed(0)} writes a second at first, ${last.toFixed(0)} at the end, in `
+  process.stdout.write(`${name}: ${first.toFixed(0)} writes/s at first, ${last.toFixed(0)} at the end, in `
     + `${partitions.at(-1)} partitions; throttled with ${reason}\n`);
 }
 

@@ -193,7 +193,9 @@ async function measureRecord(system: System): Promise<void> {
 
 function comparedSettings(): readonly Setting[] {
   const [items] = numbersOf("items");
-  if (flags.transport) return (["builtin", "grpc-js"] as const).map((label) => ({ label, shape: { transport: label } }));
+  if (flags.transport) {
+    return (["builtin", "grpc-js"] as const).map((label) => ({ label, shape: { transport: label } }));
+  }
   if (flags.tls) {
     return (["plain", ...chosenLinks] as const).map((label) =>
       ({ label, environment: { AZIMUTH_PLAIN_PEERS: links[label][0], AZIMUTH_TCP_PEERS: links[label][1] } }));

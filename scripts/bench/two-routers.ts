@@ -108,10 +108,10 @@ async function measure(name: string): Promise<number> {
   await wait(seconds * 1000);
   const elapsed = (performance.now() - began) / 1000;
   const rates = counts.map((count, router) => (count.admitted - before[router]!.admitted) / elapsed);
-  const rejected = counts.reduce((sum, count, router) => sum + count.throttled - before[router]!.throttled, 0) / elapsed;
+  const denied = counts.reduce((sum, count, router) => sum + count.throttled - before[router]!.throttled, 0) / elapsed;
   const rate = rates.reduce((sum, each) => sum + each, 0);
   say(`${name}: ${rate.toFixed(1)} of ${units} units/s admitted (${((rate / units) * 100).toFixed(1)}%; `
-    + `${rates.map((each) => each.toFixed(1)).join(" + ")}), ${rejected.toFixed(0)} requests/s throttled`);
+    + `${rates.map((each) => each.toFixed(1)).join(" + ")}), ${denied.toFixed(0)} requests/s throttled`);
   return rate;
 }
 

@@ -48,6 +48,7 @@ function main(): void {
     self: name,
     clusterId: network,
     tls: openMutualTls(told.tls.peersFolder),
+    driver: told.transport,
     local: openLocalSockets(told.tls.localFolder),
     listen: undefined,
     clock,

@@ -72,6 +72,7 @@ function main(): void {
       self: name,
       clusterId: told.network,
       tls,
+      driver: told.transport,
       local: openLocalSockets(told.tls.localFolder),
       listen,
       clock,

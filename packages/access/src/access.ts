@@ -1,5 +1,6 @@
-// Puts a router's access control together: the keys of users and sessions for authentication, the gates of DynamoDB's
-// pipeline and of the other services, the trail behind both, and the services by which all this is managed.
+// Assembles a router's access control: the keys of users and sessions for authentication, the authorization gates for
+// DynamoDB and for the other services, the audit trail behind both, and the services that manage them (IAM, STS,
+// CloudTrail, KMS).
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { ServiceGate } from "@azimuth/aws-protocol/service-request.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -26,13 +27,13 @@ import { createTableGate, type TableGateDeps } from "./authorization/table-gate.
 export interface AccessDeps extends AccountStoreDeps, StrictDeps {
   readonly log: Logger;
   readonly region: string;
-  /** False: every request is the root's, and no policy holds. */
+  /** If false, every request runs as the root user and no policy applies. */
   readonly isEnforced: boolean;
-  /** Undefined: signatures are not strict. */
+  /** This router's host names; undefined unless signatures are strict. */
   readonly ownHosts: OwnHosts | undefined;
-  /** Where trails deliver their files. */
+  /** The buckets to which trails deliver their log files. */
   readonly buckets: Buckets | undefined;
-  /** Where all routers keep the history of events; undefined: each keeps its own, in memory. */
+  /** The event history that all routers share. If undefined, each router keeps its own in memory. */
   readonly history?: ObjectStore | undefined;
   readonly envelopes?: Envelopes;
 }

@@ -1,5 +1,5 @@
-// The protocol that the SDKs for Java speak with Kinesis: CBOR, with the operation in X-Amz-Target as in JSON, and with
-// times in milliseconds.
+// The protocol that the Java SDKs use for Kinesis: CBOR, with the operation in X-Amz-Target as for JSON, and with
+// timestamps in milliseconds.
 import type { HttpResponse } from "./http-response.ts";
 import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
 import { jsonCall } from "./json-call.ts";
@@ -7,7 +7,7 @@ import { decodeCbor, encodeCbor } from "./wire-values.ts";
 
 const contentType = "application/x-amz-cbor-1.1";
 
-/** Undefined when the request is for another service, or in another protocol. */
+/** Decodes a request. Returns undefined if it is for another service or protocol. */
 export function cborCall(request: ServiceRequest, prefix: string): ServiceCall | undefined {
   if (request.headers["content-type"] !== contentType) return undefined;
   const call = jsonCall({ ...request, body: Buffer.alloc(0) }, prefix);

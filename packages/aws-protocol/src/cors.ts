@@ -1,23 +1,22 @@
-// The headers that let a web page call from a browser. DynamoDB answers any origin and allows everything that a
-// preflight request asks for. The signature keeps strangers out, not the origin. Source: answers recorded from the
-// service.
+// The CORS headers that let a web page call the endpoint. DynamoDB accepts any origin and grants everything that a
+// preflight request asks for; access is controlled by the signature. Source: responses recorded from DynamoDB.
 
 export type HeadersGiven = Readonly<Record<string, string | undefined>>;
 
 const forEveryOrigin: readonly string[] = [
   "Access-Control-Allow-Origin", "*",
-  // Without them a page could not tell an error's request id, nor the time by which the SDK corrects its clock.
+  // Without these, a page could read neither an error's request ID nor the date by which the SDK corrects its clock.
   "Access-Control-Expose-Headers", "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date,smithy-protocol",
 ];
 const none: readonly string[] = [];
 const preflightSeconds = 172_800;
 
-/** Names and values in turn, for the answer to a request with these headers. */
+/** Returns the CORS headers for a response, as alternating names and values. */
 export function corsHeaders(request: HeadersGiven): readonly string[] {
   return request["origin"] === undefined ? none : forEveryOrigin;
 }
 
-/** The same for a browser's question before the request itself; undefined when this is none. */
+/** Returns the response headers for a preflight request; undefined for any other request. */
 export function preflightHeaders(method: string, request: HeadersGiven): readonly string[] | undefined {
   if (method !== "OPTIONS" || request["origin"] === undefined) return undefined;
   const asked = [

@@ -1,11 +1,11 @@
 // Computes the checksum of a response body that DynamoDB sends as `x-amz-crc32` and some SDKs verify.
 import { crc32 as zlibCrc32 } from "node:zlib";
 
-/** One encoding of a text into this memory is cheaper than asking Node for its length and for its checksum. */
+/** Encoding a string once into this buffer is cheaper than computing its length and its checksum separately. */
 const scratch = Buffer.allocUnsafeSlow(256 << 10);
 const bytesPerCharacterMax = 3;
 
-/** Length and CRC-32 (IEEE, unsigned) of the bytes, or of the UTF-8 of a text. */
+/** Returns the length and the unsigned IEEE CRC-32 of the bytes, or of a string's UTF-8 encoding. */
 export function measureBody(body: string | Uint8Array): { readonly bytes: number; readonly crc32: number } {
   const encoded = typeof body !== "string" ? body
     : body.length * bytesPerCharacterMax > scratch.length ? Buffer.from(body)

@@ -7,14 +7,14 @@ export interface DocumentLimits {
   readonly valuesMax: number;
 }
 
-/** Of the services beside DynamoDB. The largest GetMetricData has about 50,000 values. */
+/** The limits for services other than DynamoDB. The largest GetMetricData request has about 50,000 values. */
 export const serviceDocumentLimits: DocumentLimits = { depthMax: 32, valuesMax: 200_000 };
 
 const [quote, backslash, comma] = [0x22, 0x5c, 0x2c];
 /** With the bit 0x20 set, square brackets are braces. */
 const [opening, closing] = [0x7b, 0x7d];
 
-/** The limit that the document exceeds; undefined if none. Whether it is JSON is left to the parser. */
+/** Returns the limit that the document exceeds, if any. It does not check the JSON syntax. */
 export function excessOfJson(body: Buffer, limits: DocumentLimits): keyof DocumentLimits | undefined {
   for (let at = 0, depth = 0, values = 1; at < body.length; at++) {
     const byte = body[at] as number;
@@ -33,11 +33,12 @@ const major = { bytes: 2, text: 3, list: 4, map: 5, tag: 6 } as const;
 const [indefinite, breakByte, timeTag] = [31, 0xff, 1];
 
 /**
- * The same for CBOR (RFC 8949, section 3). "malformed" includes every tag but that of a time: no operation takes
- * another, and a few bytes of a big number or decimal fraction can stand for millions of digits.
+ * Returns the limit that a CBOR document exceeds (RFC 8949, section 3), if any. "malformed" includes every tag except a
+ * timestamp's: no operation accepts another, and a few bytes of a bignum or decimal fraction can represent millions of
+ * digits.
  */
 export function excessOfCbor(body: Buffer, limits: DocumentLimits): keyof DocumentLimits | "malformed" | undefined {
-  /** The first stands for the document. */
+  /** The open containers. The first represents the document itself. */
   const open: Container[] = [{ type: major.list, length: 1, seen: 0 }];
   let at = 0;
   for (let values = 0, inner = open[0]; inner !== undefined; inner = open.at(-1)) {
@@ -68,12 +69,12 @@ export function excessOfCbor(body: Buffer, limits: DocumentLimits): keyof Docume
 /** A list, a map, a tag, or a string in chunks. */
 interface Container {
   readonly type: number;
-  /** In items, of which a map has two for each entry. Infinity: a break ends it. */
+  /** The number of items, two per map entry; Infinity for an indefinite length. */
   readonly length: number;
   seen: number;
 }
 
-/** The library is more lenient, and must never divide a document into other items than this scan did. */
+/** Stricter than the CBOR library, which must never split a document into different items than this scan did. */
 function isWellFormed(type: number, minor: number, inner: Container): boolean {
   if (isString(inner.type)) return type === inner.type && minor < 28;
   if (inner.type === major.map && inner.seen % 2 === 0 && type !== major.text) return false;

@@ -1,19 +1,19 @@
-// Compressed bodies, both ways. DynamoDB answers with gzip or deflate when the client accepts it and the answer is
-// long; the checksum beside it is of the bytes as sent. It reads compressed requests too; their signature is of
-// the bytes as sent. How it reads Accept-Encoding, slips included, was observed on the service.
+// Compression of request and response bodies. DynamoDB compresses a long response with gzip or deflate if the client
+// accepts it, and also accepts compressed requests. Checksums and signatures cover the bytes as sent. The parsing of
+// Accept-Encoding, quirks included, follows observations of DynamoDB.
 import { deflate, gunzipSync, gzip, constants, inflateSync } from "node:zlib";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 
 export type Encoding = "gzip" | "deflate";
 
-/** Shorter answers are sent as they are. */
+/** Shorter responses are not compressed. */
 export const compressedBytesMin = 4096;
 
 const encodings: readonly Encoding[] = ["gzip", "deflate"];
-/** The network is near: what counts is the time that compressing takes. */
+/** The network is local, so compression time matters more than size. */
 const compressOptions = { level: constants.Z_BEST_SPEED };
 
-/** The encoding that the client likes best; undefined when it wants none that there is. */
+/** Returns the client's preferred encoding; undefined if it accepts none that is supported. */
 export function chooseEncoding(acceptEncoding: string): Encoding | undefined {
   const weights = new Map<string, number>();
   for (const part of acceptEncoding.toLowerCase().split(",")) {
@@ -33,20 +33,20 @@ export function chooseEncoding(acceptEncoding: string): Encoding | undefined {
   return best;
 }
 
-/** The first q of the parameters counts; one that is no number, and none at all, is as good as 1. */
+/** Returns the first q parameter; 1 if it is absent or not a number. */
 function weightIn(parameters: string): number {
   const weight = Number(/q=([^;]*)/.exec(parameters)?.[1] ?? 1);
   return Number.isNaN(weight) ? 1 : Math.min(1, weight);
 }
 
-/** `done` gets the compressed bytes later, or undefined if zlib fails: a long answer must not hold up the others. */
+/** Compresses asynchronously, so a long response does not block others. `done` gets undefined if zlib fails. */
 export function compress(encoding: Encoding, body: string | Buffer, done: (bytes: Buffer | undefined) => void): void {
   const finish = (error: Error | null, bytes: Buffer): void => done(error === null ? bytes : undefined);
   if (encoding === "gzip") gzip(body, compressOptions, finish);
   else deflate(body, compressOptions, finish);
 }
 
-/** The body of a request as it was before the client compressed it. */
+/** Returns the decompressed body of a request. */
 export function decodeBody(contentEncoding: string | undefined, body: Buffer, bytesMax: number): Buffer {
   if (contentEncoding === undefined) return body;
   const encoding = contentEncoding.trim().toLowerCase();
@@ -60,7 +60,7 @@ export function decodeBody(contentEncoding: string | undefined, body: Buffer, by
   throw undecodable(`the encodings are gzip and deflate, not "${encoding.slice(0, 100)}"`);
 }
 
-/** The service, too, blames itself. */
+/** DynamoDB also reports this as a server error. */
 function undecodable(reason: string): DynamoDbException {
   const message = `The request's Content-Encoding cannot be undone: ${reason}.`;
   return new DynamoDbException("InternalServerError", message, 500);

@@ -1,19 +1,19 @@
-// Makes HTTP answers in DynamoDB's form: errors as JSON with `__type`, and the few that are not JSON. Also
-// decides which requests belong to DynamoDB's protocol at all. Pure: http-server.ts sends what is made here.
+// Builds HTTP responses in DynamoDB's format: errors as JSON with `__type`, and the few that are not JSON. It also
+// decides which requests belong to DynamoDB's protocol. It is pure; the router's http-server.ts sends the result.
 import { isUtf8 } from "node:buffer";
 import { remembering } from "@azimuth/foundation/remembering.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { unauthenticatedBodyBytesMax } from "@azimuth/http/http-limits.ts";
 
 export interface HttpResponse {
-  /** 0: nothing is sent, and the connection breaks. */
+  /** The HTTP status. With 0, the connection is closed without a response. */
   readonly status: number;
   readonly body: string | Buffer;
-  /** Without it, the protocol's own JSON type. */
+  /** Defaults to the protocol's JSON type. */
   readonly contentType?: string;
   /** Sent as x-azimuth-replica. */
   readonly replicas?: string | undefined;
-  /** More headers: names, each followed by its value. */
+  /** Additional headers, as alternating names and values. */
   readonly headers?: readonly string[];
 }
 
@@ -29,34 +29,34 @@ export function errorResponse(exception: DynamoDbException): HttpResponse {
   return { status, body: JSON.stringify({ __type: qualifiedType, ...members, ...messageMember }) };
 }
 
-/** The refusal of a request that names no operation of any API here; a body that is not JSON is told first. */
+/** Returns the error for a request that names no known API. Invalid JSON takes precedence. */
 export function refuseWithoutTarget(body: Buffer): HttpResponse {
   const isRead = body.length > 0 && body.length <= unauthenticatedBodyBytesMax;
   const isDocument = !isRead || parseDocument(body) !== undefined;
   return errorResponse(new DynamoDbException(isDocument ? "UnknownOperationException" : "SerializationException", ""));
 }
 
-/** What DynamoDB says to a method or content type that is not of its protocol. */
+/** DynamoDB's response to an unsupported method or content type. */
 export const notOfTheProtocol: HttpResponse = {
   status: 404,
   body: "<UnknownOperationException/>\n",
   contentType: "text/xml",
 };
 
-/** The answer to a GET; the space at the end is DynamoDB's. */
+/** Returns DynamoDB's response to a GET, including its trailing space. */
 export function healthyResponse(region: string): HttpResponse {
   return { status: 200, body: `healthy: dynamodb.${region}.amazonaws.com `, contentType: "text/plain" };
 }
 
 export interface Target {
   readonly api: "DynamoDB" | "DynamoDBStreams";
-  /** As the client wrote it; whether it exists is for the registry of operations to say. */
+  /** The operation name as sent, which may not exist. */
   readonly operation: string;
 }
 
 const targetForm = /^(DynamoDB|DynamoDBStreams)_20120810\.([A-Za-z]+)$/;
 
-/** The API and operation named by `X-Amz-Target`; undefined when it is missing or of another service. */
+/** Parses `X-Amz-Target`. Returns undefined if it is missing or for another service. */
 export function parseTarget(header: string | undefined): Target | undefined {
   return targetIn(header ?? "");
 }
@@ -68,7 +68,7 @@ const targetIn = remembering((header): Target | undefined => {
 
 const jsonTypes: ReadonlySet<string> = new Set(["application/x-amz-json-1.0", "application/json"]);
 
-/** The JSON type in which to answer; undefined when the request is in a type that DynamoDB does not speak. */
+/** Returns the JSON content type for the response; undefined if DynamoDB does not accept the request's type. */
 export function jsonTypeOf(contentType: string | undefined, bodyBytes: number): string | undefined {
   if (contentType === "application/x-amz-json-1.0") return contentType;
   const [type = ""] = (contentType ?? "").split(";", 1);
@@ -81,9 +81,9 @@ export interface ParsedDocument {
   readonly document: unknown;
 }
 
-/** A JSON document; undefined when the bytes are not JSON in UTF-8. */
+/** Parses a body. Returns undefined unless it is JSON in valid UTF-8. */
 export function parseDocument(body: Buffer): ParsedDocument | undefined {
-  // Decoding would put a replacement character wherever the bytes are wrong, and the item would be stored so.
+  // Decoding would silently replace invalid bytes, and the item would be stored with the replacements.
   if (!isUtf8(body)) return undefined;
   try {
     return { document: JSON.parse(body.toString("utf8")) };

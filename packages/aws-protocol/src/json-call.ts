@@ -1,11 +1,11 @@
-// The JSON protocol of AWS (awsJson1_1, awsJson1_0), for companions that speak it: the operation is in X-Amz-Target,
-// and errors name their type without a namespace.
+// The AWS JSON protocol (awsJson1_0, awsJson1_1): the operation is in X-Amz-Target, and errors name their type without
+// a namespace.
 import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
 import { converted, decodeJson, jsonForm } from "./wire-values.ts";
 
 const usualType = "application/x-amz-json-1.1";
 
-/** `prefix`: what stands before the dot in the header; undefined when something else does. */
+/** Decodes a request. Returns undefined unless its X-Amz-Target is `prefix`, a dot and an operation. */
 export function jsonCall({ headers, body }: ServiceRequest, prefix: string): ServiceCall | undefined {
   const target = headers["x-amz-target"];
   if (target?.startsWith(`${prefix}.`) !== true) return undefined;

@@ -1,6 +1,6 @@
-// The query protocol of AWS: requests are forms, whose names with dots stand for lists and structures, and answers are
-// XML. Every value of a request arrives as text. A form is read before its signature is checked, so a long
-// one is refused unread.
+// The AWS query protocol: a request is a form whose dotted names encode lists and structures, and a response is XML.
+// Every request value is a string. The form is parsed before the signature is verified, so a large one is rejected
+// unread.
 import type { HttpResponse } from "./http-response.ts";
 import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
 import { unauthenticatedBodyBytesMax } from "@azimuth/http/http-limits.ts";
@@ -8,7 +8,7 @@ import { limitExceeded } from "./document-limits.ts";
 
 const formType = "application/x-www-form-urlencoded";
 const xmlType = "text/xml";
-/** Dots in one name; no operation here has more than eight. */
+/** The maximum number of segments in a name. No supported operation needs more than eight. */
 const depthMax = 12;
 
 export interface QueryApi {
@@ -16,7 +16,7 @@ export interface QueryApi {
   readonly namespace: string;
 }
 
-/** Undefined: the request is of another protocol or for another API. */
+/** Decodes a request. Returns undefined if it is for another protocol or API. */
 export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi): ServiceCall | undefined {
   if (headers["content-type"]?.startsWith(formType) !== true) return undefined;
   if (!body.includes(`Version=${api.version}`)) return undefined;

@@ -4,9 +4,9 @@ import type { Random } from "@azimuth/foundation/random.ts";
 
 const alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUV";
 const drawnLength = 26;
-/** Of 5 bits each, from one draw. */
+/** The number of 5-bit characters taken from one random number. */
 const charactersPerDraw = 6;
-/** Made in place: a text that is joined from pieces would have to be copied before each use. */
+/** Filled in place, because a concatenated string would have to be flattened before each use. */
 const id = Buffer.from(`${"0".repeat(drawnLength)}VV4KQNSO5AEMVJF66Q9ASUAAJG`, "latin1");
 
 export function createRequestId(random: Random): string {

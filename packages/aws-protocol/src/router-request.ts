@@ -1,5 +1,5 @@
-// The form in which the router takes a request: an HTTP request with its URL split into path and query. The HTTP
-// server's requests are turned into it here; the simulator makes such requests itself, because it uses no HTTP.
+// The request as the router receives it: an HTTP request with its URL split into path and query. The HTTP server's
+// requests are converted here; the simulator, which uses no HTTP, builds them itself.
 import type { Target } from "./http-response.ts";
 
 export interface HttpRequest {
@@ -7,29 +7,29 @@ export interface HttpRequest {
   readonly requestId: string;
   readonly target: Target;
   readonly method: string;
-  /** Path and query as sent; what a client put before them is left out. */
+  /** The path and query as sent, without scheme and host. */
   readonly url: string;
-  /** Names in lower case; of a header that came several times, node:http's joined value. */
+  /** The headers by lower-case name. Repeated headers are merged as in node:http. */
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** If any header came several times: each one's values, in their order. */
+  /** All values of each header, in order; undefined if no header is repeated. */
   readonly repeated?: Readonly<Record<string, readonly string[] | undefined>> | undefined;
   readonly body: Buffer;
-  /** Address of the client. */
+  /** The client's IP address. */
   readonly remote: string;
-  /** It came over TLS. */
+  /** Whether the request arrived over TLS. */
   readonly isEncrypted: boolean;
 }
 
-/** What the pipeline needs of an HTTP request (http-server.ts), its URL taken apart. */
+/** The parts of an HTTP request that the pipeline needs. */
 export interface RouterRequest extends Pick<HttpRequest, "target" | "method" | "headers" | "repeated" | "body"> {
   readonly id: string;
-  /** Address of the client; the simulator has none. */
+  /** The client's IP address; absent in the simulator. */
   readonly remote?: string;
   readonly isEncrypted?: boolean;
-  /** The id of the private endpoint at which it arrived; absent: at the public one. */
+  /** The ID of the VPC endpoint at which the request arrived; absent for the public endpoint. */
   readonly vpcEndpoint?: string;
   readonly path: string;
-  /** What follows the question mark; empty when there is none. */
+  /** The query string, without the question mark. */
   readonly query: string;
 }
 
@@ -41,7 +41,7 @@ export function routerRequest(request: HttpRequest, vpcEndpoint?: string): Route
   return { id, target, method, path, query, headers, repeated, body, remote, isEncrypted, vpcEndpoint };
 }
 
-/** The same for a request that names no operation of DynamoDB. */
+/** Converts a request that is not for DynamoDB. */
 export function withoutUrl(
   { requestId: id, url, method, headers, repeated, body, remote, isEncrypted }: Omit<HttpRequest, "target">,
 ): Omit<RouterRequest, "target"> {

@@ -1,11 +1,11 @@
-// Smithy's RPC v2 with CBOR, for companions that speak it: the service and the operation are in the path.
+// The Smithy RPC v2 CBOR protocol: the service and the operation are in the path.
 import type { HttpResponse } from "./http-response.ts";
 import type { ServiceCall, ServiceRequest } from "./aws-service.ts";
 import { decodeCbor, encodeCbor } from "./wire-values.ts";
 
 const pathForm = /^\/service\/([A-Za-z0-9_]+)\/operation\/([A-Za-z]+)$/;
 
-/** Undefined when the request is for another service, or in another protocol. */
+/** Decodes a request. Returns undefined if it is for another service or protocol. */
 export function rpcCall({ path, body }: ServiceRequest, service: string): ServiceCall | undefined {
   const [, named, operation] = pathForm.exec(path) ?? [];
   if (named !== service || operation === undefined) return undefined;

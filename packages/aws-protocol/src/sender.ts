@@ -1,12 +1,12 @@
-// The sender of a request, and the context keys that say from where and when it came. As on AWS, a request through a
-// private endpoint has aws:SourceVpce and aws:VpcSourceIp, and no aws:SourceIp. Headers of proxies are not believed.
+// The sender of a request, and the condition keys for its origin and time. As on AWS, a request through a VPC endpoint
+// has aws:SourceVpce and aws:VpcSourceIp, and no aws:SourceIp. Proxy headers are not trusted.
 import type { Identity } from "@azimuth/iam/account/identity.ts";
 import type { KeyValue } from "@azimuth/iam/policy/question.ts";
 import type { RouterRequest } from "./router-request.ts";
 
 export interface Caller {
   readonly accessKeyId: string;
-  /** Absent: the root, by its own key. */
+  /** Absent if the request is signed with the root key. */
   readonly identity?: Identity;
 }
 
@@ -14,7 +14,7 @@ export interface Sender {
   readonly request: Pick<RouterRequest, "id" | "headers" | "remote" | "isEncrypted" | "vpcEndpoint">;
   readonly accessKeyId: string;
   readonly identity: Identity;
-  /** Milliseconds since 1970. */
+  /** The time of the request, in milliseconds since 1970. */
   readonly now: number;
 }
 
@@ -43,7 +43,7 @@ export function originKey(name: string, { request, now }: Sender, region: string
   }
 }
 
-/** A listener on all IPv6 addresses sees a client of IPv4 as ::ffff:192.0.2.1. */
+/** Returns the client's address. A dual-stack listener reports an IPv4 client as ::ffff:192.0.2.1. */
 export function addressOf({ remote }: Sender["request"]): string | undefined {
   return remote?.replace(/^::ffff:(?=\d+\.)/, "");
 }

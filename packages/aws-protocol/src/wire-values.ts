@@ -1,6 +1,6 @@
-// Turns the members of requests and answers into what a protocol has for them and back. Operations answer with dates,
-// bytes and maps; JSON has numbers and base64 for them, CBOR tags and byte strings. The library for CBOR is loaded with
-// the first request in it.
+// Converts the members of requests and responses to and from their wire format. Operations return dates, bytes and
+// maps; JSON encodes these as numbers, base64 and objects, and CBOR has tags and byte strings. The CBOR library is
+// loaded on first use.
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseDocument } from "./http-response.ts";
 import { excessOfCbor, excessOfJson, limitExceeded, serviceDocumentLimits } from "./document-limits.ts";
@@ -15,7 +15,7 @@ export const jsonForm: WireForm = {
   bytes: (bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64"),
 };
 
-/** Dates and bytes in the form of the protocol, maps as objects, and nothing that is undefined. */
+/** Converts dates and bytes to the protocol's format and maps to objects, and drops undefined members. */
 export function converted(value: unknown, form: WireForm): unknown {
   if (value instanceof Date) return form.date(value);
   if (value instanceof Uint8Array) return form.bytes(value);
@@ -26,7 +26,7 @@ export function converted(value: unknown, form: WireForm): unknown {
     each === undefined ? [] : [[name, converted(each, form)]]));
 }
 
-/** How many units of a protocol's times make a second: it has seconds, or milliseconds. */
+/** The units per second of a protocol's timestamps: 1 for seconds, 1000 for milliseconds. */
 export type TimeUnit = 1 | 1000;
 
 export async function encodeCbor(output: object, unit: TimeUnit = 1): Promise<Buffer> {
@@ -35,7 +35,7 @@ export async function encodeCbor(output: object, unit: TimeUnit = 1): Promise<Bu
   return Buffer.from(cbor.serialize(converted(output, { date, bytes: (bytes) => bytes })));
 }
 
-/** The members of a request; undefined when it is malformed or no object; or the error for a limit that it exceeds. */
+/** A request's members; undefined if the body is malformed or not an object; or the error for an exceeded limit. */
 export type DecodedInput = object | DynamoDbException | undefined;
 
 export function decodeJson(body: Buffer): DecodedInput {
@@ -44,7 +44,7 @@ export function decodeJson(body: Buffer): DecodedInput {
   return excess === undefined ? objectIn(parseDocument(body)?.document) : limitExceeded(excess, serviceDocumentLimits);
 }
 
-/** Times become seconds. */
+/** Decodes a CBOR body. Timestamps become seconds since 1970. */
 export async function decodeCbor(body: Buffer, unit: TimeUnit = 1): Promise<DecodedInput> {
   if (body.length === 0) return {};
   const excess = excessOfCbor(body, serviceDocumentLimits);
@@ -62,7 +62,7 @@ function objectIn(value: unknown): object | undefined {
   return isObject && !(value instanceof Uint8Array) ? value : undefined;
 }
 
-/** Times come as numbers under a tag, which the library marks with `mark`. Integers are rounded as JSON's are. */
+/** Unwraps timestamps, which the library marks with `mark`, and rounds big integers as JSON would. */
 function untagged(value: unknown, unit: TimeUnit, mark: symbol): unknown {
   // JSON has no NaN, and it would pass every check of a range.
   if (Number.isNaN(value)) throw new RangeError("NaN");

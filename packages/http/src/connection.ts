@@ -1,9 +1,9 @@
-// One client's connection, over which it sends HTTP/1.1 requests. It gathers each request whole, hands it on as an
-// exchange, and sends the answers in the order of the requests, whatever order they are ready in.
+// One client's HTTP/1.1 connection. It buffers each request completely, passes it on as an exchange, and sends the
+// responses in request order, whatever order they become ready in.
 //
-// A client has no more requests under way than `pipelinedMax`, and nothing more is read from one that does not read its
-// answers. One that ends its side of the connection is gone, as for node:http: what is under way is not answered.
-// Time-outs are looked at for all connections together (`check`), which costs a request nothing.
+// A client has at most `pipelinedMax` requests in flight, and one that does not read its responses gets backpressure. A
+// client that half-closes the connection counts as disconnected, as in node:http: its pending requests get no response.
+// Timeouts are checked periodically for all connections (`check`), so a request needs no timer.
 import type { Socket } from "node:net";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { STATUS_CODES } from "@azimuth/foundation/real-http.ts";
@@ -18,16 +18,16 @@ import { RequestParser, type RequestEvents } from "./request-parser.ts";
 export interface ConnectionOwner {
   readonly limits: HttpLimits;
   readonly log: Logger;
-  /** Milliseconds that this process has run, as of the last look at the time-outs. */
+  /** The milliseconds that this process has run, as of the last timeout check. */
   readonly now: number;
-  /** Connections are to end with their next answer. */
+  /** Whether connections close after their next response. */
   readonly isDraining: boolean;
-  /** The last header lines of each answer, with the empty line: of one after which more follow, and of the last. */
+  /** The final header lines of a response, including the empty line: for keep-alive, and for closing. */
   readonly lastLines: { readonly keeping: string; readonly closing: string };
   requestsUnderWay: number;
-  /** The exchange has its whole request. */
+  /** Called when an exchange has received its complete request. */
   receive(exchange: Exchanged): void;
-  /** Its body is longer than allowed, or will be. */
+  /** Rejects a request whose body exceeds the limit, or is announced to. */
   refuseSize(exchange: Exchanged): void;
   closed(connection: Connection): void;
   /** Takes over a socket whose client begins TLS; absent without a certificate. */
@@ -37,7 +37,7 @@ export interface ConnectionOwner {
 const withoutBody = { fields: "Content-Length: 0\r\n", body: "", bodyBytes: 0 } as const;
 const ignore = (): void => {};
 const wantsContinue = /(?:^|\W)100-continue(?:$|\W)/i;
-/** An answer of this length counts as under way until the network has taken it. */
+/** A response of at least this size counts as in flight until the socket has accepted all of it. */
 const longBytesMin = 16 << 10;
 
 /** The first byte of every TLS connection, and of no HTTP request. */
@@ -50,18 +50,18 @@ export class Connection implements Line, RequestEvents {
   readonly #parser: RequestParser;
   readonly remote: string;
   readonly isEncrypted: boolean;
-  /** Those without an answer, and those whose answer waits for others. */
+  /** The exchanges that have no response yet, or whose response waits for earlier ones. */
   readonly #exchanges: Exchange[] = [];
-  /** The one whose request is arriving. */
+  /** The exchange whose request is being received. */
   #arriving: Exchange | undefined;
   #underWay = 0;
   #hasServed = false;
-  /** Of a client that does not speak HTTP/1.1. */
+  /** The connection that took over, if the client speaks HTTP/2. */
   #other: Http2Connection | undefined;
   #isClosing = false;
-  /** When something last came or went. */
+  /** When data was last sent or received. */
   #movedAt: number;
-  /** When the request began that is arriving now, or the connection. */
+  /** When the current request began or, before the first one, when the connection opened. */
   #requestAt: number;
 
   constructor(socket: Socket, owner: ConnectionOwner) {
@@ -80,7 +80,7 @@ export class Connection implements Line, RequestEvents {
     socket.on("timeout", () => this.#stalled());
   }
 
-  /** Neither a request nor an answer is on its way. */
+  /** Whether no request or response is in flight. */
   get isIdle(): boolean {
     if (this.#other !== undefined) return this.#other.isIdle;
     return this.#underWay === 0 && !this.#parser.isWithin && this.#socket.writableLength === 0;
@@ -94,13 +94,13 @@ export class Connection implements Line, RequestEvents {
     this.#socket.destroy();
   }
 
-  /** Ends the connection as soon as what is under way has its response. */
+  /** Closes the connection as soon as the requests in flight have their responses. */
   drain(): void {
     if (this.#other !== undefined) this.#other.close();
     else if (this.isIdle) this.destroy();
   }
 
-  /** Ends the connection if it has taken too long. `now` is up to one look later than what it is compared with. */
+  /** Closes the connection if it has timed out. The times compared with `now` can be one check interval too early. */
   check(now: number): void {
     if (this.#other !== undefined) return this.#other.check(now);
     const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs, timeoutCheckMs } = this.#owner.limits;
@@ -130,7 +130,7 @@ export class Connection implements Line, RequestEvents {
   #read(piece: Buffer): void {
     if (!this.#hasServed && !this.#parser.isWithin && !this.#isClosing) {
       if (piece[0] === tlsHandshake && !this.isEncrypted && this.#owner.secure) return this.#leaveToTls(piece);
-      // Over TLS node:http2 takes only clients that have asked for it in the handshake.
+      // Over TLS, node:http2 accepts only clients that negotiated HTTP/2 by ALPN.
       const mayBeHttp2 = !("alpnProtocol" in this.#socket) || this.#socket.alpnProtocol === "h2";
       if (mayBeHttp2 && beginsHttp2(piece)) return this.#leaveToHttp2(piece);
     }
@@ -166,7 +166,7 @@ export class Connection implements Line, RequestEvents {
       this.destroy();
       return;
     }
-    // Only now is it certain that the socket goes neither to TLS nor to HTTP/2.
+    // Only now is it certain that the socket will not be handed over to TLS or HTTP/2.
     if (!this.#hasServed) readDirectly(this.#socket, (piece) => this.#take(Buffer.from(piece)));
     this.#hasServed = true;
     this.#underWay++;
@@ -178,7 +178,7 @@ export class Connection implements Line, RequestEvents {
     if (expected !== undefined && head.isCurrent) this.#expect(exchange, expected);
   }
 
-  /** The client waits with its body until it is told to go on. */
+  /** Handles an Expect header: the client holds back its body until it receives 100 Continue. */
   #expect(exchange: Exchange, expected: string): void {
     if (!wantsContinue.test(expected)) {
       this.#stopReading();
@@ -211,7 +211,7 @@ export class Connection implements Line, RequestEvents {
   end(): void {
     const exchange = this.#arriving as Exchange;
     this.#arriving = undefined;
-    // The next one may have begun in the same piece.
+    // The next request may have begun in the same chunk.
     this.#requestAt = this.#owner.now;
     exchange.waitsToGoOn = false;
     const isTooLong = exchange.bodyBytes > this.#owner.limits.bodyBytesMax;
@@ -229,7 +229,10 @@ export class Connection implements Line, RequestEvents {
     this.#arriving = undefined;
   }
 
-  /** What arrives is no request, or never one. With others under way its answer could be taken for one of theirs. */
+  /**
+   * Rejects malformed or incomplete input. With other requests in flight, the connection closes without a response,
+   * which could be mistaken for one of theirs.
+   */
   #refuse(status: number, reason: string): void {
     this.#owner.log.debug("closing a connection", { remote: this.remote, reason });
     this.#parser.stop();
@@ -239,7 +242,7 @@ export class Connection implements Line, RequestEvents {
     this.#socket.end(head, "latin1");
   }
 
-  /** Sends what is ready and has nothing before it that is not. */
+  /** Sends the ready responses at the head of the queue. */
   answered(): void {
     for (let first = this.#exchanges[0]; first?.ready !== undefined; first = this.#exchanges[0]) {
       this.#exchanges.shift();
@@ -274,7 +277,7 @@ export class Connection implements Line, RequestEvents {
     this.#owner.requestsUnderWay -= count;
   }
 
-  /** No more answers: those behind it are of requests that came after the last one. */
+  /** Closes after the last response. Requests that were pipelined behind it get none. */
   #close(): void {
     this.#parser.stop();
     this.#isClosing = true;
@@ -282,7 +285,7 @@ export class Connection implements Line, RequestEvents {
     this.#socket.resume();
   }
 
-  /** The client has ended its side. */
+  /** Handles a half-close by the client. */
   #left(): void {
     if (this.#isClosing) return;
     if (this.#parser.isWithin && this.#underWay === 0) return this.#refuse(400, "a request that breaks off");
@@ -292,7 +295,7 @@ export class Connection implements Line, RequestEvents {
     this.#socket.end();
   }
 
-  /** Nothing of an answer has moved. */
+  /** Handles a socket timeout, and closes the connection if the client is not reading its response. */
   #stalled(): void {
     if (this.#socket.writableLength > 0) this.destroy();
     else this.#socket.setTimeout(0);

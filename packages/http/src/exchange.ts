@@ -1,41 +1,41 @@
-// One request of a connection, gathered piece by piece, and the place of its answer.
+// An exchange: one request of a connection, received in chunks, and its response.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { RequestHead } from "./request-head.ts";
 
 export interface Answer {
   readonly status: number;
   readonly reason: string;
-  /** Header lines, each with its CR LF; Content-Length among them. */
+  /** The header lines, each with its CR LF, including Content-Length. */
   readonly fields: string;
   readonly body: string | Buffer;
-  /** Of the body in UTF-8. */
+  /** The length of the body in UTF-8. */
   readonly bodyBytes: number;
-  /** The connection ends with it, whatever the client has asked for. */
+  /** Whether the connection closes after this response, even if the client asked for keep-alive. */
   readonly isLast?: boolean;
 }
 
-/** The connection, as far as its exchanges know it. */
+/** The part of a connection that its exchanges use. */
 export interface Line {
-  /** Address of the client. */
+  /** The client's IP address. */
   readonly remote: string;
   readonly isEncrypted: boolean;
   readonly isGone: boolean;
-  /** An exchange has its answer. */
+  /** Called when an exchange has its response. */
   answered(): void;
   destroy(): void;
 }
 
-/** A request that has arrived, and the place of its answer, whatever version of HTTP the client speaks. */
+/** A complete request and the means to respond to it, for any version of HTTP. */
 export interface Exchanged {
   readonly head: Pick<RequestHead, "method" | "url" | "headers" | "repeated">;
   readonly remote: string;
-  /** It came over TLS. */
+  /** Whether the request arrived over TLS. */
   readonly isEncrypted: boolean;
-  /** The client will not see an answer. */
+  /** Whether the client has disconnected. */
   readonly isGone: boolean;
   body(): Buffer;
   answer(answer: Answer): void;
-  /** Ends the connection. */
+  /** Closes the connection without a response. */
   breakOff(): void;
 }
 
@@ -46,9 +46,9 @@ export class Exchange implements Exchanged {
   readonly head: RequestHead;
   #pieces: Buffer[] = [];
   bodyBytes = 0;
-  /** Set once. It is sent when those before it are. */
+  /** The response, set once. It is sent after those of earlier requests. */
   ready: Answer | undefined;
-  /** The client sends its body when it is told to. */
+  /** Whether the client is waiting for 100 Continue. */
   waitsToGoOn = false;
 
   constructor(line: Line, head: RequestHead) {
@@ -64,12 +64,12 @@ export class Exchange implements Exchanged {
     return this.#line.isEncrypted;
   }
 
-  /** The client will not see an answer. */
+  /** Whether the client has disconnected. */
   get isGone(): boolean {
     return this.#line.isGone;
   }
 
-  /** Keeps a piece of the body; nothing of one that is longer than `bytesMax`. */
+  /** Buffers a chunk of the body. Discards the whole body once it exceeds `bytesMax`. */
   take(piece: Buffer, bytesMax: number): void {
     this.bodyBytes += piece.length;
     if (this.bodyBytes <= bytesMax) this.#pieces.push(piece);

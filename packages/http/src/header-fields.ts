@@ -1,6 +1,6 @@
-// The headers of a request as its readers find them: by their names in lower case, each with one value. What becomes of
-// a header that comes several times is for its name to say, as in node:http: of some only the first counts, the values
-// of others are joined. Their single values are kept beside, because a signature is over all of them.
+// A request's headers by lower-case name, each with one value. Repeated headers are treated as in node:http: for some
+// names the first value wins, and for the others the values are joined. The individual values are also kept, because a
+// signature covers all of them.
 
 export type Fields = Readonly<Record<string, string | undefined>>;
 export type RepeatedFields = Readonly<Record<string, readonly string[] | undefined>>;
@@ -15,10 +15,10 @@ const onlyFirst: ReadonlySet<string> = new Set([
   "server", "user-agent",
 ]);
 
-/** `fields`: names and values in turn. */
+/** Builds the header maps from `fields`, which alternates names and values. */
 export function collectFields(fields: readonly string[]): {
   readonly headers: Fields;
-  /** Undefined when each has come once. */
+  /** All values by name; undefined if no header is repeated. */
   readonly repeated: RepeatedFields | undefined;
 } {
   const headers = new WithoutPrototype();

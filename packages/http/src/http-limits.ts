@@ -1,33 +1,32 @@
-// The limits that the router's HTTP server (http-server.ts) sets to each client, so that a broken or hostile one
-// cannot use up the router's memory and connections: the size of headers and bodies, the number of connections and
-// of requests under way, and how long a request may take or a connection stay silent.
+// The limits that the HTTP server imposes on clients, so that a broken or hostile one cannot exhaust the router's
+// memory or connections: header and body sizes, the number of connections and of requests in flight, and timeouts.
 
 export interface HttpLimits {
-  /** DynamoDB's largest request, whatever its operation. */
+  /** The size of DynamoDB's largest request, for any operation. */
   readonly bodyBytesMax: number;
-  /** A body that is too large is still read up to this, so that the client sees the refusal. */
+  /** An oversized body is read and discarded up to this size, so that the client receives the error. */
   readonly discardedBytesMax: number;
   readonly headerBytesMax: number;
   readonly connectionsMax: number;
-  /** Requests of one connection under way at once. */
+  /** The maximum number of concurrent requests on one connection. */
   readonly pipelinedMax: number;
-  /** From the first byte of a request, or the connection, to the end of its headers. */
+  /** The time allowed from a request's first byte, or from connecting, to the end of its headers. */
   readonly headersTimeoutMs: number;
-  /** To the end of the body. */
+  /** The time allowed from a request's first byte to the end of its body. */
   readonly requestTimeoutMs: number;
-  /** How often the two timeouts above are looked at. */
+  /** How often the timeouts are checked. */
   readonly timeoutCheckMs: number;
-  /** After its last answer a client may send on for this long: it reads the answer when it is done. */
+  /** How long a client may keep sending after its last response. Some clients read only when they have sent all. */
   readonly lingerMs: number;
-  /** A connection without a request is closed after this. */
+  /** How long a connection without requests stays open. */
   readonly keepAliveMs: number;
-  /** A connection on which nothing moves in either direction is closed after this, whatever its state. */
+  /** How long a connection with no traffic in either direction stays open, in any state. */
   readonly stalledMs: number;
-  /** After this long, draining closes what is still open. */
+  /** How long a graceful shutdown waits before it closes the remaining connections. */
   readonly drainMs: number;
 }
 
-/** The longest document that is parsed before the request's signature was verified. */
+/** The size of the largest body that is parsed before the request's signature is verified. */
 export const unauthenticatedBodyBytesMax = 1 << 20;
 
 export const defaultHttpLimits: HttpLimits = {

@@ -1,11 +1,11 @@
-// A connection whose client speaks HTTP/2 from the first byte on, as the SDK for JavaScript does with Kinesis.
-// node:http2 takes the connection over; requests and answers are the same as over HTTP/1.1.
+// A connection whose client speaks HTTP/2 with prior knowledge, as the JavaScript SDK does with Kinesis. node:http2
+// takes over the socket; requests and responses are handled as over HTTP/1.1.
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { HttpLimits } from "./http-limits.ts";
 import type { Answer, Exchanged } from "./exchange.ts";
 
-/** The part of a server that it needs; see ConnectionOwner. */
+/** The part of the server that an HTTP/2 connection uses; see ConnectionOwner. */
 export interface Http2Owner {
   readonly limits: HttpLimits;
   readonly now: number;
@@ -15,11 +15,11 @@ export interface Http2Owner {
 }
 
 const preface = Buffer.from("PRI * HTTP/2.0\r\n");
-/** A BatchGetItem of 16 MB, with room for its JSON. */
+/** The size of the largest response: a BatchGetItem of 16 MB plus its JSON overhead. */
 const responseMegabytesMax = 32;
 const headTooLong = { status: 431, fields: "", body: "" };
 
-/** `piece`: the first that has come over a connection. */
+/** Returns whether `piece`, the first chunk of a connection, begins the HTTP/2 preface. */
 export function beginsHttp2(piece: Buffer): boolean {
   return preface.compare(piece, 0, Math.min(piece.length, preface.length)) === 0;
 }
@@ -28,7 +28,7 @@ export class Http2Connection {
   readonly #owner: Http2Owner;
   readonly #socket: Socket;
   readonly #session: ServerHttp2Session;
-  /** Those whose request is arriving, and since when. */
+  /** The exchanges whose requests are being received, with their start times. */
   readonly #arriving = new Map<Http2Exchange, number>();
   #underWay = 0;
   #hasServed = false;
@@ -36,7 +36,7 @@ export class Http2Connection {
   /** When GOAWAY was sent. */
   #closingAt: number | undefined;
 
-  /** Nothing else may read from the socket any more. */
+  /** Takes over the socket, which must have no other reader. */
   constructor(socket: Socket, owner: Http2Owner) {
     this.#owner = owner;
     this.#socket = socket;
@@ -44,7 +44,7 @@ export class Http2Connection {
     const { pipelinedMax: maxConcurrentStreams, headerBytesMax: maxHeaderListSize } = owner.limits;
     const server = createServer({
       settings: { maxConcurrentStreams, maxHeaderListSize, enablePush: false },
-      // Node resets new streams while responses beyond this wait. The limit of streams bounds them, as over HTTP/1.1.
+      // Node resets new streams while more response data than this is buffered. The stream limit already bounds it.
       maxSessionMemory: maxConcurrentStreams * responseMegabytesMax,
     });
     let begun: ServerHttp2Session | undefined;
@@ -52,7 +52,7 @@ export class Http2Connection {
     server.emit("connection", socket);
     this.#session = begun as unknown as ServerHttp2Session;
     this.#session.on("error", () => socket.destroy());
-    // A client that ends its side is gone, as over HTTP/1.1; the session would keep the connection.
+    // A client that half-closes counts as disconnected, as over HTTP/1.1. The session would keep the socket open.
     socket.on("end", () => socket.destroy());
     this.#session.on("stream", (stream, headers) => this.#take(stream, headers));
   }
@@ -61,7 +61,7 @@ export class Http2Connection {
     return this.#underWay === 0;
   }
 
-  /** Ends the connection if it has taken too long. */
+  /** Closes the connection if it has timed out. */
   check(now: number): void {
     const { headersTimeoutMs, requestTimeoutMs, keepAliveMs, stalledMs, lingerMs } = this.#owner.limits;
     const isLate = [...this.#arriving.values()].some((since) => now - since >= requestTimeoutMs);
@@ -72,7 +72,7 @@ export class Http2Connection {
     else if (this.isIdle && quietMs >= idleMs) this.close();
   }
 
-  /** Sends GOAWAY, by which a client knows that a request it has just sent was not processed and may be repeated. */
+  /** Sends GOAWAY, so the client knows that a request it has just sent was not processed and can be retried. */
   close(): void {
     this.#closingAt ??= this.#owner.now;
     this.#session.close();
@@ -87,7 +87,7 @@ export class Http2Connection {
     this.#arriving.set(exchange, owner.now);
     this.#movedAt = owner.now;
     stream.on("error", () => {});
-    // The limit in the settings holds only once the client has confirmed them, which is after its first requests.
+    // The limit in SETTINGS applies only after the client acknowledges it, which is after its first requests.
     if (bytesOf(headers) > owner.limits.headerBytesMax && !exchange.isGone) exchange.answer(headTooLong);
     stream.on("data", (piece: Buffer) => {
       this.#movedAt = owner.now;
@@ -127,7 +127,7 @@ class Http2Exchange implements Exchanged {
     this.isEncrypted = "encrypted" in socket;
     const { ":method": method = "", ":path": url = "/", ":authority": authority } = received;
     const headers: Record<string, string> = Object.create(null);
-    // Signatures name it one way or the other.
+    // Signatures use either name for this header.
     if (authority !== undefined) headers["host"] = headers[":authority"] = String(authority);
     for (const [name, value] of Object.entries(received)) {
       if (!name.startsWith(":") && value !== undefined) headers[name] = String(value);
@@ -139,7 +139,7 @@ class Http2Exchange implements Exchanged {
     return this.#stream.destroyed || this.#stream.closed;
   }
 
-  /** False when the body is longer than this; nothing of it is kept then. */
+  /** Buffers a chunk of the body. Returns false, and discards the body, once it exceeds `bytesMax`. */
   take(piece: Buffer, bytesMax: number): boolean {
     this.#bytes += piece.length;
     if (this.#bytes <= bytesMax) this.#pieces.push(piece);

@@ -1,21 +1,21 @@
-// Lets requests begin in waves. A wave passes each step of the pipeline together, while the processor has that step's
-// code at hand, and shares its messages, wake-ups and disk syncs.
+// Starts requests in batches. A batch passes through each pipeline stage together, which keeps that stage's code in the
+// CPU cache, and shares its messages, wake-ups and disk syncs.
 //
-// With few clients at work a wave is what arrived in one turn of the event loop, and nothing waits. With a crowd of
-// them a wave gathers until it has half of the crowd, so one half is served while the other reads its answers. A wave
-// that does not fill in time shows that the crowd has shrunk.
+// At low concurrency a batch is what arrived in one turn of the event loop, and nothing waits. At high concurrency a
+// batch fills to half of the observed concurrency, so one half of the clients is served while the other reads its
+// responses. A batch that does not fill in time shows that concurrency has dropped.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 
-/** Requests without an answer at one time, from which on new ones gather. */
+/** The number of concurrent requests from which new ones wait for a batch to fill. */
 const crowdMin = 16;
-/** More make a wave no cheaper. */
+/** Larger batches are no cheaper per request. */
 const batchSizeMax = 32;
-/** From the first request of a wave. */
+/** The longest wait for a batch to fill, from its first request. */
 const gatherMsMax = 3;
 
 export interface RequestBatcherDeps<Request> {
   readonly clock: Clock;
-  /** Requests that have arrived and have no answer, those that gather here among them. */
+  /** Returns the number of requests without a response, including those waiting here. */
   unanswered(): number;
   begin(request: Request): void;
 }
@@ -23,7 +23,7 @@ export interface RequestBatcherDeps<Request> {
 export class RequestBatcher<Request> {
   readonly #deps: RequestBatcherDeps<Request>;
   #gathered: Request[] = [];
-  /** The most requests without an answer since a wave last did not fill. */
+  /** The peak number of concurrent requests since a batch last failed to fill. */
   #crowd = 0;
   #isLeaving = false;
   #timeouts: Timer | undefined;

@@ -1,33 +1,31 @@
-// Reads the head of an HTTP/1.1 request: the request line and the headers (RFC 9112). Pure: bytes in, a head or a
-// refusal out. It is at least as strict as node:http. Lines end with CR LF and with nothing else, no value goes on in
-// the next line, and the length of the body can be read in one way only, so that no proxy before this server sees
-// other requests than it does.
+// Parses the head of an HTTP/1.1 request: the request line and the headers (RFC 9112). It is pure and at least as
+// strict as node:http. Lines must end with CR LF, line folding is rejected, and the body length must be unambiguous, so
+// that a proxy in front of this server cannot be used for request smuggling.
 //
-// A head that has not arrived whole is read again from its start when more has come. So it makes no difference how the
-// network has cut it. The places of what was found are in one list for all heads, which is safe because nothing here is
-// re-entered.
+// An incomplete head is parsed again from its start when more bytes arrive, so the result does not depend on how the
+// network split it. All heads share one array of header offsets, which is safe because nothing here is re-entrant.
 import { hasBytesAt } from "@azimuth/foundation/bytes.ts";
 import { collectFields, type Fields, type RepeatedFields } from "./header-fields.ts";
 
 export interface RequestHead {
   readonly method: string;
-  /** As sent. */
+  /** The request target, as sent. */
   readonly url: string;
-  /** Names in lower case; of a header that came several times, node:http's joined value. */
+  /** The headers by lower-case name. Repeated headers are merged as in node:http. */
   readonly headers: Fields;
-  /** If any header came several times: the values of each, in their order. */
+  /** All values of each header, in order; undefined if no header is repeated. */
   readonly repeated: RepeatedFields | undefined;
-  /** The client can read what came with HTTP/1.1, such as an interim answer. */
+  /** Whether the client speaks HTTP/1.1, and so understands interim responses. */
   readonly isCurrent: boolean;
-  /** The client leaves the connection open for more requests. */
+  /** Whether the client keeps the connection open for more requests. */
   readonly keepsAlive: boolean;
-  /** Undefined: it comes in chunks. */
+  /** The length of the body; undefined for chunked encoding. */
   readonly bodyBytes: number | undefined;
-  /** Position of the first byte behind it. */
+  /** The offset of the first byte after the head. */
   readonly end: number;
 }
 
-/** Why a request cannot be read; its connection is of no use any more. */
+/** The reason why a request cannot be parsed. Its connection is unusable afterwards. */
 export class Malformed {
   readonly reason: string;
   readonly status: 400 | 413 | 431;
@@ -47,7 +45,7 @@ const colon = 0x3a;
 const tokenByte = 1;
 const textByte = 2;
 const urlByte = 4;
-/** What each byte may be part of. */
+/** The character classes of each byte, as bit flags. */
 const kinds = new Uint8Array(256);
 for (let byte = 0; byte < 256; byte++) {
   const isToken = /[!#$%&'*+.^_`|~0-9A-Za-z-]/.test(String.fromCharCode(byte));
@@ -57,17 +55,17 @@ for (let byte = 0; byte < 256; byte++) {
 }
 
 const fieldsMax = 1000;
-/** Of each header: where its name begins and ends, and where its value does. */
+/** Four offsets per header: the start and end of its name, and of its value. */
 const places = new Int32Array(4 * fieldsMax);
 
 const methods = ["POST", "GET", "HEAD", "OPTIONS", "PUT", "DELETE", "PATCH", "TRACE"] as const;
 const methodLengthMax = 7;
-/** A path, or the whole URL as to a proxy. */
+/** Matches a path, or an absolute URL as sent to a proxy. */
 const urlForm = /^(?:\/|\*|[A-Za-z]+:\/\/[A-Za-z0-9.:@_%~[\]-]+(?:[/?]|$))/;
 const versions = ["HTTP/1.1", "HTTP/1.0"] as const;
 const versionLength = 8;
 
-/** Undefined: more bytes are needed. */
+/** Parses the head at `start`. Returns undefined if more bytes are needed. */
 export function readHead(bytes: Buffer, start: number): RequestHead | Malformed | undefined {
   const line = hasBytesAt(bytes, start, usualBytes) ? usualLine : readLine(bytes, start);
   if (line === undefined || line instanceof Malformed) return line;
@@ -78,11 +76,11 @@ export function readHead(bytes: Buffer, start: number): RequestHead | Malformed 
 }
 
 interface RequestLine extends Pick<RequestHead, "method" | "url" | "isCurrent"> {
-  /** With its CR LF. */
+  /** The length of the line, including CR LF. */
   readonly length: number;
 }
 
-/** Of every call of DynamoDB's API. */
+/** The request line of every DynamoDB call. */
 const usualBytes = Buffer.from("POST / HTTP/1.1\r\n", "latin1");
 const usualLine = readLine(usualBytes, 0);
 
@@ -106,14 +104,14 @@ function readLine(bytes: Buffer, start: number): RequestLine | Malformed | undef
   return { method, url, isCurrent: version === versions[0], length: fieldsStart - start };
 }
 
-/** Position of the first byte that is of another kind. */
+/** Returns the offset of the first byte that is not in the character class. */
 function skip(bytes: Buffer, start: number, kind: number): number {
   let at = start;
   while (at < bytes.length && (kinds[bytes[at] as number]! & kind) !== 0) at++;
   return at;
 }
 
-/** The beginning of the next line; undefined when it has not come yet. */
+/** Returns the offset of the next line; undefined if the CR LF has not arrived yet. */
 export function endOfLine(bytes: Buffer, at: number): number | Malformed | undefined {
   if (at >= bytes.length) return undefined;
   if (bytes[at] !== carriageReturn) return new Malformed("a line that does not end where it has to");
@@ -121,7 +119,7 @@ export function endOfLine(bytes: Buffer, at: number): number | Malformed | undef
   return bytes[at + 1] === lineFeed ? at + 2 : new Malformed("a CR without its LF");
 }
 
-/** Headers, or trailers, up to and with the empty line behind them. `places` says where they are. */
+/** Scans headers or trailers through the empty line that ends them, and records their offsets in `offsets`. */
 export function findFields(
   bytes: Buffer, start: number,
 ): { readonly count: number; readonly end: number } | Malformed | undefined {
@@ -150,11 +148,11 @@ export function findFields(
   }
 }
 
-/** Clients send the same headers in the same order: the last name at each position, as it came and in lower case. */
+/** A cache of the last header name at each position, because clients send the same headers in the same order. */
 const lastNames: { readonly spelling: Buffer; readonly name: string }[] = [];
 const lastNamesMax = 32;
 
-/** Names in lower case, each followed by its value. */
+/** Returns the lower-case names, each followed by its value. */
 function textsOf(
   bytes: Buffer, start: number, { count, end }: { readonly count: number; readonly end: number },
 ): readonly string[] {
@@ -178,7 +176,7 @@ const lengthForm = /^[0-9]{1,15}$/;
 const closing = /(?:^|,)[ \t]*close[ \t]*(?:,|$)/i;
 const keeping = /(?:^|,)[ \t]*keep-alive[ \t]*(?:,|$)/i;
 
-/** What the headers say of the body and of the connection. */
+/** Validates the headers, and derives the body length and whether the connection stays open. */
 function judgeHead(
   { method, url, isCurrent }: RequestLine, { headers, repeated }: Pick<RequestHead, "headers" | "repeated">,
   end: number,
@@ -192,7 +190,7 @@ function judgeHead(
   if (coding !== undefined && coding.toLowerCase() !== "chunked") return new Malformed("an unknown coding of the body");
   if (repeated?.["host"]?.[1] !== undefined) return new Malformed("two hosts");
   if (isCurrent && headers["host"] === undefined) return new Malformed("no host");
-  // Before HTTP/1.1 there were no chunks: what comes behind them is not to be trusted.
+  // HTTP/1.0 has no chunked encoding, so bytes that follow a chunked body cannot be trusted.
   const mayStay = isCurrent || (coding === undefined && connection !== undefined && keeping.test(connection));
   return {
     method, url, headers, repeated, isCurrent, end,

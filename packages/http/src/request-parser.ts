@@ -1,59 +1,58 @@
-// Cuts the bytes of one connection into HTTP/1.1 requests. Pure: bytes go in as they arrive, in pieces of any size, and
-// events come out. It keeps what is not whole yet: a head, or a line between the chunks of a body. Bodies are passed on
-// piece by piece and not kept.
+// Splits the bytes of one connection into HTTP/1.1 requests. It is pure: bytes go in as they arrive, in pieces of any
+// size, and events come out. It buffers only an incomplete head or chunk header. Bodies are streamed to the receiver.
 //
-// After the first bytes that are no HTTP it reads nothing more, because nobody can tell where the next request begins.
+// It stops at the first malformed input, because the start of the next request is then unknown.
 import { endOfLine, findFields, Malformed, readHead, type RequestHead } from "./request-head.ts";
 
 export interface RequestEvents {
   head(head: RequestHead): void;
-  /** A piece of the body; it is the receiver's to keep. */
+  /** Delivers a piece of the body, which the receiver may keep. */
   body(bytes: Buffer): void;
-  /** The request is whole. */
+  /** Signals that the request is complete. */
   end(): void;
   malformed(why: Malformed): void;
 }
 
-/** What the next byte belongs to. "over": to nothing that is read. */
+/** The parser's state: what the next byte belongs to. In "over", all input is ignored. */
 type Part = "between" | "head" | "body" | "chunk-size" | "chunk" | "chunk-end" | "trailers" | "over";
 
 const carriageReturn = 0x0d;
 const lineFeed = 0x0a;
 const nothing = Buffer.alloc(0);
 const token = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
-/** Size and extensions of a chunk. */
+/** Matches the size and extensions of a chunk. */
 const chunkForm = new RegExp(
   `^([0-9a-fA-F]{1,12})((?:;${token}(?:=(?:${token}|"[\\t !#-\\[\\]-~\\x80-\\xff]*"))?)*)$`,
 );
-/** What may become one. */
+/** Matches an incomplete chunk header. */
 const chunkBegun = /^[0-9a-fA-F]{1,12}(?:;[\t\x20-\x7e\x80-\xff]*)?\r?$/;
 
-/** Trailers are not read, but a program before this one may believe them. */
+/** Trailers are ignored here, but a proxy in front might honour these. */
 const framing = /^(?:content-length|transfer-encoding):/im;
 
 export class RequestParser {
   readonly #events: RequestEvents;
   readonly #headBytesMax: number;
   #part: Part = "between";
-  /** What has come of a head, a line or trailers. */
+  /** The buffered start of a head, a chunk header or trailers. */
   #kept: Buffer = nothing;
-  /** Of the body or the chunk. */
+  /** The remaining bytes of the body or the chunk. */
   #left = 0;
-  /** Of extensions and trailers, which nobody reads. */
+  /** The total size of chunk extensions and trailers, which are ignored. */
   #idleBytes = 0;
 
-  /** `headBytesMax`: of the request line and the headers together; and of what comes between and behind chunks. */
+  /** `headBytesMax` limits the request line plus headers, and separately the chunk extensions plus trailers. */
   constructor(events: RequestEvents, headBytesMax: number) {
     this.#events = events;
     this.#headBytesMax = headBytesMax;
   }
 
-  /** A request has begun and is not whole. */
+  /** Whether a request has begun and is not complete. */
   get isWithin(): boolean {
     return this.#part !== "between" && this.#part !== "over";
   }
 
-  /** Nothing of what comes after this is read. */
+  /** Ignores all further input. */
   stop(): void {
     this.#part = "over";
     this.#kept = nothing;
@@ -72,11 +71,11 @@ export class RequestParser {
     }
   }
 
-  /** Returns where it has come to; undefined when it needs more to go on. */
+  /** Returns the offset reached; undefined if more bytes are needed. */
   #read(bytes: Buffer, at: number): number | undefined {
     switch (this.#part) {
       case "between":
-        // Some clients send an empty line behind a body.
+        // Some clients send an empty line after a body.
         if (bytes[at] === carriageReturn || bytes[at] === lineFeed) return at + 1;
         this.#part = "head";
         return at;
@@ -154,7 +153,7 @@ export class RequestParser {
   }
 
   #finish(): void {
-    // The receiver of the head may have stopped it.
+    // The receiver of the head may have stopped the parser.
     if (this.#part === "over") return;
     this.#part = "between";
     this.#events.end();

@@ -1,8 +1,8 @@
-// Checks every request before its operation sees it, in DynamoDB's order: the document, the name of the operation,
-// the signature, and only then whether there is a document at all.
+// Checks every request before its operation sees it, in DynamoDB's order: the JSON syntax, the operation name, the
+// signature, and only then whether there is a body at all.
 //
-// A long document is parsed only after its signature was verified, because parsing takes far longer than refusing
-// a stranger's request, and more memory than the document itself.
+// A large body is parsed only after its signature is verified, because parsing takes far longer than rejecting an
+// unauthenticated request, and more memory than the body itself.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import { serializationException } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -14,7 +14,7 @@ import { parseDocument, type ParsedDocument } from "@azimuth/aws-protocol/http-r
 import { defaultHttpLimits, unauthenticatedBodyBytesMax } from "@azimuth/http/http-limits.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
-/** Throws the DynamoDbException that refuses the request. */
+/** Parses and authenticates a request. Throws a DynamoDbException if it is rejected. */
 export async function admitRequest(request: RouterRequest, authenticate: Authenticate): Promise<AdmittedRequest> {
   const { target, headers, body } = request;
   const isReadFirst =

@@ -23,7 +23,7 @@ interface ClusterClientConfig {
   readonly noTableWait?: boolean | undefined;
 }
 
-/** How long requests wait for a table that is being created or deleted. When nothing is wrong, that takes less. */
+/** How long requests wait for a table that is being created or deleted. A healthy cluster needs less. */
 const defaultTableWaitMs = 1000;
 
 export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientConfig) {
@@ -58,7 +58,7 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   return { cluster, reachability, requester, services };
 }
 
-/** Before the first map has come: those that it was told of. */
+/** Returns the nodes in the map or, before the first map arrives, the configured members. */
 function nodesKnownTo(follower: MapFollower, members: readonly Member[]): Iterable<KnownNode> {
   const nodes = [...follower.nodes()].filter((node) => node.retired !== true);
   return nodes.length > 0 ? nodes : members;

@@ -1,8 +1,8 @@
-// Sends eventually consistent reads in the manner that `--reads` names (packages/operator, read-mode.ts): to the
-// nearest replica, to the leader once global indexes have taken what was written, or with the wish for an older state.
+// Routes eventually consistent reads according to `--reads` (packages/operator, read-mode.ts): to the nearest replica,
+// to the leader after global indexes have caught up, or with a request for an older snapshot.
 //
-// Under the fault `stale-reads` every such read sees the state of a second ago, whatever the manner is. Nodes keep past
-// states only while a router asks them to. Strong reads and those of transactions are not concerned.
+// Under the fault `stale-reads`, every such read sees the state of one second ago, in any mode. Nodes retain past
+// snapshots only while a router asks them to. Strongly consistent and transactional reads are not affected.
 import type {
   BatchDispatcher, DispatchContext, Dispatcher, DispatchResult,
 } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -21,7 +21,7 @@ export interface ReadModeDeps {
   readonly dispatcher: BatchDispatcher;
   readonly requester: Requester;
   readonly follower: MapFollower;
-  /** Absent: none strikes. */
+  /** The injected faults, if any. */
   readonly faults?: ActiveFaults | undefined;
 }
 
@@ -84,7 +84,7 @@ export function createEventualReads(deps: ReadModeDeps, { readMode, seed }: Read
   };
 }
 
-/** At the leader; of a global index when it has taken what its table's partitions have written. */
+/** Reads at the leader. For a global index, first waits until it has the writes of its table's partitions. */
 function readKindly(
   { clock, dispatcher, follower }: ReadModeDeps, command: PointReadCommand | RangeReadCommand, token: string,
   context: DispatchContext, done: (result: DispatchResult) => void,

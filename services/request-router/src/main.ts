@@ -1,6 +1,6 @@
-// The program of the request router's process. It reads the flags, connects the router (request-router.ts) to the
-// real clock, network and random numbers, puts the HTTP server for clients in front of it, and stops both on a
-// signal. A second HTTP port gives operators its health, status and metrics.
+// The entry point of a request router process. It parses the flags, gives the router (request-router.ts) the real
+// clock, network and random numbers, puts the HTTP server in front of it, and stops both on a signal. A second HTTP
+// port serves health, status and metrics to operators.
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { openEncryptedArchive, openRealArchive, openRealBuckets } from "@azimuth/archive/real-buckets.ts";
@@ -38,7 +38,7 @@ function main(): void {
   const log = createWinstonLogger({ level, fields, onUnexpected, ...(logFile === undefined ? {} : { file: logFile }) });
   handleEscapedErrors(log, name);
   const clusterKey = clusterKeyOf(told.key);
-  // A key file that cannot be read is told now, and not at the first export.
+  // Report an unreadable key file now, and not at the first export.
   clusterKey();
   const realClock = createRealClock();
   const faults = new ActiveFaults(realClock);
@@ -106,8 +106,9 @@ function main(): void {
 }
 
 /**
- * A router's promises belong to requests and background jobs, so a rejection that no caller handles is only reported.
- * An exception out of a callback may have left the copy of the map or a connection half changed: the process ends.
+ * Installs the handlers of last resort. A router's promises belong to requests and background jobs, so an unhandled
+ * rejection is only reported. An exception from a callback may have left the map or a connection inconsistent, so it
+ * ends the process.
  */
 function handleEscapedErrors(log: Logger, name: string): void {
   process.on("unhandledRejection", (error) => log.unexpected("background job", error));
@@ -151,7 +152,7 @@ function adminRoutes(router: RequestRouter, metrics: PrometheusMetrics, status: 
   };
 }
 
-/** With these variables the AWS SDK in a function talks to this cluster, as it talks to its own region on Lambda. */
+/** Returns the variables that point the AWS SDK in a function at this cluster, as Lambda does for its region. */
 function functionEnvironment(router: RequestRouter, { endpoint, config }: RouterArguments) {
   const [root] = router.map().credentials;
   return {

@@ -1,5 +1,4 @@
-// The interface (doors) through which the router's pipeline reaches the rest of the router and the cluster.
-// request-router.ts supplies the real ones, tests supply their own.
+// The dependencies of the router's pipeline. request-router.ts supplies the real ones, and tests supply their own.
 import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { SyncMap } from "@azimuth/cluster/map/map-sync.ts";
@@ -18,35 +17,35 @@ import type { TableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
 import type { LoadShedder } from "./load-shedding/load-shedder.ts";
 
 export interface PipelineDeps {
-  /** By which time limits are kept (foundation, awake-clock.ts). */
+  /** The clock for timeouts. It does not advance while the process is paused (foundation, awake-clock.ts). */
   readonly clock: Clock;
-  /** By which latency is measured. */
+  /** The clock that measures latency. */
   readonly stopwatch: Pick<Clock, "now">;
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: RouterMetrics;
-  /** Absent: requests leave no record. */
+  /** Absent: requests are not recorded. */
   readonly recorder?: Pick<Recorder, "keep">;
-  /** Absent: no fault strikes the answers. */
+  /** Absent: no response faults are injected. */
   readonly responseFaults?: ResponseFaultInjector;
   readonly authenticate: Authenticate;
-  /** Absent: every caller may do everything, and there is no trail. */
+  /** Absent: every request is allowed, and none is audited. */
   readonly gate?: Gate;
   readonly catalog: TableCatalog;
-  /** Absent: this router's copy of the map is taken as it is. */
+  /** Absent: this router's copy of the map is used without refreshing it. */
   readonly syncMap?: SyncMap;
   readonly dispatcher: Dispatcher;
-  /** Of a table or global index, as this router's map knows them, in the order of their tokens. */
+  /** Returns the partitions of a table or global index in token order, according to this router's map. */
   partitionsOf(tableId: number): readonly PartitionRecord[];
   readonly controlClient: ControlClient;
   readonly loadShedder: LoadShedder;
-  /** Exports and imports. */
+  /** Executes export and import requests. */
   readonly transfers: { carryOut(request: TransferRequest): Promise<TransferOutcome> };
-  /** True: all attempts of an SDK's call are one write. False, as on the service: each is a request of its own. */
+  /** Whether an SDK's retries of one call are deduplicated. On DynamoDB they are not. */
   readonly recognisesRetries: boolean;
   readonly parseContext: Omit<ParseContext, "findTable">;
-  /** Longest time a request may take, once it has its turn, before it is answered with a retryable error. */
+  /** The time that a request may take after the load shedder admits it. It then fails with a retryable error. */
   readonly deadlineMs: number;
-  /** How long a table operation waits for a table on its way to another state. */
+  /** How long a table operation waits for a table that is changing state. */
   readonly tableWaitMs: number;
 }

@@ -1,8 +1,8 @@
 // The path of one request through the router, forward only:
 //
-//   admit (document, operation, SigV4) → authorize → parse (validate, expressions, keys) → locate and dispatch → reply
+//   admit (body, operation, SigV4) → authorize → parse (validate, expressions, keys) → locate and dispatch → reply
 //
-// Every way out is a response: the operation's JSON, or a DynamoDbException as DynamoDB words it.
+// Every path ends in a response: the operation's JSON, or a DynamoDbException in DynamoDB's wording.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -30,17 +30,17 @@ import { executeControl, needsCurrentMap } from "./table-requests.ts";
 import { executeTransactGet, executeTransactWrite } from "./transactions.ts";
 import { executeSearch } from "./vector-search.ts";
 
-/** What keeps the storage nodes busy. Table operations are few, and group 0 is not what the others wait for. */
+/** The operations subject to load shedding. Table operations are rare, and go to the control plane instead. */
 const itemOperations: ReadonlySet<string> = new Set([
   "GetItem", "PutItem", "UpdateItem", "DeleteItem", "Query", "Scan", "SearchVectors", "BatchGetItem", "BatchWriteItem",
   "TransactGetItems", "TransactWriteItems", "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction",
   "GetRecords",
 ]);
 
-/** A request has the time limit once more for every so many bytes: they are written several times, at each replica. */
+/** A request's timeout is extended once per this many bytes, because every replica writes them several times. */
 const bytesPerTimeLimit = 2 << 20;
 
-/** More attempts than one plan makes. */
+/** An upper bound on the attempts that one plan makes. */
 const attemptsPerPlan = 500;
 assert(2 * attemptsPerPlan <= attemptsPerClientAttempt, "two plans fit into one attempt of a client");
 
@@ -77,7 +77,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
   };
 }
 
-/** Requests wait for their turn before they are read and checked, because that is most of their cost in the router. */
+/** Runs a request under the load shedder. It is queued before parsing and validation, which are most of its cost. */
 async function inTurn(
   deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: AnsweringReplica[],
 ): Promise<string> {
@@ -100,8 +100,8 @@ async function inTurn(
     const trace = request.id;
     const deadlineMs = deps.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
     if (!isForItems && needsCurrentMap(operation.name, input)) await deps.syncMap?.(optionalSyncMs);
-    // Parts of a batch may be done when a first plan fails: they are found done by the attempts of the second. A
-    // transaction that found a table gone is over, and the second plan begins another.
+    // If the first plan fails after parts of a batch were applied, the second plan finds their idempotency records. A
+    // transaction that hit a deleted table has ended, and the second plan starts a new one.
     for (let firstAttempt = attempt; ; firstAttempt += attemptsPerPlan) {
       const mayPlanAgain = (): boolean => firstAttempt === attempt && isMapOld(deps, requestState);
       try {
@@ -137,7 +137,7 @@ function makePlan(
   return deps.responseFaults?.disturb(request, plan, requestState) ?? plan;
 }
 
-/** The map here may be of a table that is being deleted or was; there may be another one under its name. */
+/** Returns whether the plan used a table that is deleted or being deleted. A new table may have its name. */
 function isMapOld({ catalog }: PipelineDeps, { planned }: RequestState): boolean {
   return planned.some(({ name, tableId }) => {
     const table = catalog.find(name);
@@ -145,13 +145,13 @@ function isMapOld({ catalog }: PipelineDeps, { planned }: RequestState): boolean
   });
 }
 
-/** A request under way. */
+/** The context of a request in flight. */
 interface RequestContext extends DispatchContext {
-  /** The replicas that answered so far. */
+  /** The replicas that have responded so far. */
   readonly answeredBy: AnsweringReplica[];
   readonly onRetry: () => void;
   readonly requestState: RequestState;
-  /** That a table was not found may be for an old map, and there will be a second plan. */
+  /** Returns whether a missing table may be due to a stale map, in which case the request is planned again. */
   mayPlanAgain(): boolean;
 }
 
@@ -233,7 +233,7 @@ async function executeBatch(
   const failures = results.filter((result): result is Failure => result.kind !== "ok");
   const gone = failures.find(({ kind }) => kind === "gone");
   if (gone !== undefined && context.mayPlanAgain()) throw failureOf(gone);
-  // Nothing is known to be done, and the plan would not know why.
+  // No part is known to have succeeded, and the plan's reply could not report the cause.
   if (failures.length > 0 && failures.length === results.length && gone === undefined) {
     throw failureOf(failures.find(({ kind }) => kind === "unknown") ?? (failures[0] as Failure));
   }
@@ -251,7 +251,7 @@ function partResult(result: DispatchResult): PartResult {
   return isThrottled ? { failed: "throttled", refused } : { outcome: result.outcome };
 }
 
-/** Those that throttle know the table; its ARN has region and account, too. */
+/** Expands the resource names in throttling reasons to ARNs. Partitions know neither region nor account. */
 function nameThrottledResources({ members }: DynamoDbException, scope: ArnScope): void {
   const reasons = members["ThrottlingReasons"] ?? members["throttlingReasons"];
   for (const reason of (reasons ?? []) as { resource: string }[]) {
@@ -259,14 +259,14 @@ function nameThrottledResources({ members }: DynamoDbException, scope: ArnScope)
   }
 }
 
-/** Each write of a batch is a write of its own: its place in the request tells it from the others. */
+/** Derives a distinct idempotency token for each write of a batch from its position in the request. */
 function partToken(token: Uint8Array, place: number): Uint8Array {
   const result = Uint8Array.from(token);
   result[0] = (result[0] as number) ^ place;
   return result;
 }
 
-/** The IndexName of an unchecked request. */
+/** Returns the IndexName of a request that is not yet validated. */
 function indexNameOf(input: unknown): string | undefined {
   const name = (input as { IndexName?: unknown } | null | undefined)?.IndexName;
   return typeof name === "string" ? name : undefined;

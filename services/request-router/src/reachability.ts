@@ -1,10 +1,9 @@
-// Finds out which storage nodes this router can reach at present. A cut network gives no sign: connections stay open
-// and requests wait. So the router sends every node a small request all the time, and counts every answer to any
-// request.
+// Tracks which storage nodes this router can reach. A network partition gives no signal: connections stay open and
+// requests wait. So the router pings every node continuously, and counts a response to any request as a sign of life.
 //
-// A node is silent from the moment its connection breaks or a request times out during which it answered nothing
-// else, until it answers again. Silent nodes are only asked last, not excluded: when all are silent, all are asked.
-// The router itself counts as well while nodes of a majority of zones answer, because no leader can be elsewhere.
+// A node is "silent" from when its connection breaks, or a request times out with no other response from it, until it
+// responds again. Silent nodes are tried last but not excluded, so if all are silent, all are tried. The router is
+// healthy while it reaches nodes in a majority of zones, because no leader can exist without them.
 import { takeExpiredBody, type ExpiredReport } from "@azimuth/cluster/expired-counts.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -19,12 +18,12 @@ export interface KnownNode {
 export interface Reachability {
   start(): void;
   stop(): void;
-  /** The requester to be used for everything: what becomes of its requests is noted here. */
+  /** The requester to use for all requests, so that their results are tracked. */
   readonly requester: Requester;
   isSilent(name: string): boolean;
-  /** Whether nodes of a majority of zones have answered lately. */
+  /** Returns whether nodes in a majority of zones have responded recently. */
   reachesMajority(): boolean;
-  /** A connection was made: its node need not wait for the next round to be heard. */
+  /** Pings a newly connected node without waiting for the next round. */
   peerUp(name: string): void;
 }
 
@@ -33,13 +32,13 @@ export interface ReachabilityDeps {
   readonly random: Random;
   readonly requester: Requester;
   nodes(): Iterable<KnownNode>;
-  /** Receives the numbers of expired items that the responses carry. */
+  /** Receives the counts of items deleted by TTL, which nodes attach to their ping responses. */
   expired?(tableName: string, items: number): void;
 }
 
 const askPeriodMs = 500;
 const askTimeoutMs = 500;
-/** An answer older than this says nothing about now; several rounds, so that a stall of a second passes unseen. */
+/** How long a response counts as recent. It spans several rounds, so that a one-second stall is tolerated. */
 const lateAfterMs = 2500;
 const question = { method: "identify", group: 0, epoch: 0, trace: "", attempt: 0 } as const;
 const empty = new Uint8Array(0);

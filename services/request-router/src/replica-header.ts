@@ -1,10 +1,10 @@
 // Builds the x-azimuth-replica response header, which names the replicas that served a request.
 import type { AnsweringReplica } from "@azimuth/cluster/delivery/dispatch.ts";
 
-/** A scan may visit more partitions than clients take as a header. */
+/** A scan may visit more partitions than fit in a header. */
 const replicasNamedMax = 16;
 
-/** For people who look inside: the replicas that answered, in order, each once. Undefined when none did. */
+/** Returns the header value: the replicas that responded, in order, each once. Undefined if there are none. */
 export function nameReplicas(answeredBy: readonly AnsweringReplica[]): string | undefined {
   const [first] = answeredBy;
   if (first === undefined) return undefined;
@@ -14,7 +14,7 @@ export function nameReplicas(answeredBy: readonly AnsweringReplica[]): string | 
   return names.join(", ");
 }
 
-/** The record and the headers compare these names, which costs nothing if it is the very same text. */
+/** The last name built. Reusing the same string makes later comparisons and lookups of it free. */
 let lastNamed: (AnsweringReplica & { readonly name: string }) | undefined;
 
 function nameReplica({ node, partition, replica, leads }: AnsweringReplica): string {

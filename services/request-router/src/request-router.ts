@@ -1,6 +1,6 @@
-// The request router: stateless, one process per front. It follows the cluster map, authenticates and validates
-// requests, sends commands to the partitions' replicas and answers as DynamoDB does. The HTTP server in front
-// of `handle` is separate (http-server.ts), so the simulator runs this same code.
+// The request router. It is stateless: it follows the cluster map, authenticates and validates requests, sends commands
+// to the partitions' replicas, and responds as DynamoDB does. The HTTP server in front of `handle` is separate
+// (http-server.ts), so that the simulator can run this same code.
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
 import { startAll, stopAll, type Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
@@ -46,17 +46,17 @@ export interface RequestRouterDeps {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly transport: Transport;
-  /** Where tables are exported to and imported from; absent: nowhere. */
+  /** The buckets for exports, imports and trails, if any. */
   readonly buckets?: Buckets;
-  /** Where nodes archive tables; absent: nowhere. */
+  /** The object store in which nodes archive tables, if any. */
   readonly archive?: ObjectStore | undefined;
-  /** Where routers keep the trail's history; absent: in memory. */
+  /** The object store for CloudTrail's event history. Absent: the history stays in memory. */
   readonly history?: ObjectStore | undefined;
-  /** With which KMS encrypts for applications; absent: it only manages keys. */
+  /** The cipher behind the cryptographic operations of KMS. Absent: KMS only manages keys. */
   readonly envelopes?: Envelopes;
-  /** What somebody asked to break here; absent: nothing. */
+  /** The injected faults, if any. */
   readonly faults?: ActiveFaults;
-  /** What event source mappings can call; absent: nothing. */
+  /** The functions that event source mappings can invoke, if any. */
   readonly functions?: FunctionInvoker;
 }
 
@@ -66,38 +66,38 @@ export interface RequestRouterConfig {
   readonly members: readonly Member[];
   readonly region: string;
   readonly accountId: string;
-  /** False: every request is let in as it is. */
+  /** Whether requests are authenticated and authorized. */
   readonly authentication: boolean;
-  /** With these, signatures are strict (access/strict-signatures.ts). */
+  /** This router's host names. If present, signatures are strict (packages/access, strict-signatures.ts). */
   readonly ownHosts?: OwnHosts | undefined;
   readonly deadlineMs?: number | undefined;
-  /** True: tables that are being made or deleted are shown as such at once, and requests to them fail. */
+  /** If true, requests do not wait for a table that is being created or deleted: they see that state, or fail. */
   readonly noTableWait?: boolean | undefined;
-  /** Whether tables without a setting of their own are refused what exceeds their capacity; "count" when absent. */
+  /** Whether tables without their own setting are throttled beyond their capacity. Defaults to "count". */
   readonly capacity?: Enforcement;
-  /** True: an SDK's attempts of one call are carried out once, unlike on the service. */
+  /** Whether an SDK's retries of one call are deduplicated, unlike on DynamoDB. */
   readonly recognisesRetries?: boolean | undefined;
-  /** How old eventually consistent reads may be; "real" when left out. */
+  /** How stale eventually consistent reads may be. Defaults to "real". */
   readonly reads?: ReadMode;
-  /** From which the ages of reads are drawn in the manner "worst". */
+  /** The seed for the random staleness of reads in the mode "worst". */
   readonly readsSeed?: number | undefined;
-  /** What is noted of each request while no operator asks for something else; an outline when left out. */
+  /** The request log's default level of detail. Defaults to "outline". */
   readonly record?: RecordDetail;
 }
 
 export interface RequestRouter {
   start(): void;
-  /** True while it has a map of a cluster that has been set up and reaches nodes of a majority of its zones. */
+  /** Whether the router has the map of an initialised cluster, and reaches nodes in a majority of zones. */
   isReady(): boolean;
   handle(request: RouterRequest): Promise<HttpResponse>;
-  /** Of another service than DynamoDB; undefined when none here takes it. */
+  /** Handles a request to another AWS service. Returns undefined if no service recognises it. */
   handleOther(request: ServiceRequest): Promise<HttpResponse> | undefined;
   /** Whether a service's REST API owns the path, so that `handleOther` takes requests of every method. */
   isRestPath(path: string): boolean;
   map(): ClusterMap;
   readonly recorder: Recorder;
   readonly readers: StreamReaders;
-  /** What tables and indexes have used. */
+  /** Returns the capacity that tables and indexes have consumed. */
   usage(): readonly UsageOfOne[];
   stop(done: () => void): void;
 }
@@ -163,7 +163,10 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   };
 }
 
-/** A drill needs whole requests. If this router was restarted during one, it takes a moment until it is asked again. */
+/**
+ * Creates the request log. It starts at full detail, because a running drill needs bodies and takes some seconds to ask
+ * a restarted router for them again.
+ */
 function createRecorder(clock: Clock, { name: router, record: detail = "outline" }: RequestRouterConfig): Recorder {
   const recorder = new Recorder({ router, clock, detail });
   if (detail === "outline") recorder.ask("full", wholeAtFirstMs);

@@ -1,9 +1,8 @@
-// Carries out the fault "answers" (packages/faults) in the router: while somebody asks for it, a share of the
-// requests is refused, or is answered late, only in part or not at all. A request is chosen once its plan is known,
-// because the fault may be for a table or for keys that begin in a certain way. What is invalid is refused before, as
-// on the service.
+// Injects response faults (packages/faults) in the router: a share of the requests is rejected, or gets a delayed,
+// partial or lost response. A request is selected once its plan is known, because a fault may target a table or a key
+// prefix. Invalid requests are rejected before that, as on DynamoDB.
 //
-// A request that is refused by a fault has changed nothing. One whose answer is late or lost has been carried out.
+// A request that a fault rejects has changed nothing. One whose response is delayed or lost has been executed.
 import { partitionExceeded } from "@azimuth/capacity/throttling.ts";
 import type { ActiveFaults, ToldFault } from "@azimuth/faults/active-faults.ts";
 import { FaultSelector } from "@azimuth/faults/fault-selector.ts";
@@ -21,9 +20,9 @@ import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-r
 type AnswersFault = ToldFault<"answers">["fault"];
 
 export interface ResponseFaultInjector {
-  /** The plan to carry out, from which parts of a batch may be gone; throws when the request is to be refused. */
+  /** Returns the plan to execute, possibly without some parts of a batch. Throws if a fault rejects the request. */
   disturb(request: RouterRequest, plan: Plan, requestState: RequestState): Plan;
-  /** Holds back the answer to a request that `disturb` has chosen for that. */
+  /** Delays the response if `inject` selected the request for that. */
   delay(requestState: RequestState): Promise<void>;
 }
 
@@ -33,7 +32,7 @@ export interface ResponseFaultInjectorDeps {
   readonly random: Random;
 }
 
-/** In the service's words. */
+/** The injectable errors, in DynamoDB's wording. */
 const refusals: Readonly<Record<string, () => DynamoDbException>> = {
   InternalServerError: () => new DynamoDbException("InternalServerError", "Internal server error", 500),
   ThrottlingException: () => new DynamoDbException("ThrottlingException", partitionExceeded),
@@ -43,7 +42,7 @@ const refusals: Readonly<Record<string, () => DynamoDbException>> = {
 export function createResponseFaultInjector(
   { faults, clock, random }: ResponseFaultInjectorDeps,
 ): ResponseFaultInjector {
-  // The agent sends the whole list at every change. A fault that goes on keeps its selector, and so its count.
+  // The host agent sends the whole list at every change. A continuing fault keeps its selector, and so its count.
   let active: readonly { readonly key: string; readonly fault: AnswersFault; readonly selector: FaultSelector }[] = [];
   const update = (): void => {
     active = faults.of("answers").map(({ id, since, fault }) => {
@@ -56,7 +55,7 @@ export function createResponseFaultInjector(
   return {
     disturb({ target: { operation }, headers }, plan, requestState) {
       if (!faults.anyActive) return plan;
-      // Every fault counts the request, also if an earlier one takes it. A second plan is not counted again.
+      // Every fault counts the request, even if an earlier fault selects it. A second plan is not counted again.
       const selected = requestState.isCounted ? [] : active.filter((each) =>
         concerns(each.fault, operation, plan, requestState) && each.selector.selects(invocationOf(headers)));
       requestState.isCounted = true;
@@ -75,7 +74,7 @@ export function createResponseFaultInjector(
   };
 }
 
-/** The answer never arrives: the connection breaks. */
+/** Replaces the response with a closed connection if the request was selected to lose it. */
 export function withoutAnswer(answer: HttpResponse, { disturbance }: RequestState): HttpResponse {
   return disturbance === "lost" ? { ...answer, status: 0, body: "" } : answer;
 }
@@ -95,12 +94,12 @@ function isMeant(key: KeptKey, { table, keyPrefix = "" }: AnswersFault, tables: 
   return keyPrefix === "" || partitionKeyText(key, definition).startsWith(keyPrefix);
 }
 
-/** Positions of the parts that the fault is for. */
+/** Returns the positions of the batch parts that the fault targets. */
 function partsOf(plan: BatchPlan, fault: AnswersFault, tables: readonly TableDefinition[]): readonly number[] {
   return keysOf(plan).flatMap((key, position) => (isMeant(key, fault, tables) ? [position] : []));
 }
 
-/** Every second part that the fault is for, and never all of a batch: whoever sends the rest again gets done. */
+/** Leaves every second targeted part unprocessed, but never all parts, so a client that retries makes progress. */
 function handBack(plan: BatchPlan, fault: AnswersFault, tables: readonly TableDefinition[]): BatchPlan {
   const left = new Set(partsOf(plan, fault, tables).filter((_, count) => count % 2 === 0));
   const numbered = plan.parts.map((part, position) => ({ ...part, place: part.place ?? position }));

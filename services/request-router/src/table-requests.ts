@@ -1,5 +1,5 @@
-// Sends table operations to the control plane, which carries each out once, however often the client or the router
-// repeats it. They wait a moment for a table that is about to be ready (packages/control-plane, wait-queue.ts).
+// Sends table operations to the control plane, which applies each one once, however often it is retried. An operation
+// waits briefly for a table that is about to be ready (packages/control-plane, wait-queue.ts).
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { TableCommand } from "@azimuth/model/table-commands.ts";

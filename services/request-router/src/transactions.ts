@@ -1,6 +1,6 @@
-// Carries out TransactWriteItems and TransactGetItems for the router's pipeline. The steps of a transaction are in
-// packages/partition (transaction-coordinator.ts, transaction-reader.ts); this file connects them to the router's way
-// of sending commands. The ledger, the hidden table that decides transactions, is created when the first one comes.
+// Executes TransactWriteItems and TransactGetItems for the pipeline. The protocol is in packages/partition
+// (transaction-coordinator.ts, transaction-reader.ts); this file connects it to the router's dispatcher. The ledger,
+// the system table that decides transactions, is created with the first transaction.
 import { hash } from "node:crypto";
 import { ensureSystemTable } from "@azimuth/cluster/client/ensure-table.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
@@ -75,7 +75,7 @@ export async function executeTransactGet(
   }
 }
 
-/** Of all requests of one client token; without one, of all attempts of one request. */
+/** Returns the transaction ID: derived from the client token if there is one, otherwise the request's own token. */
 function idOf(deps: PipelineDeps, { clientToken }: TransactWritePlan, { requestToken }: DispatchContext): Uint8Array {
   if (clientToken === undefined) return requestToken;
   const digest = hash("sha256", `${deps.parseContext.accountId}\n${clientToken}`, "buffer");

@@ -1,5 +1,5 @@
-// Sends a search for vectors to the partitions of the index, to all of them at once. Each is asked for the range that
-// the map gives it; if it has been split since, its second half is asked for the rest.
+// Sends a vector search to all partitions of the index concurrently. Each is asked for its token range according to the
+// map; if it has split since, the remainder of the range is requested from the new partition.
 import { partitionEndOf, type DispatchContext, type DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { fromHex } from "@azimuth/foundation/bytes.ts";

@@ -1,6 +1,7 @@
-// This router's copy of the account, which comes with the cluster map, and the way to change it. Requests are
-// authorized by the copy, also while the control plane is away. A change is answered once the copy shows it, so it
-// holds for the next request to this router; other routers have it as soon as the map reaches them.
+// This router's copy of the account (users, roles, policies, keys), which arrives with the cluster map, and the means
+// to change it. Requests are authorized against the copy, even while the control plane is unavailable. A change returns
+// once the copy shows it, so it applies to the next request to this router; other routers see it when the map reaches
+// them.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { accountVersionId, accountVersionOf, type AccountEntry } from "@azimuth/cluster/map/cluster-map.ts";
@@ -30,7 +31,7 @@ export interface AccountCopy {
   readonly keys: KeyRing;
   readonly root: Identity;
   readonly hasKmsKeys: boolean;
-  /** Those that are logging. */
+  /** The trails that are logging. */
   readonly trails: readonly Trail[];
 }
 
@@ -43,7 +44,7 @@ export class AccountStore {
   readonly #deps: AccountStoreDeps;
   readonly #recordByEntry = new WeakMap<AccountEntry, AccountRecord>();
   #copy: AccountCopy | undefined;
-  /** Changes of one router wait for each other, because all but one would have to be repeated. */
+  /** Serialises this router's changes, because all but one of several concurrent changes would have to be retried. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(deps: AccountStoreDeps) {
@@ -58,8 +59,8 @@ export class AccountStore {
   }
 
   /**
-   * Runs the work on the newest account and stores its changes, or throws what it throws. `mayBeOld`: work that
-   * succeeds on the copy and changes nothing is not confirmed with the control plane.
+   * Runs `work` on the latest account and stores its changes, or rethrows its error. With `mayBeOld`, work that
+   * succeeds on the local copy and changes nothing is not confirmed with the control plane.
    */
   async run<Output>(work: Work<Output>, { mayBeOld }: { readonly mayBeOld: boolean }): Promise<Output> {
     const deadline = this.#deps.clock.now() + deadlineMs;
@@ -72,7 +73,7 @@ export class AccountStore {
     return done;
   }
 
-  /** Asks for the map until it shows something, or until the deadline. */
+  /** Refreshes the map until `isShown` is true or the deadline passes. */
   async follow(isShown: () => boolean, deadline: number): Promise<void> {
     const { clock, refreshMap } = this.#deps;
     while (!isShown() && clock.now() < deadline) {

@@ -1,11 +1,11 @@
-// Authentication of requests against the credentials kept in the cluster (packages/auth verifies the signature).
+// Authenticates requests against the credentials stored in the cluster (packages/auth verifies the signature).
 //
-// A valid key may be unknown to this router, because the router has just started or the key has just been made. No
-// SDK repeats a request after "the security token is invalid". So the router gives that answer only when it has
-// fetched the map since the request came. A router without any map answers that it is not available.
+// A valid key may be unknown to this router, because the router has just started or the key has just been created. No
+// SDK retries after "the security token is invalid", so the router returns that error only if it has fetched the map
+// since the request arrived. A router without any map responds that it is unavailable.
 //
-// The keys of users and sessions are strict (verify-request.ts), and a user's takes no session token. The root's is
-// lenient as in the first version, unless there is a strict check (access/strict-signatures.ts).
+// The keys of users and sessions are verified strictly (verify-request.ts), and a user's key accepts no session token.
+// The root key is verified leniently, for compatibility, unless signatures are strict (strict-signatures.ts).
 import type { Caller } from "@azimuth/aws-protocol/sender.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { sessionTokenOf } from "@azimuth/auth/credentials.ts";
@@ -23,34 +23,34 @@ export interface KeyHolder extends Caller {
 }
 
 /**
- * Returns the sender of the request, or throws the DynamoDbException that refuses it. A promise only when the answer
- * is not known here yet.
+ * Returns the caller of a request, or throws a DynamoDbException. Returns a promise only if it has to wait. `service`
+ * is the signing name that the signature must have, and defaults to DynamoDB's.
  */
 export type Authenticate = (request: Signed, service?: string) => Answer;
 
 type Answer = Caller | Promise<Caller>;
 
-/** `service`, if it is another one than DynamoDB, is the one that the signature has to be for. */
+/** A request to any service. */
 type Signed = Omit<RouterRequest, "target">;
 
 export interface AuthenticatorDeps {
   readonly clock: Clock;
   readonly follower: MapFollower;
   readonly region: string;
-  /** Asks for what is new in the map; `done` runs when the answer has come or no process answered. */
+  /** Fetches map updates. `done` runs when they have arrived, or when no node responded. */
   refreshMap(done: () => void): void;
-  /** Takes the place of `refreshMap` while the control plane has a leader, whose followers may lack a new key. */
+  /** Used instead of `refreshMap` while the control plane has a leader, because followers may lack a new key. */
   readonly syncMap?: SyncMap;
-  /** The key of a user or a session, which the map's root keys are not. Throws for a session that has expired. */
+  /** Finds the key of a user or a session, as opposed to a root key. Throws if the session has expired. */
   findKey?(accessKeyId: string, sessionToken: string): KeyHolder | undefined;
   readonly strictCheck?: StrictCheck | undefined;
-  /** False: every request is accepted, under the name that its signature gives, if it has one. */
+  /** If false, every request is accepted as anonymous. */
   readonly enabled: boolean;
   /** How long a request waits for the first map. */
   readonly patienceMs: number;
 }
 
-/** Invented keys must not keep the control plane busy. */
+/** The minimum pause between map refreshes, so that invented keys cannot overload the control plane. */
 const refreshPauseMs = 100;
 
 export function createAuthenticator(deps: AuthenticatorDeps): Authenticate {
@@ -90,7 +90,10 @@ export function createAuthenticator(deps: AuthenticatorDeps): Authenticate {
   };
 }
 
-/** The promise settles when all keys are known that there were at the call; it is rejected when that cannot be told. */
+/**
+ * Returns a function that resolves once the router knows all keys that existed when it was called. It rejects if the
+ * router gets no map in time.
+ */
 function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
   const { clock, follower, refreshMap, syncMap, patienceMs } = deps;
   let next: Promise<void> | undefined;
@@ -107,7 +110,7 @@ function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
       const unsubscribe = follower.onChange(() => end(resolve));
     });
 
-  /** Shared by all requests that come before it begins. */
+  /** Schedules one refresh, shared by all requests that arrive before it starts. */
   const nextRefresh = (): Promise<void> => {
     const waitMs = Math.max(0, quietUntil - clock.now());
     next ??= promised<void>((begin) => clock.after(waitMs, () => begin())).then(async () => {

@@ -1,6 +1,6 @@
-// What --strict-signatures asks of a request whose signature is right, and DynamoDB does not: that it was signed for
-// this router's address, covers its session token, and comes for the first time (used-signatures.ts of packages/auth).
-// The address keeps a captured request from other routers and from copies of the cluster, which have other memories.
+// The checks that --strict-signatures adds to DynamoDB's: a valid signature must be for this router's address, cover
+// the session token, and not be a replay (used-signatures.ts in packages/auth). Checking the address prevents a replay
+// against other routers or copies of the cluster, which track used signatures separately.
 import type { Claim } from "@azimuth/auth/credentials.ts";
 import { formatBasicTime, parseBasicTime } from "@azimuth/auth/signature-time.ts";
 import { UsedSignatures } from "@azimuth/auth/used-signatures.ts";
@@ -11,22 +11,22 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
-/** What a request may name as its host, in lower case, by the VPC endpoint at which it arrives, if at one. */
+/** The accepted Host values in lower case, by VPC endpoint ID. The key undefined is the public endpoint. */
 export type OwnHosts = ReadonlyMap<string | undefined, ReadonlySet<string>>;
 
 /**
- * Throws the DynamoDbException that refuses the request. A promise is rejected with it, or is fulfilled when the
- * request is to be verified again.
+ * Throws a DynamoDbException to reject the request. A returned promise rejects with one, or resolves when the request
+ * should be verified again.
  */
 export type StrictCheck = (request: Omit<RouterRequest, "target">, claim: Claim) => Promise<void> | undefined;
 
 export interface StrictDeps {
   readonly clock: Clock;
-  /** Goes on while the process stands still. */
+  /** A clock that keeps advancing while the process is paused. */
   readonly steadyClock: Clock;
 }
 
-/** A refusal that may meet an honest client waits so long, so that its next attempt is signed in another second. */
+/** A rejection that may hit a legitimate client is delayed by this, so that its retry has a new timestamp. */
 const signAgainMs = 1000;
 
 export function createStrictCheck({ clock, steadyClock }: StrictDeps, ownHosts: OwnHosts): StrictCheck {
@@ -65,7 +65,7 @@ export function createStrictCheck({ clock, steadyClock }: StrictDeps, ownHosts: 
 }
 
 interface Ports {
-  /** What clients call this machine. */
+  /** The host names by which clients reach this machine. */
   readonly names: readonly string[];
   readonly port: number;
   /** The URL by which clients reach that port, perhaps through a proxy. */
@@ -74,7 +74,7 @@ interface Ports {
 }
 
 export function ownHostsOf({ names, port, endpoint, vpcEndpoints }: Ports): OwnHosts {
-  // Clients leave out the usual port of a scheme.
+  // Clients omit a scheme's default port.
   const at = (each: number): readonly string[] => names.map((host) => formatAddress({ host, port: each }).toLowerCase())
     .flatMap((address) => [address, address.replace(/:(80|443)$/, "")]);
   return new Map<string | undefined, ReadonlySet<string>>([

@@ -1,5 +1,5 @@
-// Puts the need of a request to the policies of its sender and of its resource. It remembers the latest denials with
-// their explanations, in memory only, for `azimuth explain-access` and the console.
+// Evaluates a required permission (a `Need`) against the policies of the sender and of the resource. It keeps the
+// latest denials and their explanations in memory, for `azimuth explain-access` and the console.
 import { denialMessage, evaluate, type Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { explain, type Explanation } from "@azimuth/iam/policy/explain.ts";
 import { readPolicy } from "@azimuth/iam/policy/policy.ts";
@@ -17,7 +17,7 @@ export interface Denial extends Explanation {
 const denialsKept = 20;
 
 export class Authorizer {
-  /** The newest first. */
+  /** The latest denials, newest first. */
   readonly denials: Denial[] = [];
   readonly #region: string;
   readonly #guardByPolicy = new WeakMap<ResourcePolicy, Guard>();
@@ -26,7 +26,7 @@ export class Authorizer {
     this.#region = region;
   }
 
-  /** Throws the AccessDeniedException. `guard`: instead of the policy of the need's resource. */
+  /** Throws an AccessDeniedException unless the need is allowed. `guard` replaces the resource's own policy. */
   require(sender: Sender, need: Need, guard = this.#guardOf(sender, need)): void {
     const { identity, now, request } = sender;
     if (identity.isRoot && guard === undefined) return;
@@ -39,7 +39,7 @@ export class Authorizer {
     throw denial;
   }
 
-  /** Decides without remembering. */
+  /** Returns the denial, if any, without recording it. */
   denialOf(sender: Sender, need: Need, guard: Guard | undefined): DynamoDbException | undefined {
     const question = this.#question(sender, need);
     const verdict = evaluate(sender.identity, question, guard);
@@ -59,7 +59,7 @@ export class Authorizer {
     };
   }
 
-  /** The root can always delete a policy, so that no table is locked for good. */
+  /** Returns the resource's policy. The root user can always delete one, so that no table is locked permanently. */
   #guardOf({ identity }: Sender, { policy, action, resource }: Need): Guard | undefined {
     if (policy === undefined || (identity.isRoot && action === "dynamodb:DeleteResourcePolicy")) return undefined;
     let guard = this.#guardByPolicy.get(policy);

@@ -1,5 +1,5 @@
-// What the router's pipeline asks of access control: whether a request may be carried out, and that it is written
-// to the trail.
+// The interface between the router's DynamoDB pipeline and access control: authorization before a request, and auditing
+// after it.
 import type { Caller } from "@azimuth/aws-protocol/sender.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
@@ -16,12 +16,12 @@ export interface AdmittedRequest {
 
 export interface Gate {
   /**
-   * Throws the AccessDeniedException that refuses the request. Returns the context in which to parse it, which names
-   * the statements of a batch that are denied.
+   * Throws an AccessDeniedException if the request is denied. Otherwise returns the context in which to parse it, which
+   * lists the denied statements of a batch.
    */
   authorize(request: RouterRequest, admitted: AdmittedRequest, context: ParseContext): ParseContext;
-  /** Waits a moment until this router goes by the policies that the table has now. */
+  /** Waits briefly until this router enforces the table's current policies. */
   followPolicies(table: TableDefinition): Promise<void>;
-  /** Is told the answer to every request whose signature was good. */
+  /** Audits an authenticated request and its response. */
   answered(request: RouterRequest, admitted: AdmittedRequest, answer: HttpResponse): void;
 }

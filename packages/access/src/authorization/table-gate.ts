@@ -1,5 +1,5 @@
-// The gate for DynamoDB's own operations: every need of a request has to be allowed before the request is validated.
-// While no table or stream has a policy, the root's requests pass without being read.
+// Authorizes DynamoDB operations: every permission that a request needs must be allowed before it is validated. While
+// no table or stream has a policy, the root user's requests skip these checks.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -18,14 +18,14 @@ export interface TableGateDeps {
   readonly follower: MapFollower;
   readonly accountStore: AccountStore;
   readonly authorizer: Authorizer;
-  /** Finds tables in every state. */
+  /** A context that finds tables in any state. */
   readonly tables: ParseContext;
-  /** False: every request is let in. */
+  /** If false, every request is allowed. */
   readonly isEnforced: boolean;
   senderOf(request: Sender["request"], caller: Caller, now?: number): Sender;
 }
 
-/** How long the answer to a change of a policy waits for this router's map to show it. */
+/** How long the response to a policy change waits for this router's map to show it. */
 const followMs = 2000;
 
 export function createTableGate(deps: TableGateDeps): Omit<Gate, "answered"> {
@@ -65,7 +65,7 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "answered"> {
       try {
         return check(deps.senderOf(request, caller, context.now), admitted, context);
       } catch (error) {
-        // A request whose keys cannot be read is refused in any case; validation has DynamoDB's words for it.
+        // A request with unreadable keys is rejected either way, and validation gives DynamoDB's message for it.
         const isDenied = error instanceof DynamoDbException && error.type === "AccessDeniedException";
         if (!isDenied) operation.parse(input, context);
         throw error;

@@ -1,5 +1,5 @@
-// Azimuth's own small API on the endpoint, for `azimuth explain-access` and the console. Its actions are `azimuth:…`.
-//   ExplainAccess { Principal, Operation, Request?, Context? }   what that request would get, without carrying it out
+// Azimuth's own API on the endpoint, for `azimuth explain-access` and the console. Its actions are `azimuth:…`.
+//   ExplainAccess { Principal, Operation, Request?, Context? }   authorizes a request without executing it
 //   DescribeAccess {}                                            the principals, and this router's latest denials
 //   ReplaceRootKey {}                                            see root-key.ts
 import type { Account } from "@azimuth/iam/account/account.ts";
@@ -42,7 +42,7 @@ export function createExplainer(deps: ExplainerDeps): AwsService {
   };
 }
 
-/** The request is taken to come from where the question does, unless its Context says otherwise. */
+/** Explains a hypothetical request. It has the caller's network origin, unless Context overrides that. */
 function explainAccess(deps: ExplainerDeps, input: Input, asker: Sender): object {
   const { accountStore, authorizer, tables } = deps;
   const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), asker.now);
@@ -77,7 +77,7 @@ function validate(operation: AdmittedRequest["operation"], request: unknown, con
   }
 }
 
-/** As the API, a policy or the AWS CLI writes it: `GetItem`, `dynamodb:PartiQLSelect`, `get-item`. */
+/** Finds an operation by its name in the API, a policy or the AWS CLI: `GetItem`, `dynamodb:GetItem`, `get-item`. */
 function namedOperation(written: string) {
   const wanted = written.toLowerCase().replace(/^dynamodb:|-/g, "");
   const operations = new Map([...routerOperations, ...streamOperations]);
@@ -86,7 +86,7 @@ function namedOperation(written: string) {
   return { name, operation: operations.get(operationByAction[name] ?? name)! };
 }
 
-/** `root`, `user/NAME`, `role/NAME`, `assumed-role/NAME/SESSION`, the ARN of any of them, or a bare name. */
+/** Resolves `root`, `user/NAME`, `role/NAME`, `assumed-role/NAME/SESSION`, the ARN of any of them, or a bare name. */
 function namedIdentity(account: Account, principal: string, now: number): Identity {
   if (principal === "root" || principal === rootArn(account.id)) return identityOf(account);
   const [, role, name] = /^(?:arn:aws:sts::\d+:)?assumed-role\/([^/]+)\/([^/]+)$/.exec(principal) ?? [];

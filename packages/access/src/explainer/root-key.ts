@@ -1,5 +1,6 @@
-// Replaces the root access key, for `azimuth replace-root-key`. Only a request signed with that very key may do so: a
-// user who may do everything must not become the root. All sessions end too, since any may stem from the old key.
+// Replaces the root access key, for `azimuth replace-root-key`. Only a request signed with that key may do so, because
+// an administrator must not be able to become the root user. All sessions are revoked too, since any of them may derive
+// from the old key.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { refusal } from "@azimuth/iam/api/call.ts";

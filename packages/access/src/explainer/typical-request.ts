@@ -1,24 +1,24 @@
-// Makes up the plainest request of an operation on a table, for a question to the explainer that names only the two.
-// Its key is one that no policy names. Without a key every ForAllValues on LeadingKeys would hold, and a user who may
-// read only their own items would seem to be allowed all.
+// Builds a minimal request for an operation on a table, for explanations that are given only those two names. The
+// request uses a key that no policy mentions. Without a key, every ForAllValues condition on LeadingKeys would hold,
+// and a user who may read only their own items would appear to have access to all.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { tableTarget } from "@azimuth/operations/permissions/need.ts";
 
-/** The actions of policies that are no operations, and the operation by which each is used. */
+/** The IAM actions that are not operation names, each with the operation that needs it. */
 export const operationByAction: Readonly<Record<string, string>> = {
   PartiQLSelect: "ExecuteStatement", PartiQLInsert: "ExecuteStatement", PartiQLUpdate: "ExecuteStatement",
   PartiQLDelete: "ExecuteStatement", ConditionCheckItem: "TransactWriteItems",
 };
 
-/** What these need depends on more than a table: a statement, a backup, a bucket, a second table. */
+/** Matches operations whose permissions depend on more than a table: a statement, backup, bucket or second table. */
 const untypical = /Execute|^(Describe|Delete)Backup$|^Restore|^(Describe)?(Export|Import)|^EnableKinesis|GlobalTable/;
 const valueByType = { S: "some key", N: "-1234567890", B: Buffer.from("some key").toString("base64") };
 
 /**
- * `name`: of an operation or an action. `place`: `TABLE`, `TABLE/index/INDEX`, or the ARN of either. Undefined when
- * the operation has no such request.
+ * Returns a typical request; undefined if the operation has none. `name` is an operation or an action. `place` is
+ * `TABLE`, `TABLE/index/INDEX`, or the ARN of either.
  */
 export function typicalRequest(name: string, place: string, tables: ParseContext): object | undefined {
   if (untypical.test(name)) return undefined;

@@ -1,6 +1,6 @@
-// Ties tables to their keys of KMS, after their own policies have let a request in. A request that needs a table's key
-// is refused while the key is not enabled, or if its caller may not decrypt with it. The table's state is computed from
-// the key and never stored, so the two cannot disagree. In an account without keys, only a key of another
+// Enforces the KMS keys of tables, after the table's own policies have allowed a request. A request that needs a
+// table's key is rejected while the key is not enabled, or if the caller may not decrypt with it. The table's status is
+// derived from the key and never stored, so the two cannot disagree. In an account without keys, only a key of another
 // account is rejected here.
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "@azimuth/iam/kms/find-key.ts";
 import { contextKeysOf, guardOf } from "@azimuth/iam/kms/key-guard.ts";
@@ -15,7 +15,7 @@ import type { Sender } from "@azimuth/aws-protocol/sender.ts";
 import type { TableGateDeps } from "../authorization/table-gate.ts";
 import { dynamoDbAudit } from "../trail/dynamodb-audit.ts";
 
-/** Beside the calls on items. The service lets every other change of a table through. */
+/** The management operations that need the key. DynamoDB allows all other table changes without it. */
 const needingKey = /^(UpdateTimeToLive|UpdateContributorInsights|CreateBackup|(Export|Restore)TableToPointInTime)$/;
 
 export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner, deps: TableGateDeps): Inner {
@@ -36,20 +36,20 @@ function isForeign(named: unknown, { accountId }: TableGateDeps["tables"]): bool
   return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;
 }
 
-/** Is given each permission on a key that the request needs; it may throw the denial. */
+/** Receives each key permission that a request needs, and may throw a denial. */
 type Ask = (need: Need, guard: Guard) => void;
 type Call = Pick<AdmittedRequest, "operation" | "input">;
 
-/** Asks for the keys of the request's tables at once, and for one that it chooses when it is parsed with the result. */
+/** Checks the keys of the request's tables now. The result checks, during parsing, a key that the request chooses. */
 export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, ask: Ask): TableKeys {
   const keys = new RequestKeys(deps, sender, ask);
   for (const name of tablesToDecrypt(call)) keys.requireOf(name);
   return keys;
 }
 
-/** Names, or ARNs of tables and streams. */
+/** Returns the names or ARNs of the tables and streams whose keys the request needs. */
 function tablesToDecrypt({ operation, input }: Call): readonly unknown[] {
-  // A stray StreamArn beside the iterator must not stand in for it.
+  // An extra StreamArn member must not override the stream that the iterator names.
   if (operation.name === "GetRecords") return operation.tableNames({ ...objectIn(input), StreamArn: undefined });
   if (dynamoDbAudit.dataOperations.has(operation.name)) return operation.tableNames(input);
   const { TableName, TableArn, SourceTableName, SourceTableArn, SSESpecification } = objectIn(input);
@@ -72,7 +72,7 @@ class RequestKeys implements TableKeys {
 
   requireOf(nameOrArn: unknown): void {
     const { tables } = this.#deps;
-    // A stream outlives its table, whose name another may have by now.
+    // A stream outlives its table, and a new table may have the same name.
     const [, name, label] = /:table\/([^/]+)\/stream\/(.+)$/.exec(nameIn(nameOrArn)) ?? [];
     const table = label === undefined ? tableTarget(nameOrArn, tables).table : tables.tables?.().find((each) =>
       (each.formerName ?? each.name) === name && each.streams?.some((stream) => stream.label === label));
@@ -131,7 +131,7 @@ class RequestKeys implements TableKeys {
   }
 }
 
-/** DynamoDB quotes what KMS told it. */
+/** Wraps a KMS error as DynamoDB reports it. */
 function asOfDynamoDb({ type, message }: DynamoDbException): DynamoDbException {
   const isDenied = type === "AccessDeniedException";
   const kind = isDenied ? "key access denied" : type === "DisabledException" ? "key disabled" : "validation";

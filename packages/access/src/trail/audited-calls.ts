@@ -1,5 +1,5 @@
-// Finds what the trail says of a call besides its members: whether it is about items, whether it only reads, which
-// resources it names, and how it ended.
+// Classifies a completed call for the audit trail: whether it is a data or a management event, whether it is read-only,
+// which resources it names, and its result.
 import type { NamedCall } from "@azimuth/aws-protocol/service-request.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
@@ -49,7 +49,7 @@ function isReadOnly({ service }: NamedCall, name: string): boolean {
   return /^(Get|Describe|List)/.test(name) || service.audit?.readOnly?.test(name) === true;
 }
 
-/** An index counts as its table. */
+/** Returns the distinct ARNs without wildcards. An index is recorded as its table. */
 function resourcesOf(arns: readonly string[]): readonly string[] {
   const single = arns.filter((arn) => arn.startsWith("arn:") && !arn.endsWith("*"));
   return [...new Set(single.map((arn) => arn.replace(/(:table\/[^/]*)\/index\/.*/, "$1")))].slice(0, resourcesMax);

@@ -131,7 +131,7 @@ function newTrail({ input, account }: Call): Trail {
   return { kind: "trail", name, bucket, tags, prefix: undefined, isLogging: false, selectors: managementOnly };
 }
 
-/** The trail with the bucket, the prefix and the reach that the call names. */
+/** Returns the trail with the bucket, prefix and other settings that the call specifies. */
 function placed(trail: Trail, input: Input, buckets: Buckets | undefined): Trail {
   const bucket = input.maybeText("S3BucketName") ?? trail.bucket;
   const prefix = (input.maybeText("S3KeyPrefix") ?? trail.prefix)?.replace(/\/$/, "") || undefined;

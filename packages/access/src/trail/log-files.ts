@@ -1,25 +1,25 @@
-// Records in files of CloudTrail's form under one prefix of a store of objects: YYYY/MM/DD/…_TIME_ID.json.gz. A router
-// writes its newest file anew at each flush, until the file is full or five minutes old, so that a quiet cluster does
-// not leave a file for every second. Any number of routers can share a prefix.
+// Stores audit records as CloudTrail log files under one prefix of an object store: YYYY/MM/DD/…_TIME_ID.json.gz. A
+// router rewrites its newest file at each flush until the file is full or five minutes old, so that a quiet cluster
+// does not create a file every second. Any number of routers can share a prefix.
 //
-// The files are bounded in age, number and size, and the oldest go first. So are the records that wait for a store
-// which does not answer.
+// The files are limited in age, number and size, and the oldest are deleted first. The records buffered while the store
+// is unavailable are limited too.
 import { gunzipSync, gzipSync } from "node:zlib";
 import { readWhole, type ObjectStore, type StoredObject } from "@azimuth/archive/object-store.ts";
 import type { TrailRecord } from "./trail-record.ts";
 
 export interface LogLimits {
-  /** Characters of JSON in one file. */
+  /** The maximum characters of JSON in one file. */
   readonly fileLength: number;
   readonly unwrittenFiles: number;
   readonly files: number;
-  /** Of all files, compressed. */
+  /** The maximum compressed size of all files. */
   readonly bytes: number;
 }
 
 export const logLimits: LogLimits = { fileLength: 256 << 10, unwrittenFiles: 128, files: 10_000, bytes: 64 << 20 };
 
-/** A file's records lie within this time after the time in its name. */
+/** A file's records are at most this much later than the time in its name. */
 export const fileSpanMs = 5 * 60_000;
 const keptMs = 90 * 86_400_000;
 const trimEveryMs = 60_000;
@@ -34,7 +34,7 @@ interface OpenFile {
 }
 
 export class LogFiles {
-  /** Records that were given up because too many waited. */
+  /** The number of records dropped because the buffer was full. */
   lost = 0;
   readonly #store: ObjectStore;
   readonly #prefix: string;
@@ -48,7 +48,7 @@ export class LogFiles {
     this.#limits = limits;
   }
 
-  /** `text`: the record as JSON. */
+  /** Buffers a record. `text` is the record as JSON. */
   add(record: TrailRecord, text: string): void {
     const time = Date.parse(record.eventTime);
     let file = this.#open.at(-1);
@@ -61,7 +61,7 @@ export class LogFiles {
     file.length += text.length;
   }
 
-  /** One at a time. Throws a StoreProblem, and keeps what it could not write. */
+  /** Writes the buffered records; calls must not overlap. On a StoreProblem, the unwritten records stay buffered. */
   async flush(now: number): Promise<void> {
     const isWaiting = ({ written, records }: OpenFile): boolean => written < records.length;
     const waiting = this.#open.filter(isWaiting);
@@ -74,7 +74,7 @@ export class LogFiles {
     if (waiting.length > 0 && Math.abs(now - this.#trimmedAt) >= trimEveryMs) await this.#trim(now);
   }
 
-  /** The newest first. */
+  /** Lists the files, newest first. */
   async list(): Promise<readonly (StoredObject & { readonly began: number })[]> {
     const files = [];
     for await (const object of this.#store.list(this.#prefix)) {
@@ -84,7 +84,7 @@ export class LogFiles {
     return files.sort((left, right) => right.began - left.began);
   }
 
-  /** None of a file that is gone; undefined for one that is damaged. */
+  /** Returns a file's records: none if the file was deleted, undefined if it is corrupt. */
   async read(key: string): Promise<readonly TrailRecord[] | undefined> {
     const bytes = await readWhole(this.#store, key);
     try {

@@ -1,6 +1,6 @@
-// LookupEvents: a page of the history, the newest first. Files are read from the newest on, until no older one can hold
-// a record of the page. Beyond CloudTrail, the EventCategory "data" gives the calls on items, and several attributes
-// may be asked for at once.
+// LookupEvents: returns a page of the event history, newest first. Files are read from the newest until no older one
+// can contain a record of the page. Unlike CloudTrail, it accepts the EventCategory "data" for data events, and several
+// lookup attributes in one request.
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { refusal } from "@azimuth/iam/api/call.ts";
@@ -54,7 +54,7 @@ function readSearch(input: Input) {
   };
 }
 
-/** One more than a page, if there is one. */
+/** Returns up to one record more than a page, so that the caller knows whether another page follows. */
 async function find(files: LogFiles, search: ReturnType<typeof readSearch>, log: Logger) {
   const { start, latest, before, size, matches } = search;
   const found: { readonly record: TrailRecord; readonly time: number; readonly order: string }[] = [];
@@ -83,7 +83,7 @@ function eventOf(record: TrailRecord): object {
   };
 }
 
-/** "root", or the name of a user or a session. */
+/** Returns "root", or the name of the user or session. */
 function userNameOf({ userIdentity: { arn } }: TrailRecord): string {
   return arn.split(/[:/]/).at(-1)!;
 }

@@ -1,5 +1,4 @@
-// The event selectors of a trail, basic and advanced: reading them from PutEventSelectors, and whether they take a
-// record.
+// The basic and advanced event selectors of a trail: parses them from PutEventSelectors, and matches records.
 import type { BasicSelector, FieldSelector, Trail } from "@azimuth/iam/account/records.ts";
 import { refusal } from "@azimuth/iam/api/call.ts";
 import type { Input } from "@azimuth/iam/api/input.ts";
@@ -61,7 +60,7 @@ export function selects({ selectors, omitsGlobalServices }: Trail, record: Trail
     || AdvancedEventSelectors.some(({ FieldSelectors }) => FieldSelectors.every((field) => fieldHolds(field, record)));
 }
 
-/** A table's ARN takes its streams along, and `arn:aws:dynamodb` all tables. */
+/** A table's ARN also selects its streams, and `arn:aws:dynamodb` selects all tables. */
 function basicSelects(selector: BasicSelector, record: TrailRecord): boolean {
   if (selector.ReadWriteType === (record.readOnly ? "WriteOnly" : "ReadOnly")) return false;
   if (record.managementEvent) {
@@ -71,7 +70,7 @@ function basicSelects(selector: BasicSelector, record: TrailRecord): boolean {
     record.resources.some(({ ARN }) => ARN.startsWith(value) && /^($|[:/])/.test(ARN.slice(value.length)))));
 }
 
-/** One of the wanted texts has to match, if there are any, and none of the unwanted. */
+/** Returns whether a value matches one of the positive patterns, if there are any, and none of the negative ones. */
 function fieldHolds(selector: FieldSelector, record: TrailRecord): boolean {
   return fields[selector.Field]!(record).some((value) => {
     const hits = (not: "" | "Not"): readonly boolean[] =>

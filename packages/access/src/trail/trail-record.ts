@@ -1,7 +1,7 @@
-// Makes CloudTrail's record of a call: who, what, from where, and the answer.
+// Builds the CloudTrail record of a call: caller, operation, origin and result.
 //
-// No secret and no value of an item gets into one. Of a call on items only members that are known to hold no values are
-// kept, and of its errors only a denial has its message, because other messages quote values.
+// A record never contains a secret or an item's values. A data event records only members that are known to hold no
+// values, and an error message only if it is a denial, because other messages quote values.
 import type { NamedCall } from "@azimuth/aws-protocol/service-request.ts";
 import { allAwsApis, namespaceOf } from "@azimuth/model/aws-apis.ts";
 import { objectIn } from "@azimuth/operations/permissions/need.ts";
@@ -12,18 +12,18 @@ export type TrailRecord = ReturnType<typeof trailRecord>;
 
 export interface AnsweredCall extends NamedCall {
   readonly category: Category;
-  /** ARNs. */
+  /** The ARNs of the resources that the call names. */
   readonly resources: readonly string[];
   readonly readOnly: boolean;
   readonly output?: unknown;
   readonly error?: { readonly type: string; readonly message: string } | undefined;
 }
 
-/** Secrets, members of management calls that hold values of items, and the envelope of the query protocol. */
+/** Matches secrets, members of management calls that hold item values, and the query protocol's own members. */
 const neverKept =
   /Secret|Password|Private|Plaintext|Blob$|^(Session|WebIdentity)Token$|TokenCode|SAML|ExternalId|^Filter|^(Action|Version)$/;
 const depthMax = 10;
-/** Of the parameters, and of the response, as JSON. */
+/** The maximum JSON length of the recorded parameters, and of the recorded response. */
 const partLengthMax = 24_000;
 const textLengthMax = 1024;
 
@@ -102,7 +102,7 @@ function part(members: unknown): unknown {
   return length > partLengthMax ? { omitted: true, originalSize: length } : length > 2 ? kept : null;
 }
 
-/** Names begin with a small letter in a record. */
+/** Removes secrets, and starts member names with a lower-case letter as CloudTrail does. */
 function withoutSecrets(value: unknown, depth: number): unknown {
   if (typeof value === "bigint") return String(value);
   if (typeof value !== "object" || value === null || value instanceof Date) return value;

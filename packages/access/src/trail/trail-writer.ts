@@ -1,6 +1,6 @@
-// Writes the trail. Every management call goes into the history, which LookupEvents reads; a call on items only when a
-// trail selects it. Each trail also gets what it selects in its own bucket. No request waits for any of this: records
-// are flushed a second later, so a router that loses power loses its last second.
+// Writes the audit trail. Every management event goes into the event history, which LookupEvents reads; a data event
+// does only if a trail selects it. Each trail also receives the events it selects in its own bucket. No request waits
+// for this: records are flushed a second later, so a router that loses power loses its last second of records.
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { NamedCall } from "@azimuth/aws-protocol/service-request.ts";
@@ -31,19 +31,19 @@ export interface TrailDeps {
 }
 
 const flushAfterMs = 1000;
-/** How long a router that stops waits for its last flush. */
+/** How long a stopping router waits for its last flush. */
 const lastFlushMs = 2000;
-/** Of each category, where the history is kept in memory. */
+/** The size limit per category when the history is kept in memory. */
 const memoryBytesMax = 4 << 20;
 
 export class TrailWriter {
-  /** Apart, so that many calls on items do not push management calls out. */
+  /** The event history, separate by category so that data events cannot evict management events. */
   readonly history: Readonly<Record<Category, LogFiles>>;
   readonly #deps: TrailDeps;
   readonly #filesByPlace = new Map<string, LogFiles>();
   readonly #problemByFiles = new WeakMap<LogFiles, string>();
   readonly #backoff = new Backoff();
-  /** The files whose flush last met an unexpected exception. */
+  /** The files whose last flush threw an unexpected exception. */
   #backingOff: LogFiles | undefined;
   #timer: Timer | undefined;
   #flushed: Promise<void> = Promise.resolve();
@@ -58,7 +58,7 @@ export class TrailWriter {
     };
   }
 
-  /** Whether a call may leave a record. */
+  /** Returns whether the call may produce a record. */
   takes(call: Omit<NamedCall, "input">): boolean {
     return categoryOf(call) === "Management" || this.#deps.accountStore.copy.trails.some(maySelectData);
   }
@@ -74,7 +74,7 @@ export class TrailWriter {
     this.#note(sender, serviceCall(call, result, this.#deps.tables));
   }
 
-  /** Why this router's last delivery to the trail's bucket failed. */
+  /** Returns the error code of this router's last delivery to the trail's bucket, if it failed. */
   problemOf(trail: Trail): string | undefined {
     const files = this.#filesOf(trail);
     return files === undefined ? "NoSuchBucket" : this.#problemByFiles.get(files);

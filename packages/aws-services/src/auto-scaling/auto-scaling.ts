@@ -1,7 +1,7 @@
-// Application Auto Scaling, for DynamoDB's tables and global indexes: the AWS CLI, the SDKs and Terraform register here
-// what capacity should follow its traffic. What they say is kept with the table, and the control plane's leader scales
-// (packages/control-plane/src/scaling). Only policies of target tracking with DynamoDB's own two metrics are carried
-// out; others are refused by name.
+// Application Auto Scaling for tables and global indexes. The AWS CLI, the SDKs and Terraform register scalable targets
+// and policies here. These are stored with the table, and the control plane's leader applies them
+// (packages/control-plane/src/scaling). Only target tracking on DynamoDB's two predefined metrics is supported; other
+// policies are rejected.
 //
 // The history of scaling is not stored. DescribeScalingActivities reports the last change in each direction.
 import { globalArn, regionalArn } from "@azimuth/model/arn.ts";

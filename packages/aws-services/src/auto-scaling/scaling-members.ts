@@ -1,4 +1,4 @@
-// Reads and writes the members of Application Auto Scaling's requests and answers, as far as DynamoDB is concerned.
+// Parses the requests and formats the responses of Application Auto Scaling, as far as they concern DynamoDB.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { ScalableTarget, ScalingPolicy } from "@azimuth/model/scaling.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -6,12 +6,12 @@ import { objectIn } from "@azimuth/operations/permissions/need.ts";
 
 export type Members = Readonly<Record<string, unknown>>;
 
-/** The table or index that a request is about, and which of its two capacities. */
+/** The key of a scalable target: a table or index, and its read or write capacity. */
 export interface Whose {
   readonly table: string;
   readonly index?: string | undefined;
   readonly direction: "read" | "write";
-  /** As the request names it: "table/Orders/index/ByDate". */
+  /** The resource ID as given in the request: "table/Orders/index/ByDate". */
   readonly resource: string;
 }
 
@@ -44,7 +44,7 @@ export function dimensionOf({ index, direction }: Pick<ScalableTarget, "index" |
   return `dynamodb:${index === undefined ? "table" : "index"}:${direction === "read" ? "Read" : "Write"}CapacityUnits`;
 }
 
-/** The configuration of a policy of target tracking. */
+/** Parses the configuration of a target tracking policy. */
 export function parseConfiguration(
   input: Members, { direction }: Whose,
 ): Omit<ScalingPolicy, "name" | "arn" | "createdAt"> {

@@ -1,6 +1,5 @@
-// What PutMetricAlarm sets, checked, and how DescribeAlarms tells it. Alarms watch one metric with a statistic, or the
-// one query among several that returns data. Their actions are kept and told, but not carried out: there is nobody here
-// to notify.
+// Parses and validates PutMetricAlarm. An alarm watches a statistic of one metric, or the one query among several that
+// returns data. Its actions are stored and reported but not executed, because the cluster has no SNS.
 import { minuteMs } from "../metrics/minute-series.ts";
 import { readTags, type TagError, type Tags } from "@azimuth/aws-protocol/resource-tags.ts";
 import { flagIn, needed, numberIn, structureIn, structuresIn, textIn, textsIn, type Members } from "./input.ts";
@@ -21,18 +20,18 @@ const comparisons = {
 
 const missingTreatments = ["missing", "notBreaching", "breaching", "ignore"] as const;
 
-/** Plain data, to be stored. */
+/** An alarm's settings. They are stored as JSON, so the property names must not change. */
 export interface AlarmSettings {
   readonly name: string;
-  /** The members of the request as DescribeAlarms gives them back. */
+  /** The request's members as DescribeAlarms returns them. */
   readonly told: Members;
-  /** As of GetMetricData. */
+  /** The queries, in the format of GetMetricData. */
   readonly queries: readonly Members[];
-  /** The one to be compared. */
+  /** The ID of the query that is compared with the threshold. */
   readonly watched: string;
   readonly periodMs: number;
   readonly periods: number;
-  /** So many of them must be beyond the threshold. */
+  /** The number of periods that must breach the threshold. */
   readonly periodsToAlarm: number;
   readonly threshold: number;
   readonly comparison: keyof typeof comparisons;
@@ -108,7 +107,7 @@ function described(input: Members): Members {
   };
 }
 
-/** Of an alarm that names its metric without a query. */
+/** Builds the query of an alarm that names a single metric. */
 function ownMetric(input: Members): { readonly query: Members; readonly told: Members } {
   const [Statistic, ExtendedStatistic] = [textIn(input, "Statistic"), textIn(input, "ExtendedStatistic")];
   const Stat = checkedStatistic(needed(Statistic ?? ExtendedStatistic, "Statistic"));
@@ -124,7 +123,7 @@ function ownMetric(input: Members): { readonly query: Members; readonly told: Me
   };
 }
 
-/** One protocol sends everything as text, and another may ask for it. */
+/** Converts a query's members to their types. The query protocol sends strings, but another may read the alarm. */
 function typedQuery(query: Members): Members {
   const stat = structureIn(query, "MetricStat");
   return {

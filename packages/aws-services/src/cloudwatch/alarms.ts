@@ -1,5 +1,5 @@
-// The alarms of the cluster: kept in the table $metrics, judged once a minute by whichever router is first, and told by
-// DescribeAlarms and DescribeAlarmHistory.
+// The cluster's alarms. They are stored in the table $metrics, evaluated once a minute by whichever router is first,
+// and reported by DescribeAlarms and DescribeAlarmHistory.
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -31,14 +31,14 @@ interface Happened {
   readonly summary: string;
 }
 
-/** Times are milliseconds since 1970. */
+/** A stored alarm. Times are in milliseconds since 1970. */
 interface Alarm {
   readonly settings: AlarmSettings;
   readonly setAt: number;
   readonly state: AlarmState;
   readonly reason: string;
   readonly stateSince: number;
-  /** The latest first. */
+  /** The history, newest first. */
   readonly history: readonly Happened[];
 }
 
@@ -49,7 +49,7 @@ const historyMax = 50;
 const recordsMax = 100;
 /** How long a request retries when other requests change the same alarm. */
 const changeMsMax = 5000;
-/** After a minute is over, routers need a moment to keep it. */
+/** The delay after the end of a minute, during which routers store their metrics for it. */
 const judgedAfterMs = 5000;
 
 export class Alarms {
@@ -59,7 +59,7 @@ export class Alarms {
     this.#deps = deps;
   }
 
-  /** To be called when a minute is over. */
+  /** Schedules an evaluation. Call it at the end of each minute. */
   minuteClosed(): void {
     if (this.#deps.table.table === undefined) return;
     this.#deps.clock.after(judgedAfterMs, () => void this.judge().catch((error: unknown) => {
@@ -67,7 +67,7 @@ export class Alarms {
     }));
   }
 
-  /** Does nothing if another router has begun to judge them in this minute. */
+  /** Evaluates all alarms, unless another router has started to in this minute. */
   async judge(): Promise<void> {
     const { clock, table } = this.#deps;
     const now = clock.wallNow();
@@ -84,7 +84,7 @@ export class Alarms {
       const judgement = await judgeAlarm(read, alarm.settings, now).catch((error: unknown) =>
         logJobFailure(this.#deps.log, error, { source: "alarms", warning: "an alarm is not evaluated", fields }));
       if (judgement === undefined || judgement.value === alarm.state) continue;
-      // It may have been set anew or deleted since it was read.
+      // The alarm may have been updated or deleted since it was read.
       await this.#replace(alarm, inState(alarm, judgement, now));
     }
   }
@@ -92,7 +92,7 @@ export class Alarms {
   async put(input: Members): Promise<object> {
     const settings = parseAlarm(input);
     const now = this.#deps.clock.wallNow();
-    // Expressions are checked as they will be used.
+    // Evaluate once without data, to validate the expressions.
     await judgeAlarm({ minutes: async () => new Map() }, settings, now);
     await this.#change(settings.name, (before, count) => {
       if (before === undefined && count >= alarmsMax) {
@@ -194,7 +194,7 @@ export class Alarms {
     return alarm;
   }
 
-  /** In the order of their names. The first call makes the table. */
+  /** Returns all alarms in name order. The first call creates the table. */
   async #all(): Promise<readonly Alarm[]> {
     const { table } = this.#deps;
     if (table.table === undefined) await table.make();

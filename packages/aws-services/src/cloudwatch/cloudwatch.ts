@@ -1,5 +1,5 @@
-// CloudWatch, for the metrics of DynamoDB: the AWS CLI, the SDKs and dashboards read them here under the names that
-// they have on the service. Other services' metrics have no data, and a program's own cannot be put here.
+// CloudWatch for DynamoDB's metrics: the AWS CLI, the SDKs and dashboards read them here under their AWS names. Metrics
+// of other services have no data, and PutMetricData is not supported.
 import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { type AwsService, byOperation } from "@azimuth/aws-protocol/aws-service.ts";
 import { queryCall } from "@azimuth/aws-protocol/query-call.ts";

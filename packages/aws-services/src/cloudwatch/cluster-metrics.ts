@@ -1,4 +1,4 @@
-// Connects this router's metrics with what all routers keep, and with the alarms on them.
+// Assembles CloudWatch's state: this router's metrics, those that all routers have stored, and the alarms.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { StoredSeries } from "./stored-series.ts";

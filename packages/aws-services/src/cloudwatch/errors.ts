@@ -1,5 +1,5 @@
-// CloudWatch's errors. Its query protocol knows them by codes, its newer protocols by the names of their exceptions,
-// with the code in a header for clients that were written for the older one.
+// CloudWatch's errors. The query protocol identifies them by code. The newer protocols use exception names, and put the
+// code in a header for clients that were written for the query protocol.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 
 const exceptionByCode: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
-// Judges an alarm by its last whole periods, as CloudWatch does (user guide, "Alarm evaluation"). Periods without data
-// count as the alarm says; if it says nothing, the others decide alone.
+// Evaluates an alarm over its last complete periods, as CloudWatch does (user guide, "Alarm evaluation"). Periods
+// without data are treated according to TreatMissingData; by default, the other periods decide alone.
 import { isBeyond, type AlarmSettings, type AlarmState } from "./alarm-settings.ts";
 import { isList } from "./graph.ts";
 import { textIn } from "./input.ts";
@@ -12,7 +12,7 @@ export interface Judgement {
   readonly reason: string;
 }
 
-/** Undefined: it stays as it is. */
+/** Returns the alarm's new state; undefined if it keeps its current state. */
 export async function judgeAlarm(
   source: MetricsSource, alarm: AlarmSettings, now: number,
 ): Promise<Judgement | undefined> {
@@ -41,7 +41,7 @@ async function hasTooFewSamples(source: MetricsSource, alarm: AlarmSettings, spa
   return [...points.values()].some((count) => count < Math.round(10 / Math.min(share, 1 - share)));
 }
 
-/** What has to be known to judge it. */
+/** Returns the time span over which the alarm is evaluated. */
 export function spanOf({ periodMs, periods }: AlarmSettings, now: number): Span {
   const end = Math.floor(now / periodMs) * periodMs;
   return { start: end - periods * periodMs, end };

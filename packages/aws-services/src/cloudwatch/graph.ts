@@ -15,7 +15,7 @@ export interface Graph {
 /** A string is a quoted argument or a keyword such as REPEAT. */
 export type Value = number | string | Graph | readonly Graph[];
 
-/** Data points that all expressions of one request may compute, intermediate results included. */
+/** The number of data points that all expressions of one request may compute, intermediate results included. */
 const computedPointsMax = 1_000_000;
 
 export function isList(value: Value | undefined): value is readonly Graph[] {

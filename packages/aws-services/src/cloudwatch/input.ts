@@ -1,4 +1,5 @@
-// Reads members of a request in any of CloudWatch's protocols: in one everything is text, in another times are numbers.
+// Reads request members in any of CloudWatch's protocols. In the query protocol every value is a string; in the others,
+// timestamps are numbers.
 import { refusal } from "./errors.ts";
 
 export type Members = Readonly<Record<string, unknown>>;
@@ -26,7 +27,7 @@ export function flagIn(input: Members, name: string): boolean | undefined {
   throw invalid(name, "must be true or false");
 }
 
-/** Milliseconds since 1970. */
+/** Reads a timestamp as milliseconds since 1970. */
 export function timeIn(input: Members, name: string): number | undefined {
   const value = input[name];
   if (value === undefined || value === null || value === "") return undefined;

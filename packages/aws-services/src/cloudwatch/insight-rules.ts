@@ -1,6 +1,5 @@
-// The reports of contributor insights, as CloudWatch gives them for the rules that DynamoDB makes: which keys were
-// asked for most in a time, or throttled most. They come from the requests that this router remembers, the last 20,000;
-// requests to indexes are remembered without their keys.
+// Contributor Insights reports for the rules that DynamoDB creates: the most accessed or most throttled keys in a time
+// range. They are computed from this router's request log, which holds its last 20,000 requests and no index keys.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -8,11 +7,11 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { insightRules, type InsightRule } from "@azimuth/operations/tables/contributor-insights.ts";
 import { numberIn, textIn, timeIn, type Members } from "./input.ts";
 
-/** A request for an item. */
+/** One access to an item. */
 export interface KeyUse {
-  /** As JSON. */
+  /** The key, as JSON. */
   readonly key: string;
-  /** Milliseconds since 1970. */
+  /** The time of the access, in milliseconds since 1970. */
   readonly at: number;
   readonly isThrottled: boolean;
 }

@@ -4,7 +4,7 @@ import { isGraph, isList, valueAt, type Graph, type GraphBuilder, type Value } f
 
 export interface MathContext {
   readonly builder: GraphBuilder;
-  /** Has no points, and the period and range of the query that is evaluated. */
+  /** An empty series with the period and range of the query being evaluated. */
   readonly blank: Graph;
   /** Returns the request's metrics whose ids contain the text. */
   metrics(text: string): readonly Graph[];

@@ -12,7 +12,7 @@ import {
 } from "./points.ts";
 import { refusal } from "./errors.ts";
 
-/** ListMetrics tells what there was in this time. */
+/** ListMetrics returns the metrics that had data in this many recent minutes. */
 const listedMinutes = 180;
 const metricsPerPage = 500;
 const queriesMax = 500;
@@ -20,7 +20,7 @@ const pointsMax = 1440;
 /** CloudWatch's limit, in characters. */
 const expressionLengthMax = 2048;
 
-/** Undefined: it is no metric of this cluster, so it has no data. */
+/** Returns the name of a metric's series; undefined if this cluster cannot have such a metric. */
 export function seriesOf(input: Members): string | undefined {
   const metric = needed(textIn(input, "MetricName"), "MetricName");
   const dimensions = Object.fromEntries(structuresIn(input, "Dimensions").map((dimension) =>
@@ -51,7 +51,7 @@ function describeSeries({ metric, dimensions }: Series): object {
   return { Namespace: namespaceOf(dimensions), MetricName: metric, Dimensions: described };
 }
 
-/** A part of a list, and with which token to ask for the next. */
+/** Returns one page of a list, with the token for the next page. */
 export function pageOf(member: string, all: readonly object[], max: number, input: Members): object {
   const from = Number(textIn(input, "NextToken") ?? 0);
   if (!Number.isSafeInteger(from) || from < 0) throw refusal("InvalidNextToken", "The next token is invalid.");
@@ -120,7 +120,7 @@ export function checkQueries(queries: readonly Members[]): void {
   throw refusal("ValidationError", `An expression has at most ${expressionLengthMax} characters.`);
 }
 
-/** The result of each query by its id. Throws for queries that make no sense. */
+/** Evaluates the queries, and returns a lookup of the results by ID. Throws if a query is invalid. */
 export async function graphsOf(
   source: MetricsSource, queries: readonly Members[], span: Span, builder = new GraphBuilder(),
 ): Promise<(id: string) => Result> {

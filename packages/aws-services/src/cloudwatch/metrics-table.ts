@@ -1,4 +1,4 @@
-// The hidden table in which the cluster keeps metrics and alarms. It is made when somebody first uses CloudWatch's API.
+// The system table that stores metrics and alarms. It is created on the first use of CloudWatch's API.
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 
 export class MetricsTable extends SystemTable {

@@ -1,30 +1,30 @@
-// Makes points of a period out of minutes, for one series.
+// Aggregates the per-minute samples of one series into data points of a longer period.
 import { minuteAt, minuteMs, type Minute } from "../metrics/minute-series.ts";
 import { addSamples, isStatistic, statisticOf, type Sample } from "../metrics/samples.ts";
 import { refusal } from "./errors.ts";
 
 /** The metrics of the whole cluster. */
 export interface MetricsSource {
-  /** The minutes from `first` to `last` in which anything happened. */
+  /** Returns the minutes from `first` to `last` that have data. */
   minutes(first: number, last: number): Promise<ReadonlyMap<number, Minute>>;
 }
 
-/** Values by the time at which their period begins, in milliseconds, ascending. */
+/** Values by the start time of their period in milliseconds, ascending. */
 export type Points = ReadonlyMap<number, number>;
 
 export interface Span {
   readonly start: number;
-  /** Exclusive. */
+  /** The end of the span, exclusive. */
   readonly end: number;
 }
 
 export interface Period {
   readonly periodMs: number;
-  /** Periods are counted from here. */
+  /** The time to which periods are aligned. */
   readonly origin: number;
 }
 
-/** Seconds; shorter ones than a minute show each minute, as there is nothing finer. */
+/** Validates a period and converts it to milliseconds. The minimum is a minute, the resolution of the data. */
 export function periodOf(seconds: number): number {
   if ([1, 5, 10, 20, 30].includes(seconds)) return minuteMs;
   if (seconds >= 60 && seconds % 60 === 0 && seconds <= 86_400 * 15) return seconds * 1000;

@@ -1,7 +1,7 @@
-// The metrics of the whole cluster: those of this router, from memory, with those that all routers have kept in the
-// table $metrics. Once that table exists, each router writes there every minute that is over, first the last three
-// hours. They expire after fifteen days, when CloudWatch drops its minutes. What happened in the last minute before a
-// router ended is not kept.
+// The metrics of the whole cluster: this router's from memory, merged with those that all routers have stored in the
+// table $metrics. Once that table exists, each router stores every completed minute, starting with the last three
+// hours. They expire after fifteen days, like CloudWatch's one-minute data. The last minute before a router exits is
+// lost.
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -21,7 +21,7 @@ export interface StoredSeriesDeps {
 
 const minutesPerHour = 60;
 const keptForSeconds = 15 * 86_400;
-/** Characters of one item's samples; an item has 400 KB. */
+/** The maximum characters of samples in one item, which is limited to 400 KB. */
 const charactersMax = 300_000;
 const hoursAtOnce = 8;
 
@@ -29,7 +29,7 @@ type Packed = readonly [sum: number, count: number, minimum: number, maximum: nu
 
 export class StoredSeries {
   readonly #deps: StoredSeriesDeps;
-  /** Tells this process' minutes from those of earlier ones of the same name. */
+  /** Distinguishes this process's minutes from those of earlier processes with the same router name. */
   readonly #process: string;
   #keptUntil = 0;
   #isKeeping = false;
@@ -40,7 +40,7 @@ export class StoredSeries {
     deps.series.onClose(() => void this.keep());
   }
 
-  /** Writes what is over and not written yet, if there is the table. What fails is tried again a minute later. */
+  /** Stores the completed minutes not yet stored, if the table exists. A failure is retried a minute later. */
   async keep(): Promise<void> {
     const { series, table, log } = this.#deps;
     if (this.#isKeeping || table.table === undefined) return;
@@ -66,7 +66,7 @@ export class StoredSeries {
     }
   }
 
-  /** Of all routers. The first call makes the table. */
+  /** Returns the minutes of all routers. The first call creates the table. */
   async minutes(first: number, last: number): Promise<ReadonlyMap<number, Minute>> {
     const { series, table } = this.#deps;
     if (table.table === undefined) {
@@ -76,7 +76,7 @@ export class StoredSeries {
     const found = new Map<number, Map<string, Sample>>();
     const own = series.minutes(first, last);
     for (const [minute, samples] of own) found.set(minute, new Map(samples));
-    // Metrics begin no earlier than they are kept.
+    // Nothing older than the retention period exists.
     const from = Math.max(first, series.present - keptForSeconds / 60);
     const until = Math.min(last, series.present);
     const hours: string[] = [];

@@ -1,4 +1,4 @@
-// The forms in which Kinesis tells of streams and shards.
+// Formats streams and shards for Kinesis responses.
 import { decimalOf } from "@azimuth/streams/kinesis/hash-keys.ts";
 import {
   openShards, shardIdOf, type KinesisShard, type KinesisStream,
@@ -24,7 +24,7 @@ function describeRange({ first, last }: KinesisShard): object {
   return { StartingHashKey: decimalOf(first), EndingHashKey: decimalOf(last) };
 }
 
-/** What GetRecords says at the end of a shard. */
+/** Returns the ChildShards that GetRecords reports at the end of a shard. */
 export function describeChildren({ shards }: KinesisStream, parent: number): readonly object[] {
   return shards.filter(({ parents = [] }) => parents.includes(parent)).map((shard) => ({
     ShardId: shardIdOf(shard.number), ParentShards: (shard.parents ?? []).map(shardIdOf),
@@ -32,7 +32,7 @@ export function describeChildren({ shards }: KinesisStream, parent: number): rea
   }));
 }
 
-/** What all descriptions of a stream have in common. */
+/** Returns the members that all descriptions of a stream share. */
 export function identify(service: KinesisService, stream: KinesisStream): object {
   return {
     StreamName: stream.name, StreamARN: streamArn(service, stream.name), StreamStatus: stream.status,

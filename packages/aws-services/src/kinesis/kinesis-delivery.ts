@@ -1,11 +1,11 @@
-// Sends the changes of tables to their Kinesis destinations. The routers share the shards of each table's changes
-// (packages/consumers), so a change comes at least once, whichever router or node dies. Changes of different items can
-// come in another order than they were made in, and some come twice, as on the service.
+// Delivers the changes of tables to their Kinesis destinations. The routers share the shards of each table's changes
+// (packages/consumers), so delivery is at least once, whichever router or node fails. As on DynamoDB, changes of
+// different items can arrive out of order, and some arrive twice.
 //
-// The map says what is asked of a destination, and this file tells the control plane when it is done:
+// The map holds a destination's pending status, and this file reports to the control plane when the transition is done:
 //
-//   ENABLING    every partition records whole changes, and it is noted from where each is delivered
-//   DISABLING   what was changed before has been delivered, or the stream is gone
+//   ENABLING    every partition records full changes, and each shard's start position is stored
+//   DISABLING   all earlier changes have been delivered, or the stream is deleted
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Consumer, ShardHandler } from "@azimuth/consumers/consumer.ts";
@@ -26,7 +26,7 @@ import { changeRecord } from "../stream-readers/change-record.ts";
 import type { StreamReaders } from "../stream-readers/stream-readers.ts";
 
 export interface KinesisDeliveryDeps {
-  /** Unlike the routers' other clock, it goes on while this process stands still. */
+  /** A clock that keeps advancing while this process is paused. */
   readonly steadyClock: Clock;
   readonly log: Logger;
   readonly follower: MapFollower;
@@ -43,13 +43,13 @@ type Settled = Pick<
 const recordsPerPut = 500;
 const lookAgainMs = 300;
 const settleWithinMs = 5000;
-/** By then no router delivers for it any more. */
+/** The delay before a removed destination's leases are deleted. By then no router delivers for it. */
 const forgottenAfterMs = 60_000;
 const complaintPauseMs = 60_000;
 
 export class KinesisDelivery {
   readonly #deps: KinesisDeliveryDeps;
-  /** Consumers, by their ids. */
+  /** The IDs of the consumers that this router runs. */
   readonly #served = new Set<string>();
   readonly #forgotten = new Set<string>();
   #timer: Timer | undefined;
@@ -65,7 +65,7 @@ export class KinesisDelivery {
     this.#timer?.cancel();
   }
 
-  /** Follows the map; without destinations there is nothing to do. */
+  /** Starts and stops consumers to match the destinations in the map. */
   #look(): void {
     const { follower, readers: { worker } } = this.#deps;
     const isWanted = new Set<string>();
@@ -124,7 +124,7 @@ export class KinesisDelivery {
     worker.add({ id, source: this.#deps.readers.changesOf(table.tableId), open: () => handler } satisfies Consumer);
   }
 
-  /** The stream may be deleted; the changes wait for another one of its name until they are a day old. */
+  /** Logs a rate-limited warning. If the stream is deleted, changes wait up to a day for a new one of that name. */
   #complain({ name }: TableDefinition, { message: error }: Error): void {
     const { steadyClock, log } = this.#deps;
     if (steadyClock.now() - this.#complainedAt < complaintPauseMs) return;
@@ -148,7 +148,7 @@ export class KinesisDelivery {
     this.#timer = this.#deps.steadyClock.after(lookAgainMs, () => this.#look());
   }
 
-  /** Undefined: it takes longer. */
+  /** Returns the destination's next status; undefined if its transition is not complete. */
   async #settled(table: TableDefinition, destination: KinesisDestination): Promise<Settled | undefined> {
     const { kinesis, readers, follower } = this.#deps;
     const source = readers.changesOf(table.tableId);
@@ -195,7 +195,7 @@ export class KinesisDelivery {
     return new Leases(this.#deps.readers.table, consumerId(table, destination));
   }
 
-  /** Drops what was noted for a consumer that is no more. */
+  /** Deletes the leases of a removed consumer, after a delay. */
   #forget(id: string): void {
     if (this.#forgotten.has(id)) return;
     this.#forgotten.add(id);
@@ -207,7 +207,7 @@ export class KinesisDelivery {
   }
 }
 
-/** One for each KB of the larger image. */
+/** Returns the change data capture units: one for each KB of the larger image. */
 function captureUnits(images: readonly unknown[]): number {
   return Math.ceil(Math.max(...images.map((image) => itemSize(parseItem((image ?? {}) as JsonObject)))) / 1024);
 }

@@ -1,10 +1,10 @@
-// The hidden table in which the cluster keeps the streams of Kinesis and their records:
+// The system table that stores Kinesis streams and their records:
 //
 //   streams   | name                     the stream, as JSON (packages/streams, kinesis-stream.ts)
-//   deleted   | id of a stream           the same, until its records are gone
+//   deleted   | id of a stream           a deleted stream, until its records are removed
 //   id/shard  | number, 12 digits        a batch of the shard's records (record-batch.ts)
 //
-// A batch may be longer than a client's item.
+// A batch may exceed the size limit for clients' items.
 import { prefixEnd } from "@azimuth/foundation/bytes.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";
@@ -21,7 +21,7 @@ export interface NumberedBatch extends RecordBatch {
   readonly number: number;
 }
 
-/** Which batches to read: those from this number on, at most so many, and about so many bytes. */
+/** The batches to read: from number `from`, at most `batchesMax`, and about `bytesMax` bytes. */
 export interface BatchRange {
   readonly from: number;
   readonly batchesMax: number;
@@ -35,7 +35,7 @@ export class KinesisTable extends SystemTable {
     super(deps, { name: "$kinesis" });
   }
 
-  /** False when the shard has a batch of this number already. */
+  /** Adds a batch. Returns false if the shard already has one with this number. */
   async addBatch(shard: string, { number, ...batch }: NumberedBatch): Promise<boolean> {
     const { of, at } = keyOf(shard, number);
     const command: PutItemCommand = {
@@ -57,7 +57,7 @@ export class KinesisTable extends SystemTable {
     return (await this.#batches(shard, { from: 0, batchesMax: 1, bytesMax: 1 }, true))[0];
   }
 
-  /** In the order of their numbers; fewer than there are. None: there are none from this number on. */
+  /** Returns a page of batches in order. It is empty only if there are none from `range.from` on. */
   async batches(shard: string, range: BatchRange): Promise<readonly NumberedBatch[]> {
     return this.#batches(shard, range, false);
   }

@@ -1,6 +1,6 @@
-// Kinesis Data Streams, to which tables can send their changes: the AWS CLI, the SDKs and the client libraries read and
-// write its streams here. Reads and writes are not limited in their number. What the cluster cannot do, such as pushing
-// records to registered consumers, is refused as for an account that may not do it.
+// Kinesis Data Streams, to which tables can send their changes. The AWS CLI, the SDKs and the client libraries read and
+// write streams here, without rate limits. Unsupported operations, such as enhanced fan-out, fail with
+// AccessDeniedException.
 import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { AwsService, AuditRules } from "@azimuth/aws-protocol/aws-service.ts";
@@ -24,7 +24,7 @@ const operations: Readonly<Record<string, KinesisOperation>> = {
   ...recordOperations, ...shardOperations, ...streamOperations, ...tagOperations, ...monitoringOperations,
 };
 
-/** The rest of the API. */
+/** The unsupported operations of the API. */
 const forbidden: ReadonlySet<string> = new Set([
   "CreateChannel", "DeleteChannel", "DescribeChannel", "ListChannels", "UpdateChannel", "DeleteResourcePolicy",
   "GetResourcePolicy", "PutResourcePolicy", "DeregisterStreamConsumer", "DescribeStreamConsumer", "ListStreamConsumers",

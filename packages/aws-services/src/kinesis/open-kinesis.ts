@@ -1,5 +1,5 @@
-// Connects Kinesis with the cluster: its streams and records are in a hidden table (kinesis-table.ts), from which old
-// ones are removed each minute.
+// Assembles the state of Kinesis. Streams and records are stored in a system table (kinesis-table.ts), from which
+// expired records are removed every minute.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { MinuteSeries } from "../metrics/minute-series.ts";
 import type { SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";

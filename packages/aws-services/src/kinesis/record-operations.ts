@@ -66,7 +66,7 @@ const putRecords: KinesisOperation = async (service, input) => {
   };
 };
 
-/** `path`: what the service calls the record's data. */
+/** Validates a record. `path` names its data in error messages. */
 function newRecord(
   { Data: data, PartitionKey: partitionKey = "", ExplicitHashKey }: RecordRequest, recordKibMax: number, path: string,
 ): NewRecord {
@@ -121,7 +121,7 @@ function findShard({ accountId }: KinesisService, { name, shards }: KinesisStrea
     : `Shard ${shardIdOf(number)} in stream ${name} under account ${accountId} does not exist`);
 }
 
-/** The place at which an iterator begins. */
+/** Returns the position at which an iterator starts. */
 async function beginning(
   { batches, accountId }: KinesisService, stream: KinesisStream, shard: KinesisShard,
   { ShardIteratorType: type, StartingSequenceNumber: sequence }: IteratorRequest, time: number | undefined,

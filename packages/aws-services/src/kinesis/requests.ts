@@ -1,10 +1,9 @@
-// What the operations of Kinesis share in reading their requests: the members that name a stream, the constraints on
-// members, and the service's errors.
+// Request parsing shared by the Kinesis operations: the members that name a stream, constraints on members, and errors.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { readRequest, type Members } from "@azimuth/operations/request/request-shape.ts";
 
-/** A request as its protocol has it; bytes may be base64. */
+/** A decoded request. Binary members may still be base64. */
 export type Input = Readonly<Record<string, unknown>>;
 
 interface StreamMembers {
@@ -12,7 +11,7 @@ interface StreamMembers {
   readonly StreamARN?: string;
 }
 
-/** How long a member may be, or how large; "name": of a stream or shard. */
+/** A constraint on a member. "name" is the format of stream names and shard IDs. */
 export type Rule =
   | "name"
   | "needed"
@@ -26,11 +25,11 @@ export type Rules = Readonly<Record<string, readonly Rule[]>>;
 const nameLengthMax = 128;
 const namePattern = "[a-zA-Z0-9_.-]+";
 const arnPattern = "arn:aws.*:kinesis:.*:\\d{12}:stream/\\S+";
-/** No member with a pattern may be longer. The pattern of an ARN takes cubic time. */
+/** The maximum length of a member that is matched against a pattern. The ARN pattern takes cubic time. */
 const matchedLengthMax = 2048;
 const streamMembers: Members = { StreamName: "String", StreamARN: "String" };
 
-/** Throws what does not fit the members or breaks a rule. */
+/** Parses a request. Throws if a member has the wrong type or violates a rule. */
 export function readInput<Request>(input: Input, members: Members, rules: Rules = {}): Request {
   const request = readRequest<Input>(input as never, members);
   const constraints = new ConstraintList();
@@ -41,7 +40,7 @@ export function readInput<Request>(input: Input, members: Members, rules: Rules 
   return request as Request;
 }
 
-/** The same for an operation on one stream, named by its name or ARN. */
+/** Parses a request that names one stream, by name or ARN. */
 export function readStreamInput<Request>(
   input: Input, members: Members = {}, rules: Rules = {},
 ): Request & { readonly stream: string } {

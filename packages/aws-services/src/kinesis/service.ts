@@ -1,4 +1,4 @@
-// What every operation of Kinesis is given, and how it is called.
+// The state that every Kinesis operation receives, and the type of an operation.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { regionalArn, type ArnScope } from "@azimuth/model/arn.ts";
@@ -17,10 +17,10 @@ export interface KinesisService {
   readonly writers: ShardWriters;
 }
 
-/** Throws the DynamoDbException that refuses the call. */
+/** Executes an operation and returns its output, or throws a DynamoDbException. */
 export type KinesisOperation = (service: KinesisService, input: Input) => Promise<object>;
 
-/** `arn:aws:kinesis:us-east-1:000000000000:stream/name` */
+/** Returns a stream's ARN, such as `arn:aws:kinesis:us-east-1:000000000000:stream/name`. */
 export function streamArn(scope: ArnScope, name: string): string {
   return regionalArn("kinesis", scope, `stream/${name}`);
 }

@@ -20,7 +20,7 @@ const filterTypes = [
 interface ShardFilter {
   readonly Type: (typeof filterTypes)[number];
   readonly ShardId?: string;
-  /** Seconds since 1970. */
+  /** The filter's time, in milliseconds since 1970. */
   readonly Timestamp?: number;
 }
 
@@ -78,7 +78,7 @@ function readFilter(filter: unknown): ShardFilter | undefined {
   return { Type, ...(ShardId === undefined ? {} : { ShardId }), ...(time === undefined ? {} : { Timestamp: time }) };
 }
 
-/** A token says from where the stream is listed on, and by which filter. */
+/** Parses a pagination token, which holds the stream, the filter and the last shard listed. */
 function readToken({ clock }: KinesisService, token: string, input: Readonly<Record<string, unknown>>) {
   const read = readIterator(token);
   if (typeof read?.position !== "number") throw invalidArgument("Invalid NextToken.");
@@ -117,11 +117,11 @@ function isWanted(
   }
 }
 
-/** Answers when the change is done. */
+/** Reshards a stream, and resolves when that is complete. */
 async function reshard(
   service: KinesisService, name: string, plan: (stream: KinesisStream) => Resharding,
 ): Promise<void> {
-  // A router may have ended before it had carried out the last change.
+  // A router may have crashed before it completed the previous resharding.
   await service.writers.finish(name);
   await service.streams.change(name, (stream) => {
     if (stream.status === "ACTIVE") return beginResharding(stream, plan(stream), service.clock.wallNow());

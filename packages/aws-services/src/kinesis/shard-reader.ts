@@ -1,5 +1,5 @@
-// Reads a shard: the records from a place on, and where iterators begin. A place may lie before the oldest record that
-// is left, or behind the last.
+// Reads a shard's records from a position (`place`), and finds the start positions of iterators. A position may be
+// before the oldest remaining record, or after the last.
 import {
   batchAt, placeOf, recordsPerBatchMax,
 } from "@azimuth/streams/kinesis/places.ts";
@@ -10,20 +10,20 @@ export type ReadableBatches = Pick<KinesisTable, "batches" | "lastBatch">;
 
 export interface PlacedRecord extends KinesisRecord {
   readonly place: number;
-  /** Milliseconds since 1970. */
+  /** The arrival time, in milliseconds since 1970. */
   readonly arrivedAt: number;
 }
 
 export interface ShardPage {
   readonly records: readonly PlacedRecord[];
-  /** "end": the shard has ended, and all of it was read. */
+  /** The next position to read; "end" if the shard is closed and has been read completely. */
   readonly next: number | "end";
 }
 
-/** Of one answer; the batch that goes beyond it is still in it. */
+/** The target size of one response. The batch that crosses it is still included. */
 const pageBytes = 2 << 20;
 
-/** `since`: records that arrived earlier are too old. */
+/** Reads one page. Records that arrived at or before `since` have expired, and are skipped. */
 export async function readShard(
   store: ReadableBatches, shard: string,
   { from, recordsMax, since }: { readonly from: number; readonly recordsMax: number; readonly since: number },
@@ -44,13 +44,13 @@ export async function readShard(
   return { records, next };
 }
 
-/** The place behind the last record. */
+/** Returns the position after the last record. */
 export async function endOfShard(store: ReadableBatches, shard: string): Promise<number> {
   const last = await store.lastBatch(shard);
   return last === undefined ? recordsPerBatchMax : placeOf(last.isEnd ? last.number : last.number + 1, 0);
 }
 
-/** The place of the first record that arrived at this time or later; if there is none, the one behind the last. */
+/** Returns the position of the first record that arrived at or after `time`, or else the end of the shard. */
 export async function placeAtTime(store: ReadableBatches, shard: string, time: number): Promise<number> {
   const one = async (from: number): Promise<NumberedBatch | undefined> =>
     (await store.batches(shard, { from, batchesMax: 1, bytesMax: 1 }))[0];

@@ -1,8 +1,8 @@
-// Appends records to one shard. Batches are numbered without a gap: this router writes the batch after the last one it
-// knows, on condition that there is none of that number, and looks again if another router was first. So whoever has
-// read a batch has seen everything before it, and no router needs to own the shard.
+// Appends records to one shard. Batches are numbered without gaps: a router writes the batch after the last one it
+// knows, on condition that the number is unused, and rereads if another router was first. So every batch before a
+// visible one is visible too, and no router needs to own the shard.
 //
-// Records that come while a batch is under way go into the next one together.
+// Records that arrive while a batch is being written go into the next batch together.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { placeOf, recordsPerBatchMax } from "@azimuth/streams/kinesis/places.ts";
@@ -11,7 +11,7 @@ import type { KinesisTable, NumberedBatch } from "./kinesis-table.ts";
 
 export type BatchStore = Pick<KinesisTable, "addBatch" | "lastBatch">;
 
-/** Where a record was put; "ended": nowhere, the shard takes no more. */
+/** The position of an appended record; "ended" if the shard is closed. */
 export type Appended = number | "ended";
 
 interface Waiting {
@@ -21,13 +21,13 @@ interface Waiting {
 }
 
 type Last = Pick<NumberedBatch, "number" | "arrivedAt" | "isEnd"> & {
-  /** By the wall clock, which goes on while a machine sleeps. */
+  /** When this was learned, by the wall clock, which keeps advancing while the machine sleeps. */
   readonly knownAt: number;
 };
 
-/** A batch is closed once it holds so many bytes of data. */
+/** The target size of a batch's data. */
 const batchBytes = 1 << 20;
-/** A number that was free long ago may have been used, and its batch removed for its age. */
+/** How long the last batch number is cached. Much later, the next number may have been used and have expired. */
 const lastIsKnownForMs = 60_000;
 
 export class ShardWriter {
@@ -38,7 +38,7 @@ export class ShardWriter {
   #isWriting = false;
   #last: Last | undefined;
 
-  /** `shard`: its key in the store. */
+  /** `shard` is the shard's key in the store. */
   constructor({ clock, store }: { readonly clock: Clock; readonly store: BatchStore }, shard: string) {
     this.#clock = clock;
     this.#store = store;
@@ -49,7 +49,7 @@ export class ShardWriter {
     return !this.#isWriting && this.#clock.wallNow() - (this.#last?.knownAt ?? 0) >= lastIsKnownForMs;
   }
 
-  /** Rejected when it is not known whether the record was kept. */
+  /** Appends a record. Rejects if it is unknown whether the record was stored. */
   append(record: KinesisRecord): Promise<Appended> {
     return new Promise((done, fail) => {
       this.#waiting.push({ record, done, fail });
@@ -57,7 +57,7 @@ export class ShardWriter {
     });
   }
 
-  /** Ends the shard, unless it has ended; returns the place behind its last record. */
+  /** Closes the shard if it is open, and returns the position after its last record. */
   async end(): Promise<number> {
     const { number } = await this.#add([], true);
     return placeOf(number, 0);
@@ -65,7 +65,7 @@ export class ShardWriter {
 
   async #writeAll(): Promise<void> {
     this.#isWriting = true;
-    // Those that come in the same turn of the event loop belong together.
+    // Let records from the same turn of the event loop join the batch.
     await Promise.resolve();
     while (this.#waiting.length > 0) {
       const batch = this.#take();
@@ -91,7 +91,7 @@ export class ShardWriter {
     return this.#waiting.splice(0, count);
   }
 
-  /** `isOurs`: the batch was added; otherwise the shard has ended, with the batch of this number. */
+  /** Adds a batch. If `isOurs` is false, the shard was already closed by the batch with the returned number. */
   async #add(
     records: readonly KinesisRecord[], isEnd: boolean,
   ): Promise<{ readonly number: number; readonly isOurs: boolean }> {

@@ -1,5 +1,5 @@
-// Puts records into the shards that their hash keys belong to, and carries out changes of shards. If a shard turns out
-// to have ended, the records go to its children.
+// Routes records to shards by hash key, and completes reshardings. If a shard turns out to be closed, its records go to
+// its children.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { endingShards, finishResharding, shardFor, type KinesisShard, type KinesisStream }
   from "@azimuth/streams/kinesis/kinesis-stream.ts";
@@ -9,13 +9,13 @@ import { ShardWriter, type Appended, type BatchStore } from "./shard-writer.ts";
 import type { StreamCatalog } from "./stream-catalog.ts";
 
 export interface NewRecord extends KinesisRecord {
-  /** In the place of the partition key's own. */
+  /** An explicit hash key, which overrides that of the partition key. */
   readonly hashKey?: HashKey | undefined;
 }
 
 export type PutResult =
   | { readonly shard: KinesisShard; readonly place: number }
-  /** It is not known whether the record was kept. */
+  /** It is unknown whether the record was stored. */
   | { readonly error: unknown };
 
 export interface ShardWritersDeps {
@@ -24,7 +24,7 @@ export interface ShardWritersDeps {
   readonly streams: StreamCatalog;
 }
 
-/** The key of a shard's batches. */
+/** Returns the partition key of a shard's batches. */
 export function batchesKey({ id }: Pick<KinesisStream, "id">, shard: number): string {
   return `${id}/${shard}`;
 }
@@ -37,7 +37,7 @@ export class ShardWriters {
     this.#deps = deps;
   }
 
-  /** Results in the order of the records, which each shard keeps in their order. Throws when there is no stream. */
+  /** Returns one result per record. Each shard stores its records in order. Throws if the stream does not exist. */
   async put(name: string, records: readonly NewRecord[]): Promise<readonly PutResult[]> {
     const results: PutResult[] = [];
     let rest = records.map((record, position) => ({ record, position }));
@@ -56,7 +56,7 @@ export class ShardWriters {
     }
   }
 
-  /** Carries out a change of shards that has begun; the stream as it is then. */
+  /** Completes a resharding in progress, if any, and returns the resulting stream. */
   async finish(name: string): Promise<KinesisStream> {
     const { streams, clock } = this.#deps;
     const begun = await streams.find(name);
@@ -72,7 +72,7 @@ export class ShardWriters {
     });
   }
 
-  /** To be called now and then. */
+  /** Drops idle writers. Call it periodically. */
   forgetIdle(): void {
     for (const [key, writer] of this.#writers) if (writer.isIdle) this.#writers.delete(key);
   }

@@ -1,8 +1,8 @@
-// The streams that there are: makes, finds, changes and deletes them. Every request looks a stream up anew, since
-// another router may have changed it; requests that come together share one look.
+// Creates, finds, changes and deletes Kinesis streams. Every request reads the streams again, because another router
+// may have changed them; concurrent requests share one read.
 //
-// A deletion has three steps, so that another router can finish it: the stream is marked, it is listed among those
-// whose records are to go (sweeper.ts), and its name is free again. Nobody sees a stream that is marked.
+// Deletion has three steps, so that another router can finish it: the stream is marked DELETING, it is queued for the
+// removal of its records (sweeper.ts), and its name is released. Clients never see a marked stream.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { KinesisStream } from "@azimuth/streams/kinesis/kinesis-stream.ts";
 import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
@@ -12,9 +12,9 @@ export type StreamItems = Pick<SystemTable, "table" | "make" | "put" | "delete" 
 
 export interface DeletedStream {
   readonly id: string;
-  /** Of shards, whose records may be there. */
+  /** The numbers of the shards that may still have records. */
   readonly shards: readonly number[];
-  /** Milliseconds since 1970. */
+  /** The time of deletion, in milliseconds since 1970. */
   readonly deletedAt: number;
 }
 
@@ -30,12 +30,12 @@ export class StreamCatalog {
     this.#accountId = accountId;
   }
 
-  /** In the order of their names. */
+  /** Returns all streams in name order. */
   async all(): Promise<readonly KinesisStream[]> {
     return (await this.#look()).filter(({ status }) => status !== "DELETING");
   }
 
-  /** Throws when there is none. */
+  /** Returns a stream, or throws a ResourceNotFoundException. */
   async find(name: string): Promise<KinesisStream> {
     const stream = (await this.all()).find((each) => each.name === name);
     if (stream !== undefined) return stream;
@@ -53,7 +53,7 @@ export class StreamCatalog {
       `Stream ${stream.name} under account ${this.#accountId} already exists.`);
   }
 
-  /** Looks again and repeats `change` if the stream was changed meanwhile. `change` throws what refuses it. */
+  /** Applies `change`, and runs it again if another request changed the stream first. `change` throws to reject. */
   async change(name: string, change: (stream: KinesisStream) => KinesisStream): Promise<KinesisStream> {
     for (;;) {
       const before = await this.find(name);
@@ -66,7 +66,7 @@ export class StreamCatalog {
     await this.#finishDeletion(await this.change(name, (stream) => ({ ...stream, status: "DELETING" })), now);
   }
 
-  /** Those whose records are to go. Finishes what another router has begun. */
+  /** Returns the deleted streams whose records remain. Finishes deletions that another router began. */
   async deleted(now: number): Promise<readonly DeletedStream[]> {
     for (const stream of await this.#look()) {
       if (stream.status === "DELETING") await this.#finishDeletion(stream, now);
@@ -74,7 +74,7 @@ export class StreamCatalog {
     return (await this.#table.read(deletedKey)).map((item) => JSON.parse(textOf(item, "deleted")) as DeletedStream);
   }
 
-  /** After its records are gone. */
+  /** Removes the entry of a deleted stream, once its records are removed. */
   async forget({ id }: DeletedStream): Promise<void> {
     await this.#table.delete(deletedKey, id);
   }
@@ -86,7 +86,7 @@ export class StreamCatalog {
   }
 
   #look(): Promise<readonly KinesisStream[]> {
-    // A look that has begun may miss what was changed before this call.
+    // A read that has already started may miss a change made before this call, so it is not shared.
     this.#next ??= Promise.resolve().then(async () => {
       this.#next = undefined;
       if (this.#table.table === undefined) await this.#table.make();
@@ -95,7 +95,7 @@ export class StreamCatalog {
     return this.#next;
   }
 
-  /** False when the condition does not hold. */
+  /** Stores a stream. Returns false if the condition fails. */
   async #put(stream: KinesisStream, condition: object): Promise<boolean> {
     return hasHeld(this.#table.put(streamsKey, stream.name, written(stream), condition));
   }

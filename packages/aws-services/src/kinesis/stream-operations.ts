@@ -1,4 +1,4 @@
-// The operations on whole streams: making, finding, describing, changing and deleting them.
+// The operations on whole streams: creating, listing, describing, changing and deleting them.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Members } from "@azimuth/operations/request/request-shape.ts";
@@ -8,7 +8,7 @@ import { invalidArgument, readInput, readStreamInput, type Rules } from "./reque
 import type { KinesisOperation, KinesisService } from "./service.ts";
 import { checkTags } from "./tag-operations.ts";
 
-/** Open shards of all streams together; on the service it can be raised. */
+/** The maximum number of open shards in the account. On AWS this quota can be raised. */
 export const shardsMax = 500;
 const onDemandStreamsMax = 50;
 const onDemandShards = 4;
@@ -62,7 +62,7 @@ function modeOf(details: CreateStreamRequest["StreamModeDetails"]): KinesisStrea
   return mode;
 }
 
-/** `more`: how many shards there would be besides those that there are. */
+/** Throws if `more` additional shards would exceed the account's limit. */
 export async function refuseTooMany({ streams, region, accountId }: KinesisService, more: number): Promise<void> {
   const open = (await streams.all()).reduce((sum, stream) => sum + openShards(stream).length, 0);
   if (open + more <= shardsMax) return;
@@ -107,7 +107,7 @@ const listStreams: KinesisOperation = async (service, input) => {
   }>(input, { Limit: "Integer", ExclusiveStartStreamName: "String", NextToken: "String" }, {
     Limit: [{ value: [1, 10_000] }], ExclusiveStartStreamName: ["name"], NextToken: [{ length: [1, 1_048_576] }],
   });
-  // The token is the last name that was told, so that it can be read by every router.
+  // The token is the last name returned, so any router can continue from it.
   const start = NextToken === undefined ? ExclusiveStartStreamName : Buffer.from(NextToken, "base64").toString("utf8");
   const after = (await service.streams.all()).filter(({ name }) => start === undefined || name > start);
   const page = after.slice(0, Limit);
@@ -119,7 +119,7 @@ const listStreams: KinesisOperation = async (service, input) => {
   };
 };
 
-/** `isLonger`: the operation only takes longer periods than the present one, the other only shorter ones. */
+/** Returns the operation that increases (`isLonger`) or decreases the retention period. */
 function changeRetention(isLonger: boolean): KinesisOperation {
   return async ({ streams }, input) => {
     const { stream: name, RetentionPeriodHours: hours } = readStreamInput<{ readonly RetentionPeriodHours: number }>(

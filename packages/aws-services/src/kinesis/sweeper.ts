@@ -1,7 +1,7 @@
-// Removes what nobody can read any more: batches older than their stream's retention, closed shards without such
-// batches, and the records of deleted streams. One router does it each minute.
+// Removes expired data: batches older than their stream's retention period, closed shards with no newer batches, and
+// the records of deleted streams. One router does this each minute.
 //
-// The last batch of a shard stays, whatever its age, because the next one is numbered after it.
+// The last batch of a shard is kept at any age, because the next batch is numbered after it.
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -20,9 +20,9 @@ export interface SweeperDeps {
 }
 
 const minuteMs = 60_000;
-/** A router that found a stream just before it was deleted may still be writing to it. */
+/** How long a deleted stream is swept: a router that found it just before its deletion may still be writing. */
 const deletedAreSweptForMs = 10 * minuteMs;
-/** Read and removed at a time. */
+/** The amount that is read and removed at a time. */
 const chunk = { batchesMax: 100, bytesMax: 4 << 20 };
 
 export class Sweeper {
@@ -33,7 +33,7 @@ export class Sweeper {
     this.#deps = deps;
   }
 
-  /** To be called when a minute is over. */
+  /** Starts a sweep. Call it at the end of each minute. */
   minuteClosed(): void {
     const { table, log, writers } = this.#deps;
     writers.forgetIdle();
@@ -44,7 +44,7 @@ export class Sweeper {
       .finally(() => void (this.#isSweeping = false));
   }
 
-  /** Does nothing if another router has begun to in this minute. */
+  /** Sweeps all streams, unless another router has started to in this minute. */
   async sweep(): Promise<void> {
     const { clock, table, streams, writers } = this.#deps;
     const now = clock.wallNow();
@@ -74,13 +74,13 @@ export class Sweeper {
     if (now - deleted.deletedAt > deletedAreSweptForMs) await this.#deps.streams.forget(deleted);
   }
 
-  /** From the first batch on, as long as `isOld`. */
+  /** Removes a shard's batches from the first one, as long as `isOld` is true. */
   async #remove(shard: string, isOld: (batch: NumberedBatch, isLast: boolean) => boolean): Promise<void> {
     const { table } = this.#deps;
     for (let from = 0; ;) {
       const batches = await table.batches(shard, { from, ...chunk });
       for (const [place, batch] of batches.entries()) {
-        // The next one may have come since, or be in the next chunk.
+        // The next batch may have been added since, or be in the next chunk.
         const next = batches[place + 1]
           ?? (await table.batches(shard, { from: batch.number + 1, batchesMax: 1, bytesMax: 1 }))[0];
         if (!isOld(batch, next === undefined)) return;

@@ -10,7 +10,7 @@ const tagsMember = { Tags: { map: "String" } } as const;
 const keysMember = { TagKeys: { list: "String" } } as const;
 const resource = { ResourceARN: ["needed", { pattern: "arn:aws.*:kinesis:.*:\\d{12}:stream/\\S+" }] } as const;
 
-/** Of one stream, before they are kept. */
+/** Validates the complete set of a stream's tags. */
 export function checkTags(tags: Tags): void {
   const names = Object.keys(tags);
   if (names.some((name) => name.startsWith("aws:"))) {

@@ -1,7 +1,7 @@
-// The event source mappings of the cluster: which functions get the changes of which tables. They are kept in the table
-// $consumers. Every router looks there for them, and reads the streams of those whose functions it can call; the
-// routers share the shards (packages/consumers/src/worker.ts). There each router also writes how its functions do, so
-// that all can tell.
+// The cluster's event source mappings: which functions receive the changes of which tables. They are stored in the
+// table $consumers. Every router polls them, and reads the streams of those whose functions it can invoke; the routers
+// share the shards (packages/consumers/src/worker.ts). Each router also stores its functions' progress there, so that
+// any router can report it.
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Consumer } from "@azimuth/consumers/consumer.ts";
 import { FunctionShard } from "@azimuth/consumers/functions/function-shard.ts";
@@ -19,7 +19,7 @@ import type { MinuteSeries } from "../metrics/minute-series.ts";
 import type { StreamReaders } from "../stream-readers/stream-readers.ts";
 
 export interface FunctionMappingsDeps extends Place {
-  /** Goes on while this process stands still. */
+  /** A clock that keeps advancing while this process is paused. */
   readonly steadyClock: Clock;
   readonly follower: Pick<MapFollower, "onChange">;
   readonly random: Random;
@@ -27,37 +27,37 @@ export interface FunctionMappingsDeps extends Place {
   readonly metrics: Metrics;
   readonly series: MinuteSeries;
   readonly readers: StreamReaders;
-  /** Undefined: there are none. */
+  /** The functions that this router can invoke, if any. */
   readonly functions: FunctionInvoker | undefined;
   readonly router: string;
 }
 
-/** How a function does, as one router or all have seen it last. */
+/** A mapping's latest processing result and lag, from one router or from all. */
 export interface Progress {
   readonly result: string;
-  /** Milliseconds since 1970; 0: never. */
+  /** The time of the result, in milliseconds since 1970; 0 if there is none yet. */
   readonly at: number;
-  /** Since the oldest change that waits for the function; 0: none does. */
+  /** The age of the oldest unprocessed change; 0 if there is none. */
   readonly ageMs: number;
-  /** When a router found an age other than 0. */
+  /** When `ageMs` was measured, unless it is 0. */
   readonly agedAt?: number;
 }
 
 interface Served {
   mapping: Mapping;
-  /** When the oldest records that wait were made, by shard. */
+  /** The creation time of the oldest unprocessed record, by shard. */
   readonly oldest: Map<string, number>;
   result: string;
   at: number;
-  /** What was last written of it. */
+  /** The progress that was last stored, as JSON. */
   told: string;
 }
 
 const mappingsKey = "mappings";
 const lookMs = 2000;
-/** By then every router knows that a mapping is deleted. */
+/** The delay before a deleted mapping's leases are deleted. By then every router has stopped serving it. */
 const forgetLeasesAfterMs = 20_000;
-/** A router that has not told an age anew for so long no longer reads for the function. */
+/** How long a reported age is valid. A router that does not refresh it no longer reads for the function. */
 const ageKeptMs = 5 * lookMs;
 const progressKeptSeconds = 86_400;
 export const nothingYet: Progress = { result: "No records processed", at: 0, ageMs: 0 };
@@ -95,7 +95,7 @@ export class FunctionMappings {
     this.#deps.follower.onChange(() => this.#mayBegin());
   }
 
-  /** Nothing is done until there is a mapping somewhere. */
+  /** Starts polling once the table $consumers exists. Until then there can be no mapping. */
   #mayBegin(): void {
     if (this.#timer !== undefined || !this.#deps.readers.table.isThere) return;
     this.#timer = this.#clock.every(lookMs, () => void this.look());
@@ -111,7 +111,7 @@ export class FunctionMappings {
     return (await table.read(mappingsKey)).map((item) => JSON.parse(textOf(item, "mapping")) as Mapping);
   }
 
-  /** `before`: as it was read; undefined: there is none. False: it was changed meanwhile. */
+  /** Stores a mapping if the stored version is still `before` (undefined: none). Returns whether it did. */
   async keep(mapping: Mapping, before: Mapping | undefined): Promise<boolean> {
     const condition = before === undefined
       ? { ConditionExpression: "attribute_not_exists(#of)", ExpressionAttributeNames: { "#of": "of" } }
@@ -126,7 +126,7 @@ export class FunctionMappings {
     return true;
   }
 
-  /** Before a mapping is kept that wants only what comes from now on. */
+  /** Sets the start positions of a LATEST mapping. Call it before the mapping is stored. */
   async beginNewest({ uuid, streamArn }: Mapping): Promise<void> {
     const { readers } = this.#deps;
     await new Leases(readers.table, consumerOf(uuid)).beginNewest(readers.streamOf(streamArn));
@@ -139,7 +139,7 @@ export class FunctionMappings {
     this.#clock.after(forgetLeasesAfterMs, () => void this.#tried(() => new Leases(table, consumerOf(uuid)).dropAll()));
   }
 
-  /** As the routers have told it last. */
+  /** Returns the progress that the routers last reported. */
   async progressOf({ uuid }: Mapping): Promise<Progress> {
     const items = await this.#deps.readers.table.read(progressKey(uuid));
     const told = items.map((item) => JSON.parse(textOf(item, "progress")) as Progress);
@@ -148,7 +148,7 @@ export class FunctionMappings {
     return { ...latest, ageMs: Math.max(0, ...fresh.map(({ ageMs }) => ageMs)) };
   }
 
-  /** Serves what is mapped now, and tells how it goes. */
+  /** Starts and stops consumers to match the stored mappings, and reports their progress. */
   async look(): Promise<void> {
     if (this.#isLooking) return;
     this.#isLooking = true;
@@ -177,7 +177,7 @@ export class FunctionMappings {
   #serve(mapping: Mapping): void {
     const known = this.#served.get(mapping.uuid);
     if (known !== undefined) {
-      // The same list is compiled once.
+      // Keep the same array of patterns, so that it is not compiled again.
       const isSame = String(known.mapping.patterns) === String(mapping.patterns);
       known.mapping = isSame ? { ...mapping, patterns: known.mapping.patterns } : mapping;
       return;
@@ -237,7 +237,7 @@ export class FunctionMappings {
     served.told = text;
   }
 
-  /** A function may have several mappings. */
+  /** Updates the IteratorAge gauge to the largest age among the function's mappings. */
   #showAge(functionName: string): void {
     const own = [...this.#served.values()].filter(({ mapping }) => mapping.functionName === functionName);
     this.#age(functionName).set(Math.max(0, ...own.map((served) => this.#ageOf(served))) / 1000);

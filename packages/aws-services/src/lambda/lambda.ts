@@ -1,5 +1,5 @@
-// Lambda's API for event source mappings, by which the AWS CLI, the SDKs and Terraform have a function called with the
-// changes of a table. The functions themselves are not made here: they are named when the cluster starts.
+// Lambda's API for event source mappings, with which the AWS CLI, the SDKs and Terraform attach a function to a table's
+// stream. Functions cannot be created here: they are configured when the cluster starts.
 import {
   defaults, describeMapping, functionIn, invalidValue, mappingArn, readSettings, starts, type Mapping, type Members,
   type NamedFunction,
@@ -80,7 +80,7 @@ class Lambda {
     const called = this.#functionIn(input);
     const tags = readTags(input["Tags"], tagError);
     this.#checkDestination(settings);
-    // The stream may have been created through another router a moment ago.
+    // The stream may just have been created through another router.
     await this.#deps.syncMap(optionalSyncMs);
     if (await readers.streamOf(streamArn).shards() === undefined) throw invalidValue(`Stream not found: ${streamArn}`);
     const mapping: Mapping = {
@@ -198,7 +198,7 @@ class Lambda {
 
   async #describe(mapping: Mapping): Promise<object> {
     const { result, ageMs } = await this.#deps.mappings.progressOf(mapping);
-    // Lambda has no such member, and SDKs pass it over. The console shows it.
+    // IteratorAge is an extension for the console, which SDKs ignore.
     return { ...this.#described(mapping, mapping.isEnabled ? "Enabled" : "Disabled", result), IteratorAge: ageMs };
   }
 

@@ -15,7 +15,7 @@ const tagOperations: Readonly<Record<string, string>> = {
   GET: "ListTags", POST: "TagResource", DELETE: "UntagResource",
 };
 
-/** Undefined: the request is for another API. */
+/** Decodes a request. Returns undefined if it is for another API. */
 export function restCall({ method, path, query, body }: ServiceRequest): ServiceCall | undefined {
   if (!restPaths.some((prefix) => path.startsWith(prefix))) return undefined;
   const [mappings, uuid] = mappingsPath.exec(path) ?? [];
@@ -52,7 +52,7 @@ function reject({ type, message, status }: DynamoDbException): HttpResponse {
   };
 }
 
-/** What is no escape stays as it is, and names nothing. */
+/** Decodes a path segment. One with invalid escapes is returned unchanged, and matches no resource. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(text);

@@ -1,20 +1,20 @@
-// The metrics of this router, minute by minute for three hours, in memory. A minute's tallies are made when their
-// first value comes and are closed with it, so what is no longer used costs nothing.
+// This router's CloudWatch metrics, per minute for the last three hours, in memory. A tally is created with its first
+// value and closed with its minute, so unused series cost nothing.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { Tally, type Sample } from "./samples.ts";
 import { nameOfSeries, type Dimensions } from "./series.ts";
 
 export const minuteMs = 60_000;
 const minutesKept = 180;
-/** More than a thousand busy tables in three hours; then the oldest minutes go first. About 40 MB. */
+/** Enough for a thousand busy tables for three hours, in about 40 MB. Beyond it, the oldest minutes are dropped. */
 const samplesMax = 400_000;
 
-/** By the names of their series (series.ts). */
+/** The samples of one minute, by series name (series.ts). */
 export type Minute = ReadonlyMap<string, Sample>;
 
 export class MinuteSeries {
   readonly #clock: Clock;
-  /** By the number of the minute since 1970. */
+  /** The completed minutes, by minute number since 1970. */
   readonly #closed = new Map<number, Minute>();
   #samples = 0;
   #open = new Map<string, Tally>();
@@ -36,29 +36,29 @@ export class MinuteSeries {
     this.#timer?.cancel();
   }
 
-  /** The number of the minute that is not over. */
+  /** The number of the current minute. */
   get present(): number {
     return this.#minute;
   }
 
-  /** `listener` is told of every minute that is over. Tallies from before it are no longer read. */
+  /** Calls `listener` at the end of each minute. Tallies obtained before that call are no longer read. */
   onClose(listener: (closed: number) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** To be added to until the minute is closed. */
+  /** Returns a series' tally, which is valid until the current minute ends. */
   tally(series: string, isSpread = false): Tally {
     let tally = this.#open.get(series);
     if (tally === undefined) this.#open.set(series, (tally = new Tally(isSpread)));
     return tally;
   }
 
-  /** Adds a value to each of some metrics, by their names. */
+  /** Adds one value to each of the named metrics. */
   add(dimensions: Dimensions, values: Readonly<Record<string, number>>): void {
     for (const [metric, value] of Object.entries(values)) this.tally(nameOfSeries({ metric, dimensions })).add(value);
   }
 
-  /** The minutes from `first` to `last` in which anything happened, the present one as it is now. */
+  /** Returns the minutes from `first` to `last` that have data, including the current one so far. */
   minutes(first: number, last: number): ReadonlyMap<number, Minute> {
     const found = new Map([...this.#closed].filter(([minute]) => minute >= first && minute <= last));
     if (this.#open.size > 0 && this.#minute >= first && this.#minute <= last) found.set(this.#minute, this.#sampled());

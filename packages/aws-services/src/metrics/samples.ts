@@ -1,24 +1,24 @@
-// What is kept of the values that a metric had in one minute: their number, sum and extremes, and for latencies how
-// they are spread, in buckets each 10 % wider than the one before. Samples of several minutes or routers add up, so
-// every statistic can be told for any period; a percentile is right to 5 %.
+// The summary of a metric's values in one minute: count, sum, minimum and maximum, and for latencies a histogram whose
+// buckets grow by 10%. Samples of several minutes or routers can be merged, so every statistic is available for any
+// period. Percentiles are accurate to 5%.
 
-/** Plain data, to be stored. */
+/** A summary of values, as plain data that can be stored. */
 export interface Sample {
   readonly sum: number;
   readonly count: number;
   readonly minimum: number;
   readonly maximum: number;
-  /** Numbers of buckets, each followed by its count; absent: percentiles are not kept. */
+  /** The histogram, as alternating bucket numbers and counts. Absent if the metric has no percentiles. */
   readonly spread?: readonly number[];
 }
 
 const growth = 1.1;
 const perLog = 1 / Math.log(growth);
-/** Upper bound of the first bucket: microseconds are no latency of a database. */
+/** The upper bound of the first bucket, in milliseconds. */
 const smallest = 0.01;
 const bucketsMax = 200;
 
-/** Of a minute that is not over. */
+/** The accumulator of one series for the current minute. */
 export class Tally {
   #sum = 0;
   #count = 0;
@@ -26,7 +26,7 @@ export class Tally {
   #maximum = -Infinity;
   readonly #buckets: Uint32Array | undefined;
 
-  /** `isSpread`: for percentiles, too. */
+  /** With `isSpread`, the tally also keeps a histogram for percentiles. */
   constructor(isSpread: boolean) {
     this.#buckets = isSpread ? new Uint32Array(bucketsMax) : undefined;
   }
@@ -56,7 +56,7 @@ function bucketOf(value: number): number {
   return Math.min(bucketsMax - 1, Math.ceil(Math.log(value / smallest) * perLog));
 }
 
-/** `samples` must not be empty. Without the spread of each, the sum has none. */
+/** Merges a non-empty list of samples. The result has a histogram only if all of them do. */
 export function addSamples(samples: readonly Sample[]): Sample {
   const counts = new Map<number, number>();
   let [sum, count, minimum, maximum] = [0, 0, Infinity, -Infinity];
@@ -77,12 +77,12 @@ export function addSamples(samples: readonly Sample[]): Sample {
 
 const percentileForm = /^p(\d{1,2}(?:\.\d{1,10})?|100)$/;
 
-/** Whether `name` is a statistic that can be told: SampleCount, Average, Sum, Minimum, Maximum, or p0 to p100. */
+/** Returns whether `name` is a supported statistic: SampleCount, Average, Sum, Minimum, Maximum, or p0 to p100. */
 export function isStatistic(name: string): boolean {
   return ["SampleCount", "Average", "Sum", "Minimum", "Maximum"].includes(name) || percentileForm.test(name);
 }
 
-/** Undefined: it cannot be told of this metric. */
+/** Returns a statistic of the sample; undefined for a percentile that needs a histogram the sample lacks. */
 export function statisticOf(sample: Sample, name: string): number | undefined {
   switch (name) {
     case "SampleCount":
@@ -106,7 +106,7 @@ function percentileOf({ spread, count, minimum, maximum }: Sample, part: number)
   let left = part * count;
   for (let at = 0; at < spread.length; at += 2) {
     left -= spread[at + 1]!;
-    // The middle of the bucket, by its factor.
+    // The geometric midpoint of the bucket.
     const value = smallest * growth ** (spread[at]! - 0.5);
     if (left <= 0) return Math.min(maximum, Math.max(minimum, value));
   }

@@ -1,11 +1,11 @@
-// The metrics of DynamoDB by CloudWatch's names and dimensions (developer guide, "DynamoDB metrics and dimensions"),
-// those of Lambda for functions that read streams, and how a series of one of them is named.
+// The names, dimensions and units of the CloudWatch metrics of DynamoDB (developer guide, "DynamoDB metrics and
+// dimensions") and of Lambda functions that read streams.
 
-/** In the order in which a series' name has them. */
+/** The dimensions, in their order in a series name. */
 const dimensionNames = [
   "TableName", "GlobalSecondaryIndexName", "Operation", "StreamLabel", "DelegatedOperation", "FunctionName",
 ] as const;
-/** Names are stored. Each has a place for so many dimensions, and for later ones only up to the last that it has. */
+/** Series names are stored. Each has at least this many dimension fields; empty ones after those are omitted. */
 const placesMin = 3;
 
 export type DimensionName = (typeof dimensionNames)[number];
@@ -16,7 +16,7 @@ export interface Series {
   readonly dimensions: Dimensions;
 }
 
-/** One text for each series; neither tables nor indexes have a "/" in their names. */
+/** Returns the unique name of a series. Table and index names cannot contain "/". */
 export function nameOfSeries({ metric, dimensions }: Series): string {
   const values = dimensionNames.map((name) => dimensions[name] ?? "");
   while (values.length > placesMin && values.at(-1) === "") values.pop();
@@ -36,7 +36,7 @@ export function seriesNamed(name: string): Series {
   return { metric, dimensions: Object.fromEntries(dimensions) as Dimensions };
 }
 
-/** These say how things are, whichever router tells them; values of the others add up over the routers. */
+/** Matches gauges, which every router reports alike. Other metrics are summed over the routers. */
 const states = /^(Provisioned(Read|Write)CapacityUnits|Account(Max|Provisioned).*|MaxProvisionedTable.*)$/;
 
 export function isState(metric: string): boolean {
@@ -51,7 +51,10 @@ export function unitOf(metric: string): "Milliseconds" | "Bytes" | "Percent" | "
   return metric.endsWith("Utilization") ? "Percent" : "Count";
 }
 
-/** `reason` as in exceptions: TableWriteKeyRangeThroughputExceeded counts as WriteKeyRangeThroughputThrottleEvents. */
+/**
+ * Maps a throttling reason to metrics: TableWriteKeyRangeThroughputExceeded counts as WriteThrottleEvents and
+ * WriteKeyRangeThroughputThrottleEvents.
+ */
 export function throttleMetrics(reason: string): readonly string[] {
   const [, direction, limit] = /^(?:Table|Index)(Read|Write)(\w+)Exceeded$/.exec(reason) ?? [];
   return direction === undefined ? [] : [`${direction}ThrottleEvents`, `${direction}${limit}ThrottleEvents`];

@@ -1,11 +1,11 @@
-// The record of a change as DynamoDB sends it to Kinesis: JSON like that of a change stream, with other members around
-// it and with exact times. Records of one item have one partition key, so they go to one shard.
+// Formats a change as DynamoDB sends it to Kinesis: JSON like a stream record, with a different envelope and exact
+// timestamps. All records of one item have the same partition key, so they go to the same shard.
 import { hash } from "node:crypto";
 import type { StreamRecord } from "@azimuth/consumers/stream-source.ts";
 import type { KinesisDestination } from "@azimuth/model/table.ts";
 import type { KinesisRecord } from "@azimuth/streams/kinesis/record-batch.ts";
 
-/** `record`: with its time in seconds and fractions. */
+/** Converts a stream record, whose creation time is in fractional seconds. */
 export function changeRecord(
   record: StreamRecord, tableName: string, precision: KinesisDestination["precision"],
 ): KinesisRecord {
@@ -16,7 +16,7 @@ export function changeRecord(
     partitionKey: hash("md5", JSON.stringify(Keys), "hex").toUpperCase(),
     data: Buffer.from(JSON.stringify({
       awsRegion,
-      // A record that is sent again has the same.
+      // A redelivered record has the same ID.
       eventID: eventID.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, "$1-$2-$3-$4-$5"),
       eventName,
       userIdentity: userIdentity === undefined ? null

@@ -1,9 +1,8 @@
-// This router's part in reading change streams for consumers: functions that event source mappings name, and whatever
-// else wants every change of a table. All routers share the shards among them, by the hidden table $consumers.
+// This router's share of reading change streams for consumers, such as event source mappings and Kinesis destinations.
+// The routers divide the shards among themselves through the system table $consumers. Every router that can serve a
+// consumer must register it (see packages/consumers/src/consumer.ts):
 //
 //   readers.worker.add({ id: "copies/orders", source: readers.streamOf(arn), open: (shard) => ... })
-//
-// has to be done on every router that can serve the consumer; packages/consumers/src/consumer.ts says what it gets.
 import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -17,7 +16,7 @@ import { TableChanges } from "./table-changes.ts";
 import { TableStream } from "./table-stream.ts";
 
 export interface StreamReadersDeps extends Omit<SystemTableDeps, "parseContext"> {
-  /** Unlike `clock`, it goes on while this process stands still. */
+  /** Unlike `clock`, this clock keeps advancing while the process is paused. */
   readonly steadyClock: Clock;
   readonly log: Logger;
   readonly follower: MapFollower;
@@ -29,9 +28,9 @@ export interface StreamReadersDeps extends Omit<SystemTableDeps, "parseContext">
 export interface StreamReaders extends Lifecycle {
   readonly worker: Worker;
   readonly table: ConsumersTable;
-  /** `arn`: of a table's change stream. */
+  /** Returns the source for the ARN of a table's stream. */
   streamOf(arn: string): StreamSource;
-  /** All changes of a table, whatever streams it has; the table may be deleted. */
+  /** Returns a source of all changes of a table, across its streams. The table may be deleted. */
   changesOf(tableId: number): StreamSource;
 }
 
@@ -48,7 +47,7 @@ export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
   };
 }
 
-/** Made when something is first kept in it. */
+/** A system table that is created on the first read or write. */
 export class ConsumersTable implements KeptItems {
   readonly #items: SystemTable;
 

@@ -1,5 +1,5 @@
-// A request of the router's own to a change stream, in the terms of the API. It passes by authentication, admission and
-// the record, since no client sent it.
+// Runs a DynamoDB Streams operation on the router's own behalf. It bypasses authentication, admission control and the
+// request log, because no client sent it.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -18,13 +18,13 @@ export interface StreamRequest {
   readonly operation: "DescribeStream" | "GetShardIterator" | "GetRecords";
   readonly input: object;
   readonly context: ParseContext;
-  /** What the log lines call it. */
+  /** The request's name in log lines. */
   readonly trace: string;
-  /** By the doors' clock. */
+  /** The deadline, by `StreamRequestDeps.clock`. */
   readonly deadline: number;
 }
 
-/** The answer as a client would have it; throws the DynamoDbException that a client would be told. */
+/** Returns the response that a client would get, or throws its DynamoDbException. */
 export async function askStream<Answer>(
   { random, dispatcher }: StreamRequestDeps, { operation, input, context, trace, deadline }: StreamRequest,
 ): Promise<Answer> {

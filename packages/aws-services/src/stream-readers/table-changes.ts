@@ -1,9 +1,9 @@
-// All changes of a table as one stream, for what has to follow the table and not one of its streams: while clients
-// enable and disable streams, the table's changes go from one to the next, hidden ones among them (packages/streams,
-// table-streams.ts). A partition ends a shard and begins the next with one entry of its log, so nothing is missing
-// between them; here the older one is the parent of the newer.
+// All changes of a table as one stream, for consumers that follow the table and not one of its streams. As clients
+// enable and disable streams, the changes move from one stream to the next, hidden ones included (packages/streams,
+// table-streams.ts). A partition closes a shard and opens the next in one log entry, so no change is lost between them.
+// Here the older shard is the parent of the newer.
 //
-// Records are whole and have exact times, whatever the streams show to clients.
+// Records have both images and exact timestamps, whatever the streams show to clients.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Page, SourceShard, StreamSource } from "@azimuth/consumers/stream-source.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -19,7 +19,7 @@ export interface TableChangesDeps extends TableStreamDeps {
 export class TableChanges implements StreamSource {
   readonly #deps: TableChangesDeps;
   readonly #tableId: number;
-  /** By the ids of their shards. */
+  /** The streams by shard ID. */
   #streams = new Map<string, TableStream>();
 
   constructor(deps: TableChangesDeps, tableId: number) {
@@ -65,7 +65,7 @@ export class TableChanges implements StreamSource {
   }
 }
 
-/** As partitions keep it: no stream is hidden, and every record is shown whole. */
+/** Returns the table as partitions see it: no stream is hidden, and every record has both images. */
 function asKept(table: TableDefinition): TableDefinition {
   const streams = table.streams?.map(({ isHidden: _hidden, ...stream }) =>
     ({ ...stream, view: "NEW_AND_OLD_IMAGES" as const }));

@@ -1,5 +1,5 @@
-// A table's change stream as workers read it (packages/consumers): the router asks the partitions' leaders itself. A
-// position is the log index at which to read on in the shard's partition, so unlike an iterator it never expires.
+// A table's change stream as a source for workers (packages/consumers), read directly from the partition leaders. A
+// position is the next log index to read in the shard's partition, so unlike an iterator it never expires.
 import { oldest, type Page, type SourceShard, type StreamRecord, type StreamSource }
   from "@azimuth/consumers/stream-source.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -11,7 +11,7 @@ import { askStream, type StreamRequest, type StreamRequestDeps } from "./stream-
 
 export interface TableStreamDeps extends StreamRequestDeps {
   readonly catalog: Pick<TableCatalog, "prepare" | "find">;
-  /** With all tables. */
+  /** The parse context, which must list all tables. */
   readonly parseContext: Omit<ParseContext, "findTable">;
 }
 
@@ -87,7 +87,7 @@ export class TableStream implements StreamSource {
   async #run<Answer>(operation: StreamRequest["operation"], input: object): Promise<Answer> {
     const { clock, catalog, parseContext } = this.#deps;
     const asked = { trace: this.#arn, deadline: clock.now() + deadlineMs };
-    // Without it, a router that has just started would take the stream for gone.
+    // Otherwise a router that has just started would conclude that the stream was deleted.
     await catalog.prepare([this.#arn], asked);
     const context = { ...parseContext, now: clock.wallNow(), findTable: (name: string) => catalog.find(name) };
     return askStream(this.#deps, { operation, input, context, ...asked });

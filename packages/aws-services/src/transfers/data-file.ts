@@ -1,4 +1,4 @@
-// Writes one data file of an export: lines of text, compressed, with the checksums that the manifest has.
+// Writes one data file of an export as gzipped lines, and computes its checksums for the manifest.
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { createGzip } from "node:zlib";
@@ -7,11 +7,11 @@ import type { ExportedFile } from "@azimuth/operations/transfers/export-job.ts";
 
 export interface ExportedLine {
   readonly text: string;
-  /** Of the item, as DynamoDB counts. */
+  /** The item's size by DynamoDB's rules. */
   readonly bytes: number;
 }
 
-/** S3 takes a larger object in parts of this size, and makes its ETag of theirs. */
+/** The part size of a multipart upload. S3 derives the ETag of a larger object from those of its parts. */
 const partBytes = 8 * 1024 * 1024;
 
 export async function writeDataFile(

@@ -1,5 +1,5 @@
-// Turns the items of an export into the lines of its files, in DynamoDB JSON or Ion, and leaves out what its filter
-// does not want. The filter has the expressions of a Query or a Scan and is read by their code.
+// Formats the items of an export as lines of DynamoDB JSON or Ion, after applying its filter. The filter uses the
+// expressions of a Query or a Scan, and is evaluated by their code.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import type { ItemChange } from "@azimuth/archive/changes-between.ts";
@@ -18,13 +18,13 @@ import type { ExportSpec } from "@azimuth/operations/transfers/export-job.ts";
 import { ionMarker, ionStruct } from "@azimuth/transfer/ion/write-ion.ts";
 import type { ExportedLine } from "./data-file.ts";
 
-/** The wanted ones, with the wanted attributes. */
+/** Returns the matching items, with the projected attributes. */
 export type Select = (items: readonly ArchivedItem[]) => readonly Uint8Array[];
 
-/** Operations check a table's name first; the table is found whatever that is. */
+/** A placeholder name that passes validation. The lookup returns the table for any name. */
 const anyName = "table";
 
-/** Throws the DynamoDbException for a filter that is none. */
+/** Compiles an export's filter. Throws a DynamoDbException if it is invalid. */
 export function selectorOf(
   { filter }: ExportSpec, table: TableDefinition, parseContext: Omit<ParseContext, "findTable">,
 ): Select {
@@ -49,7 +49,7 @@ export function lineOf(item: Uint8Array, format: ExportSpec["format"]): Exported
   return { text, bytes: encodedItemSize(item) };
 }
 
-/** Of an item that changed between two moments. Undefined: the filter wants neither what it was nor what it became. */
+/** Formats one change of an incremental export. Returns undefined if the filter matches neither image. */
 export function changeLine(
   change: ItemChange, { wish, table, select }: {
     readonly wish: ExportSpec; readonly table: TableDefinition; readonly select: Select;

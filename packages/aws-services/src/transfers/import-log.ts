@@ -1,5 +1,5 @@
-// CloudWatch Logs, for the one log that DynamoDB writes itself: what was wrong with the items of imports. Each import
-// with errors has a stream in the group /aws-dynamodb/imports, named by the import's id.
+// CloudWatch Logs, for the only log that DynamoDB writes itself: the item errors of imports. Each import with errors
+// has a stream in the group /aws-dynamodb/imports, named after the import's ID.
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { awsApis } from "@azimuth/model/aws-apis.ts";
@@ -10,9 +10,9 @@ import { type AwsService, unsupported } from "@azimuth/aws-protocol/aws-service.
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";
 
 export interface ImportErrors {
-  /** Ids of all imports that had errors. */
+  /** Returns the IDs of all imports that had errors. */
   withErrors(): Promise<readonly string[]>;
-  /** In their order; `at` is milliseconds since 1970. */
+  /** Returns an import's errors in order. `at` is in milliseconds since 1970. */
   errors(id: string): Promise<readonly { readonly at: number; readonly message: string }[]>;
 }
 
@@ -77,7 +77,7 @@ async function describeStreams(deps: ImportLogDeps, input: Input): Promise<objec
   return { logStreams: names.map((name) => ({ logStreamName: name, arn: `${group}:log-stream:${name}` })) };
 }
 
-/** Pages go from the end to the beginning, unless startFromHead or a token says something else. */
+/** Pages backwards from the end, unless startFromHead or a token says otherwise. */
 async function getEvents(deps: ImportLogDeps, input: Input): Promise<object> {
   const { logStreamName = "", limit = eventsMax, startFromHead = false, nextToken } = input;
   if (!(await streamsOf(deps, input)).includes(logStreamName)) throw notFound("stream");
@@ -93,7 +93,7 @@ async function getEvents(deps: ImportLogDeps, input: Input): Promise<object> {
   return { events: events.slice(from, to), nextForwardToken: `f/${to}`, nextBackwardToken: `b/${from}` };
 }
 
-/** `filterPattern` may be words, all of which an event has. */
+/** Supports a `filterPattern` of plain words, all of which an event must contain. */
 async function filterEvents(deps: ImportLogDeps, input: Input): Promise<object> {
   const { logStreamNames, filterPattern = "", limit = eventsMax, nextToken = "0" } = input;
   if (filterPattern.length > patternLengthMax) {

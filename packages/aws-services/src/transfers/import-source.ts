@@ -1,6 +1,5 @@
-// The objects that an import reads: all whose keys begin with a prefix. As on the service, that includes manifests.
-// What can be told of them before an item is written is looked at first, so that a file that can be read in two ways
-// leaves no half-filled table.
+// The objects that an import reads: all whose keys begin with a prefix. As on DynamoDB, that includes manifests. They
+// are checked before any item is written, so that an ambiguous file does not leave a half-filled table.
 import { readWhole, StoreProblem, type ObjectStore, type StoredObject } from "@azimuth/archive/object-store.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
@@ -15,11 +14,11 @@ import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 
 interface Reading extends Pick<ImportSpec, "format" | "compression" | "delimiter" | "headers"> {
   readonly table: TableDefinition;
-  /** Resolves when the router has served what has arrived meanwhile. */
+  /** Resolves after the router has had a turn of the event loop to serve requests. */
   yieldTurn(): Promise<void>;
 }
 
-/** Characters that are parsed in one turn of the event loop. */
+/** The number of characters parsed in one turn of the event loop. */
 const turnLength = 16 * 1024;
 const compressions = { GZIP: "gzip", ZSTD: "zstd", NONE: undefined } as const;
 
@@ -27,7 +26,7 @@ export class ImportSource {
   readonly #store: ObjectStore;
   readonly #reading: Reading;
   readonly objects: readonly StoredObject[];
-  /** Bytes that were read of the object under way. */
+  /** The bytes read so far from the current object. */
   bytesRead = 0;
 
   private constructor(store: ObjectStore, reading: Reading, objects: readonly StoredObject[]) {
@@ -43,7 +42,7 @@ export class ImportSource {
     return new ImportSource(store, reading, found);
   }
 
-  /** Undefined: there is nothing to be found out. Throws a FileProblem for what is not clear. */
+  /** Determines a CSV object's layout; undefined for other objects. Throws a FileProblem if it is ambiguous. */
   async survey(key: string): Promise<CsvPlan | undefined> {
     const { format, delimiter, headers, table } = this.#reading;
     if (format !== "CSV" || isExportBookkeeping(key)) return undefined;
@@ -53,7 +52,7 @@ export class ImportSource {
     });
   }
 
-  /** Throws a FileProblem, at once or later, for an object whose rest cannot be read. */
+  /** Reads an object's rows. Throws a FileProblem, now or during iteration, if the rest cannot be read. */
   rows(key: string, plan: CsvPlan | undefined): AsyncIterable<ReadRow> {
     this.bytesRead = 0;
     if (isExportBookkeeping(key) && !key.endsWith("/_started")) {
@@ -68,7 +67,7 @@ export class ImportSource {
     const { compression, yieldTurn } = this.#reading;
     for await (const text of decodeText(decompressed(this.#content(key), compressions[compression]), undefined)) {
       for (let from = 0, to = 0; from < text.length; from = to) {
-        // The two halves of a character beyond 16 bits stay together.
+        // Do not split a surrogate pair.
         to = from + turnLength + (text.codePointAt(from + turnLength - 1)! > 0xffff ? 1 : 0);
         yield text.slice(from, to);
         await yieldTurn();
@@ -87,7 +86,7 @@ export class ImportSource {
   }
 }
 
-/** An export that is still being written, or was copied in part, must not pass for the whole table. */
+/** Throws if an export is unfinished or partly copied, so that it is not mistaken for the whole table. */
 async function checkExports(store: ObjectStore, keys: readonly string[]): Promise<void> {
   const names = new Set(keys.map((key) => key.split("/").at(-1)));
   const bookkeeping = new Set(keys.filter(isExportBookkeeping));

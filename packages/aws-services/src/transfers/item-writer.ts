@@ -1,5 +1,5 @@
-// Puts the items of an import into its table, many at once. Of items with the same key the last one stays, as if they
-// were written one after the other: an item waits for one that is on its way with the same key.
+// Writes the items of an import to its table concurrently. Writes to the same key are serialised, so the last item with
+// a key wins, as if all were written in sequence.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -17,16 +17,16 @@ export interface ItemWriterDeps {
   readonly random: Random;
   readonly dispatcher: Dispatcher;
   readonly parseContext: Omit<ParseContext, "findTable">;
-  /** Throws when nothing may be written any more. */
+  /** Throws if writing must stop. */
   check(): void;
 }
 
 const writesAtOnceMax = 100;
 const deadlineMs = 5000;
 const pauseMs = 500;
-/** How long the table's partitions may be without an answer. */
+/** How long a write is retried while its partition is unavailable. */
 const patienceMs = 600_000;
-/** Operations check a table's name first; the table is found whatever that is. */
+/** A placeholder name that passes validation. The lookup returns the table for any name. */
 const anyName = "table";
 
 export class ItemWriter {
@@ -37,11 +37,11 @@ export class ItemWriter {
 
   constructor(deps: ItemWriterDeps, table: TableDefinition) {
     this.#deps = deps;
-    // To clients it is not there yet.
+    // The table is still CREATING for clients.
     this.#context = { ...deps.parseContext, findTable: () => ({ ...table, status: "ACTIVE" }) };
   }
 
-  /** Resolves when there is room for the next. Throws the DynamoDbException for what is no item of this table. */
+  /** Starts a write as soon as the concurrency limit allows. Throws a DynamoDbException if the item is invalid. */
   async put(item: JsonObject): Promise<void> {
     const { command } = putItemOnRouter.parse({ TableName: anyName, Item: item }, this.#context) as WritePlan;
     const key = bytesName(command.position.key);
@@ -54,13 +54,13 @@ export class ItemWriter {
     this.#underWay.set(key, written);
   }
 
-  /** Resolves when all is written. */
+  /** Resolves when all items are written, or rejects with the first failure. */
   async end(): Promise<void> {
     await Promise.all(this.#underWay.values());
     this.#throwFailure();
   }
 
-  /** Resolves when nothing is on its way any more, however that ended. */
+  /** Resolves when no write is in flight, whether or not they succeeded. */
   async settle(): Promise<void> {
     await Promise.all(this.#underWay.values());
   }
@@ -77,7 +77,7 @@ export class ItemWriter {
       const result = await promised<DispatchResult>((done) => dispatcher.write(command, {
         trace: "import", deadline: clock.now() + deadlineMs, requestToken: newIdentity(random).token, firstAttempt: 0,
       }, done));
-      // A put without a condition is refused only where there is too much to do.
+      // An unconditional put is rejected only by throttling.
       if (result.kind === "ok" && result.outcome.refused === undefined) return;
       if (result.kind === "gone" || clock.now() > waitUntil) {
         throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "the table is throttled" } : result);

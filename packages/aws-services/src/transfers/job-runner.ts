@@ -1,5 +1,5 @@
-// Carries out the jobs of this router, and those whose router is gone: every few seconds it looks at the open ones, and
-// takes a job whose beat has stood still. A router that has restarted takes its own at once.
+// Runs this router's export and import jobs, and takes over those of failed routers. Every few seconds it polls the
+// open jobs and takes any whose heartbeat has stopped. A restarted router takes back its own jobs immediately.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -7,14 +7,14 @@ import { abandonedMs, HeldJob, JobLost } from "./leased-job.ts";
 import type { JobStore, StoredJob } from "./job-store.ts";
 
 export interface JobRunnerDeps {
-  /** Goes on while the process stands still. */
+  /** A clock that keeps advancing while the process is paused. */
   readonly clock: Clock;
   readonly log: Logger;
   readonly store: JobStore;
   readonly router: string;
-  /** Unlike that of any earlier process of the router. */
+  /** An ID that distinguishes this process from earlier ones of the same router. */
   readonly process: string;
-  /** Resolves when the job is over. */
+  /** Runs a job, and resolves when it has ended. */
   run(held: HeldJob, kind: StoredJob["kind"]): Promise<void>;
 }
 
@@ -23,7 +23,7 @@ const lookMs = 4000;
 export class JobRunner {
   readonly #deps: JobRunnerDeps;
   readonly #running = new Map<string, HeldJob>();
-  /** When each job of others was first seen with its present beat. */
+  /** When each job of another router was first seen with its current heartbeat. */
   readonly #seen = new Map<string, { readonly beat: number; readonly at: number }>();
   #looks: Timer | undefined;
   #isLooking = false;
@@ -40,13 +40,13 @@ export class JobRunner {
     this.#looks = this.#deps.clock.every(lookMs, () => void this.#look());
   }
 
-  /** Its jobs stay open, and others take them. */
+  /** Stops the heartbeats. The jobs stay open, and other routers take them over. */
   stop(): void {
     this.#looks?.cancel();
     for (const held of this.#running.values()) held.stop();
   }
 
-  /** The job was saved just now, held by this router. */
+  /** Runs a job that was just saved with this router as its holder. */
   carryOut(stored: StoredJob): void {
     const { clock, log, store } = this.#deps;
     const { id } = stored.job;
@@ -54,7 +54,7 @@ export class JobRunner {
     this.#running.set(id, held);
     void this.#deps.run(held, stored.kind).then(() => store.close(id)).catch((error: unknown) => {
       if (error instanceof JobLost) log.info(`another router goes on with an ${stored.kind}`, { id });
-      // In both other cases the job stays open, and a router takes it again when its beat has stood still.
+      // In the other two cases the job stays open, and a router takes it over once its heartbeat has stopped.
       else if (error instanceof DynamoDbException) {
         log.warn(`an ${stored.kind} is interrupted`, { id, error: error.message });
       } else log.unexpected("transfer", error, { id });
@@ -82,7 +82,7 @@ export class JobRunner {
     const { clock, store, router, log } = this.#deps;
     const stored = await store.find(id);
     if (stored === undefined) {
-      // It is being begun, or was forgotten half-way: a job without a state has done nothing.
+      // The job is being created, or was partly removed. A job without a state has done nothing.
       if (this.#stoodStill(id, -1)) await store.close(id);
       return;
     }

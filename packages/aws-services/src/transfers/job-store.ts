@@ -1,12 +1,12 @@
-// Where the routers keep exports and imports: a hidden table. A job is carried out by the router that holds it. The
-// holder saves its state every few seconds, each time with a higher beat and only if it still holds the job. So when
-// the beat stands still, another router takes the job and goes on from the state.
+// Stores export and import jobs in a system table. A job is run by the router that holds it. Every few seconds the
+// holder saves the job's state with a higher heartbeat number (`beat`), on condition that it still holds the job. When
+// the heartbeat stops, another router takes the job over and resumes from the saved state.
 //
-//   job/ID      "state"   the job as JSON, its holder and beat
-//   KIND        ID        that there is such a job; gone 90 days after it began, like the job
-//   open        ID        that the job is not over
-//   tokens      TOKEN     which job a client token stands for
-//   errors/ID   NUMBER    what was wrong with an item, as a line of the log
+//   job/ID      "state"   the job as JSON, its holder and heartbeat
+//   KIND        ID        lists the job; expires with it, 90 days after it began
+//   open        ID        marks the job as unfinished
+//   tokens      TOKEN     the job that a client token refers to
+//   errors/ID   NUMBER    an item error, as a log line
 import { hasHeld, numberOf, textOf, type Attributes, type KeptItems } from "@azimuth/consumers/kept-items.ts";
 
 export type JobKind = "import" | "export";
@@ -19,7 +19,7 @@ export interface Job {
 export interface StoredJob {
   readonly kind: JobKind;
   readonly job: Job;
-  /** Which router's process; empty: none. */
+  /** The router process that holds the job; empty if none does. */
   readonly holder: string;
   readonly beat: number;
 }
@@ -30,7 +30,7 @@ export interface KnownToken {
 }
 
 export interface LogLine {
-  /** Milliseconds since 1970. */
+  /** The time of the error, in milliseconds since 1970. */
   readonly at: number;
   readonly message: string;
 }
@@ -51,7 +51,7 @@ export class JobStore {
     await this.#table.put(kind, id, expiry(stored.job));
   }
 
-  /** Of a job that was refused before it did anything. */
+  /** Removes a job that was rejected before it did anything. */
   async forget({ kind, job: { id } }: StoredJob): Promise<void> {
     await this.#table.delete(kind, id);
     await this.#table.delete(`job/${id}`, "state");
@@ -76,7 +76,7 @@ export class JobStore {
     return this.#ids("open");
   }
 
-  /** False: somebody else has taken the job meanwhile. May be repeated after a failure. */
+  /** Saves a job. Returns false if another router has taken it over. It is safe to retry. */
   async save(stored: StoredJob, seen: Pick<StoredJob, "holder" | "beat">): Promise<boolean> {
     return hasHeld(this.#table.put(`job/${stored.job.id}`, "state", attributesOf(stored), {
       ConditionExpression: "(holder = :seen AND beat = :before) OR (holder = :holder AND beat = :beat)",
@@ -97,7 +97,7 @@ export class JobStore {
     return item && { id: textOf(item, "id"), digest: textOf(item, "digest") };
   }
 
-  /** False: it stands for another job by now than the one that was `seen`. */
+  /** Points a client token at a job. Returns false if it no longer refers to the job `seen`. */
   async setToken(token: string, job: Job, digest: string, seen: string | undefined): Promise<boolean> {
     const condition = seen === undefined
       ? { ConditionExpression: "attribute_not_exists(id)" }
@@ -111,7 +111,7 @@ export class JobStore {
     await this.#table.delete("tokens", token);
   }
 
-  /** The same number replaces what it stood for. */
+  /** Stores an error line, replacing any earlier line with the same number. */
   async log(job: Job, number: number, { at, message }: LogLine): Promise<void> {
     await this.#table.put(`errors/${job.id}`, String(number).padStart(9, "0"), {
       time: { N: String(at) }, message: { S: message }, ...expiry(job),

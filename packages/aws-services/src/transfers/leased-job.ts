@@ -1,16 +1,15 @@
-// A job that this router carries out. The work reports how far it is, and that is saved with the next beat. When no
-// save has succeeded for a while, another router may have taken the job: then the work must stop, and every step asks
-// first.
+// The lease on a job that this router runs. The job's progress is saved with each heartbeat. If no save has succeeded
+// for some time, another router may have taken the job over, so every step of the work calls `check` first.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Job, JobStore, StoredJob } from "./job-store.ts";
 
 export const beatMs = 2000;
-/** Standing still for so long, a job is taken by another router; its holder has stopped by then. */
+/** A job without a heartbeat for this long is taken over. Its holder has stopped working by then. */
 export const abandonedMs = 12_000;
 const heldMs = 8000;
 
-/** Another router goes on with the job. */
+/** Thrown when the lease is lost, and another router continues the job. */
 export class JobLost extends Error {}
 
 export class HeldJob<Kind extends Job = Job> {
@@ -22,7 +21,7 @@ export class HeldJob<Kind extends Job = Job> {
   #saving: Promise<void> = Promise.resolve();
   #isLost = false;
 
-  /** `stored` was saved just now. The clock goes on while this process stands still. */
+  /** `stored` must have just been saved. `clock` must keep advancing while this process is paused. */
   constructor(clock: Clock, store: JobStore, stored: StoredJob) {
     this.#clock = clock;
     this.#store = store;
@@ -35,7 +34,7 @@ export class HeldJob<Kind extends Job = Job> {
     return this.#stored.job as Kind;
   }
 
-  /** What is saved with the next beat. */
+  /** Sets the state that the next heartbeat saves. */
   note(job: Kind): void {
     this.#stored = { ...this.#stored, job };
   }
@@ -44,7 +43,7 @@ export class HeldJob<Kind extends Job = Job> {
     if (this.#isLost || this.#clock.now() - this.#savedAt > heldMs) throw new JobLost();
   }
 
-  /** Resolves when it is saved; throws JobLost, or why it cannot be saved now. */
+  /** Saves the job now. Throws JobLost, or the error that prevented the save. */
   save(job: Kind): Promise<void> {
     this.note(job);
     const saved = this.#saving.then(() => this.#saveNow());
@@ -52,7 +51,7 @@ export class HeldJob<Kind extends Job = Job> {
     return saved;
   }
 
-  /** Nobody holds it any more. */
+  /** Stops the heartbeat. */
   stop(): void {
     this.#beats.cancel();
   }

@@ -1,5 +1,5 @@
-// Makes the new tables that jobs fill. Until its job says that it is finished such a table is CREATING for clients.
-// Each step may be repeated, also by another router.
+// Creates the tables that imports fill. Such a table stays CREATING until its job has finished. Every step is
+// idempotent, so another router can repeat it.
 import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -30,7 +30,7 @@ export class NewTables {
     this.#deps = deps;
   }
 
-  /** The table, as soon as this router can write to it. Throws the refusal if there is another one of its name. */
+  /** Creates the table, and returns it once this router can write to it. Throws if another table has its name. */
   async make(definition: NewTable, { id }: Filler): Promise<TableDefinition> {
     const { refused } = await this.#ask({ operation: "CreateTable", definition: { ...definition, filling: id } });
     const { table } = await this.#ask({ operation: "DescribeTable", name: definition.name });
@@ -47,13 +47,13 @@ export class NewTables {
     return table;
   }
 
-  /** Clients can use it from now on. */
+  /** Makes the table available to clients. */
   async finish(name: string, { id }: Filler): Promise<void> {
     const { table } = await this.#ask({ operation: "DescribeTable", name });
     if (table?.filling === id) await this.#ask({ operation: "TableEvent", tableId: table.tableId, event: "filled" });
   }
 
-  /** There is no such table any more. */
+  /** Deletes the table if it belongs to this job. */
   async giveUp(name: string, { id }: Filler): Promise<void> {
     await this.#ask({ operation: "DeleteTable", name, filling: id });
   }

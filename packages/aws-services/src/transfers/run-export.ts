@@ -1,7 +1,7 @@
-// Carries out one export: waits until the table's archive is complete up to the moment, then writes what it had then,
-// partition by partition, and the manifests at the end. So the files are the table at one moment, whatever is written
-// to it meanwhile, and its partitions have no work with it. Each file that is whole is saved with the job, and another
-// router goes on with the next one.
+// Runs one export. It waits until the table's archive is complete up to the export time, writes the archived items
+// partition by partition, and writes the manifests last. The files are therefore a point-in-time snapshot, whatever is
+// written meanwhile, and the export puts no load on the partitions. Each completed file is saved with the job, so
+// another router can resume with the next one.
 import { changesBetween } from "@azimuth/archive/changes-between.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
@@ -31,17 +31,17 @@ export interface ExportDeps {
   readonly log: Logger;
   readonly controlClient: ControlClient;
   readonly buckets: Buckets;
-  /** Where tables are archived; undefined: nowhere. */
+  /** The object store in which tables are archived, if any. */
   readonly archive: ObjectStore | undefined;
   readonly parseContext: Omit<ParseContext, "findTable">;
 }
 
 const askMs = 5000;
 const lookAgainMs = 200;
-/** How long an archive may take to have the moment. */
+/** How long to wait for the archive to reach the export time. */
 const archiveWaitMs = 600_000;
 
-/** Has the table archived up to the moment of an export. Sent again until the outcome says that it is. */
+/** Asks for the table to be archived up to `time`. Callers repeat it until the outcome confirms that. */
 export async function archiveMoment(
   { controlClient }: Pick<ExportDeps, "controlClient">, name: string, time: number | undefined,
 ): Promise<TableCommandOutcome> {
@@ -84,7 +84,7 @@ async function writeExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<
   return writeManifests(deps, held.job, bucket, folder);
 }
 
-/** Many S3 servers refuse encryption that they are not set up for, so it is asked for only if the client did. */
+/** Requests server-side encryption only if the client did, because many S3 servers reject it unless configured. */
 function encrypting(bucket: ObjectStore, wish: ExportJob["wish"]): ObjectStore {
   if (wish.isEncryptionRequested !== true) return bucket;
   const algorithm = wish.encryption === "KMS" ? "aws:kms" : "AES256";
@@ -145,7 +145,7 @@ async function writeManifests(
 ): Promise<string> {
   const { wish, state: { files } } = job;
   const put = async (name: string, text: string): Promise<void> => {
-    // The service writes .md5, and its guide says .checksum.
+    // DynamoDB writes .md5, but its guide says .checksum.
     for (const ending of ["md5", "checksum"]) {
       await bucket.put(exportKey(folder, `${name}.${ending}`), utf8(checksum(text)));
     }

@@ -1,10 +1,9 @@
-// Carries out one import: looks at all files first, then writes their items into the new table, and makes the table
-// usable at the end. What is done is saved every few seconds, so that another router can go on from there. An import
-// that finds fault with its source before the first item leaves no table. Later it leaves what it has written, and says
-// that it failed.
+// Runs one import: checks all files, writes their items to the new table, and finally makes the table available.
+// Progress is saved every few seconds, so that another router can resume. An import that fails before its first item
+// leaves no table. One that fails later keeps what it has written, and reports FAILED.
 //
-// The end has three steps that can each be repeated: the outcome is noted, the table becomes usable, the job is over.
-// A router that takes a job with a noted outcome writes no more items.
+// It ends in three idempotent steps: the outcome is saved, the table becomes available, and the job is marked as ended.
+// A router that takes over a job with a saved outcome writes no more items.
 import type { Buckets } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
@@ -30,9 +29,9 @@ export interface ImportDeps extends Omit<ItemWriterDeps, "check"> {
   readonly tables: NewTables;
 }
 
-/** More are counted, but not told of one by one. */
+/** Further errors are counted but not logged. */
 const loggedErrorsMax = 10_000;
-/** As many items are written before it is noted how far the import is. */
+/** The number of items between checkpoints. */
 const itemsPerNote = 5000;
 const itemsPerTurn = 250;
 const someFailed = {
@@ -76,7 +75,7 @@ async function change(held: HeldJob<ImportJob>, state: Partial<ImportState>): Pr
 class ImportRun {
   readonly #deps: ImportDeps;
   readonly #held: HeldJob<ImportJob>;
-  /** With what is written, but not noted yet. */
+  /** The current state, including progress since the last checkpoint. */
   state: ImportState;
   #logging: Promise<void>[] = [];
 
@@ -129,7 +128,7 @@ class ImportRun {
         if (items++ < (resumed?.items ?? 0)) continue;
         this.#held.check();
         await this.#importRow(writer, row, { key, itemIndex: items - 1 });
-        // A row that is refused waits for nothing, and one line may have any number of them.
+        // A rejected row awaits no I/O, and one line may contain any number of them.
         if (items % itemsPerTurn === 0) await this.#yieldTurn();
         if (items % itemsPerNote === 0) await note(items);
       }
@@ -165,7 +164,7 @@ class ImportRun {
     };
   }
 
-  /** As the service writes it to its log. */
+  /** Logs an item error in DynamoDB's format. */
   #logError({ key, ...where }: Place, problem: string): void {
     this.#count({ errors: 1 });
     const { job } = this.#held;
@@ -176,7 +175,7 @@ class ImportRun {
       errorMessages: [problem],
     });
     const logged = store.log(job, this.state.errors, { at: clock.wallNow(), message });
-    // The next note throws its failure. Until then it would count as unhandled.
+    // The next checkpoint throws this failure. Until then it would count as an unhandled rejection.
     logged.catch(() => undefined);
     this.#logging.push(logged);
   }
@@ -193,11 +192,11 @@ class ImportRun {
 interface Place {
   readonly key: string;
   readonly itemIndex: number;
-  /** "row 7", as a person finds it. */
+  /** The location in the file for a human reader, such as "row 7". */
   readonly place?: string;
 }
 
-/** Ends the import for what is found before the first item is written. */
+/** Runs a check that precedes the first write, and fails the import if it finds a FileProblem. */
 async function unlessUnclear<Result>(place: string, look: () => Promise<Result>): Promise<Result> {
   try {
     return await look();

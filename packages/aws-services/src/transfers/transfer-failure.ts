@@ -1,11 +1,11 @@
-// Says why an export or import ends, with the service's code where it has one.
+// Maps errors to the failure of an export or import, with DynamoDB's failure code where there is one.
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TransferFailure } from "@azimuth/operations/transfers/import-job.ts";
 import { isPassing, JobLost } from "./leased-job.ts";
 
-/** Ends a transfer with this as its reason. */
+/** Thrown to fail a transfer with this code and message. */
 export class TransferEnd extends Error {
   readonly code: string;
 
@@ -21,7 +21,10 @@ export function openBucket(buckets: Buckets, name: string): ObjectStore {
   throw new StoreProblem("NoSuchBucket", `no --bucket ${name}=DIR was given, nor an --s3-endpoint`);
 }
 
-/** Throws what only interrupts the transfer. An unexpected exception fails it, because a retry would meet the same. */
+/**
+ * Returns the failure for an error, or rethrows an error that only interrupts the transfer. An unexpected exception
+ * fails the transfer, because a retry would hit it again.
+ */
 export function transferFailure(error: unknown, log: Logger, id: string): TransferFailure {
   if (error instanceof TransferEnd) return { code: error.code, message: error.message };
   if (error instanceof StoreProblem) {

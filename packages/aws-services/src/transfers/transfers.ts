@@ -1,4 +1,4 @@
-// Begins exports and imports for clients, and tells of them. The routers share the work (job-runner.ts).
+// Starts, describes and lists exports and imports. The routers share the work (job-runner.ts).
 import { hash } from "node:crypto";
 import { ConsumersTable } from "../stream-readers/stream-readers.ts";
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
@@ -23,12 +23,12 @@ import { runImport } from "./run-import.ts";
 export interface TransfersDeps extends Omit<SystemTableDeps, "parseContext">, NewTablesDeps {
   readonly region: string;
   readonly accountId: string;
-  /** Unlike `clock`, it goes on while this process stands still. */
+  /** Unlike `clock`, this clock keeps advancing while the process is paused. */
   readonly steadyClock: Clock;
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly buckets: Buckets;
-  /** Where tables are archived; undefined: nowhere. */
+  /** The object store in which tables are archived, if any. */
   readonly archive: ObjectStore | undefined;
   readonly router: string;
 }
@@ -39,7 +39,7 @@ type Begun =
 
 const firstArchiveMs = 3000;
 const openJobsMax = 50;
-/** A client token is free again so long after its job is over. */
+/** How long after its job has ended a client token can be reused. */
 const tokenMs = 8 * 3_600_000;
 const idDigits = 14;
 
@@ -63,7 +63,7 @@ export class Transfers {
       clock: deps.steadyClock, log: deps.log, store, router: deps.router, process: toHex(deps.random.bytes(4)),
       async run(held, kind) {
         const status = (): string => (held.job as ImportJob | ExportJob).state.status;
-        // Its router died after it had saved the end, and before it took the job off the open ones.
+        // The job's router crashed after saving the final state, but before removing the job from the open list.
         if (status() !== "IN_PROGRESS") return;
         if (kind === "import") await runImport({ ...deps, store, tables }, held as HeldJob<ImportJob>);
         else await runExport(deps, held as HeldJob<ExportJob>);
@@ -85,7 +85,7 @@ export class Transfers {
     return imports.filter(({ job }) => (job as ImportJob).state.errors > 0).map(({ job }) => job.id);
   }
 
-  /** What was wrong with the items of an import. */
+  /** Returns the item errors of an import. */
   errors(id: string): Promise<readonly LogLine[]> {
     return this.#store.lines(id);
   }
@@ -144,7 +144,7 @@ export class Transfers {
     return { imports: [], exports: [begun.isOld ? begun.job as ExportJob : job] };
   }
 
-  /** A table whose recovery was enabled just now is archived for the first time: that takes a moment. */
+  /** Resolves the export time. If recovery was just enabled, waits briefly for the table's first archive. */
   async #exportMoment(table: string, time: number | undefined): Promise<TableCommandOutcome> {
     const { clock } = this.#deps;
     for (const limit = clock.now() + firstArchiveMs; ;) {
@@ -154,7 +154,7 @@ export class Transfers {
     }
   }
 
-  /** Keeps the new job, unless its client token stands for an earlier one. */
+  /** Stores the new job, unless its client token refers to an earlier one. */
   async #begin(
     kind: JobKind, job: Job,
     { token: clientToken, digest }: { readonly token: string | undefined; readonly digest: string },
@@ -172,7 +172,7 @@ export class Transfers {
         `Subscriber limit exceeded: only ${openJobsMax} exports and imports can be in progress at once`);
     }
     if (token !== undefined && !await this.#store.setToken(token, job, digest, known?.id)) {
-      // The same request came through another connection at the same time.
+      // The same request arrived concurrently over another connection.
       return this.#begin(kind, job, { token: clientToken, digest });
     }
     const stored = { kind, job, holder: this.#runner.holder, beat: 1 };

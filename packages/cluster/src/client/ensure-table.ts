@@ -15,7 +15,7 @@ export interface EnsureTableDeps {
 
 const lookAgainMs = 20;
 
-/** A table of the cluster's own; makes it if there is none. */
+/** Returns a system table, and creates it first if it does not exist. */
 export async function ensureSystemTable(
   { catalog, clock, controlClient }: EnsureTableDeps,
   wanted: Omit<CreateTableCommand, "operation">,

@@ -1,5 +1,5 @@
-// Turns the results of deliveries into the answer for the client. An internal error names its cause: the last answer
-// of each process that was asked, or that it did not answer.
+// Converts dispatch results into outcomes or errors for the client. An internal error names its cause: the last
+// response of each process that was tried, or that it did not respond.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { partitionEndOf, type DispatchResult } from "../delivery/dispatch.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -7,7 +7,7 @@ import type { Outcome } from "@azimuth/operations/operation.ts";
 
 export type Failure = Exclude<DispatchResult, { kind: "ok" }>;
 
-/** Begins the message of an error after which nothing has happened, nor will. */
+/** The start of the message of an error after which the request has had no effect, and never will. */
 export const nothingChanged = "This attempt changed nothing";
 
 export function promised<Result>(start: (done: (result: Result) => void) => void): Promise<Result> {
@@ -19,8 +19,8 @@ export function pause(clock: Clock, ms: number): Promise<void> {
 }
 
 /**
- * Parsing changes nothing and recurses as deep as the input does: what exhausts the stack is nested too
- * deeply.
+ * Runs a parser and reports a stack overflow as input that is nested too deeply. This is safe because parsing has no
+ * side effects.
  */
 export function parseBounded<Parsed>(parse: () => Parsed): Parsed {
   try {
@@ -37,7 +37,7 @@ interface Route<Command> {
   next(outcomes: readonly Outcome[], lastToken: string): Command | undefined;
 }
 
-/** One read after the other, each where the one before has ended. Throws what keeps one from an answer. */
+/** Runs a plan's reads in sequence, each starting where the previous one ended. Throws if a read fails. */
 export async function readAlong<Command>(
   route: Route<Command>, read: (command: Command, done: (result: DispatchResult) => void) => void,
 ): Promise<readonly Outcome[]> {

@@ -2,15 +2,15 @@
 import type { Random } from "@azimuth/foundation/random.ts";
 
 export interface RequestIdentity {
-  /** 16 bytes. */
+  /** The token: 16 bytes. */
   readonly token: Uint8Array;
-  /** 0 for the client's first attempt. */
+  /** The attempt number, starting at 0. */
   readonly attempt: number;
 }
 
 export const tokenBytes = 16;
 
-/** Of a request that is a write of its own. */
+/** Returns a random identity, for a request that is not a retry of an earlier one. */
 export function newIdentity(random: Random): RequestIdentity {
   return { token: random.bytes(tokenBytes), attempt: 0 };
 }

@@ -1,7 +1,7 @@
-// A hidden table of the cluster's own that routers keep something in, and their requests to it. It is made on first
-// use. The requests pass by admission and record: they are nobody's traffic.
+// A client for a system table: a table that holds the routers' shared state and is hidden from clients. The table is
+// created on first use. Its requests bypass admission control and the request log, because they are not client traffic.
 //
-// Every item has a partition key `of` and a sort key `at`, both texts.
+// Every item has a partition key `of` and a sort key `at`, both strings.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
 import type { Dispatcher, DispatchResult } from "../delivery/dispatch.ts";
 import { hasHeld, type Attributes } from "@azimuth/consumers/kept-items.ts";
@@ -21,9 +21,9 @@ export interface SystemTableDeps extends EnsureTableDeps {
 }
 
 export interface SystemTableConfig {
-  /** Begins with `$`, as no client's table does. */
+  /** The table name. It begins with `$`, which a client's table name cannot. */
   readonly name: string;
-  /** The attribute that holds the second after which an item is deleted. */
+  /** The TTL attribute: the time, in seconds since 1970, after which an item is deleted. */
   readonly timeToLive?: string;
 }
 
@@ -34,7 +34,7 @@ interface Page {
 
 const key = { partition: { name: "of", type: "S" }, sort: { name: "at", type: "S" } } as const;
 const deadlineMs = 5000;
-/** Operations check a table's name first, and a hidden table's is none that a client may use. */
+/** A placeholder name: operations validate the table name first, and would reject that of a system table. */
 const nameForOperations = "hidden";
 
 export class SystemTable {
@@ -46,13 +46,13 @@ export class SystemTable {
     this.#definition = {
       attributes: [key.partition, key.sort], key, billingMode: "PAY_PER_REQUEST",
       throughput: { readUnits: 0, writeUnits: 0 }, deletionProtection: true, tableClass: "STANDARD",
-      // Nobody's traffic is throttled.
+      // System tables are never throttled.
       tags: { [enforcementTag]: "count" },
       ...config,
     };
   }
 
-  /** Undefined: nothing has used it yet, or this router does not know. */
+  /** The table's definition. Undefined if the table has not been created, or this router does not know it yet. */
   get table(): TableDefinition | undefined {
     return this.#deps.catalog.find(this.#definition.name);
   }
@@ -71,7 +71,7 @@ export class SystemTable {
     await this.#run("DeleteItem", { Key: { of: { S: of }, at: { S: at } }, ...condition });
   }
 
-  /** All items of one partition key, in the order of their sort keys. */
+  /** Returns all items of one partition key in sort key order, with strongly consistent reads. */
   async read(of: string): Promise<readonly Attributes[]> {
     const items: Attributes[] = [];
     let from: Attributes | undefined;
@@ -96,13 +96,13 @@ export class SystemTable {
     return JSON.parse(plan.reply(outcomes)) as Page;
   }
 
-  /** Throws what keeps the command from an answer; a refusal is an outcome. */
+  /** Executes a write. Throws if it cannot be delivered; a rejection is returned as an outcome. */
   protected async write(command: WriteCommand): Promise<Outcome> {
     return outcomeOf(await promised<DispatchResult>((done) =>
       this.#deps.dispatcher.write(command, this.#context(), done)));
   }
 
-  /** The same for a range within one partition. */
+  /** Reads one page of a range within one partition. Throws if the read cannot be delivered. */
   protected async readPage(command: RangeReadCommand): Promise<Outcome> {
     return outcomeOf(await promised<DispatchResult>((done) => this.#read(command, done)));
   }
@@ -120,7 +120,7 @@ export class SystemTable {
   }
 }
 
-/** Whether this is the first call with this number, whichever router makes it: `name` is what is to be done once. */
+/** Returns true for only the first call with this `number` on any router, so that the task `name` runs once. */
 export async function isFirst(table: Pick<SystemTable, "put">, name: string, number: number): Promise<boolean> {
   return hasHeld(table.put(name, name, { number: { N: String(number) } }, {
     ConditionExpression: "attribute_not_exists(#number) OR #number < :number",

@@ -1,6 +1,6 @@
-// Finds tables for requests: in this router's copy of the cluster map, and if a name is not there, by asking the
-// control plane. So a table can be used through every router as soon as any router shows it as ACTIVE. Earlier
-// requests wait a moment for that, like the table operations (table-requests.ts).
+// Finds the tables that a request names: in this router's copy of the cluster map or, failing that, by asking the
+// control plane. A table is therefore usable through every router as soon as any router shows it as ACTIVE. Requests
+// that arrive earlier wait briefly for that, as table operations do.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ControlClient, ControlResult } from "../control/control-client.ts";
@@ -11,22 +11,22 @@ import { promised } from "./outcomes.ts";
 
 export interface TableCatalog {
   /**
-   * Makes sure that the tables of these names (or ARNs), or the stream of this ARN, are known here if they exist;
-   * throws if that cannot be told.
+   * Ensures that this router knows the named tables (by name or ARN), or the stream with this ARN, if they exist.
+   * Throws if that cannot be determined.
    */
   prepare(names: readonly string[], context: LookUpContext, indexName?: string): Promise<void>;
-  /** A table whose items can be used; undefined while it is being created. */
+  /** Returns a table whose items can be used; undefined if it does not exist or is being created. */
   find(name: string): TableDefinition | undefined;
-  /** True when the table is known to be no more, not merely unknown here. */
+  /** Returns true if the table is known to be deleted, not merely unknown to this router. */
   wasDeleted(tableId: number): boolean;
 }
 
 export interface LookUpContext {
-  /** The request id of the log lines. */
+  /** The request ID, for log lines. */
   readonly trace: string;
-  /** By Clock.now: of the request that needs the tables. */
+  /** The deadline of the request that needs the tables, by Clock.now. */
   readonly deadline: number;
-  /** Is told that the request waits for its tables first. */
+  /** Called when the request has to wait for its tables. */
   readonly onRetry?: () => void;
 }
 
@@ -35,15 +35,14 @@ export interface TableCatalogDeps {
   readonly follower: MapFollower;
   readonly controlClient: ControlClient;
   refreshMap(done: () => void): void;
-  /** How long the control plane holds a question for a table to be ready; 0: what is being made is not waited for. */
+  /** How long the control plane holds a lookup until the table is ready. With 0, requests do not wait for tables. */
   readonly tableWaitMs: number;
 }
 
-/** One question to the control plane, which may hold it for a moment until the table is ready. */
 /** No valid request names more tables. An invalid one may name thousands, and must not flood the control plane. */
 const lookUpsPerRequestMax = 100;
 const lookUpWithinMs = 2000;
-/** How long requests wait for a table or an index that is being made, if they wait for tables at all. */
+/** How long requests wait for a table or an index that is being created, if they wait for tables at all. */
 const comesUpWithinMs = 3000;
 const pauseMs = 10;
 const prepared = Promise.resolve();
@@ -60,7 +59,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
     name === undefined ||
     table?.indexes?.some((index) => index.name === name && index.status === "ACTIVE") === true;
 
-  /** Of a table that is being deleted another may exist by now under the same name. */
+  /** A table that is being deleted counts as unknown, because a new one may already have its name. */
   const isKnown = (name: string, indexName: string | undefined): boolean => {
     const table = find(name);
     return table !== undefined && table.status !== "DELETING" && hasIndex(table, indexName);
@@ -76,13 +75,16 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
     table.status === "CREATING" ||
     table.indexes?.some((index) => index.name === indexName && index.status === "CREATING") === true;
 
-  /** The table as the control plane knows it now; undefined when there is none. `isNeeded`: an answer must come. */
+  /**
+   * Returns the table as the control plane knows it now; undefined if there is none. With `isNeeded`, throws if the
+   * control plane is unreachable.
+   */
   const ask = async (name: string, trace: string, isNeeded = false): Promise<TableDefinition | undefined> => {
     const command = { operation: "DescribeTable", name, patienceMs: tableWaitMs } as const;
     const result = await promised<ControlResult>((done) =>
       controlClient.send(command, { trace, deadlineMs: lookUpWithinMs, repeatable: true }, done));
     if (result.status === "ok") return result.outcome.table;
-    // It is unknown here and no process can be asked. The answer must not be that it does not exist.
+    // The table is unknown here and the control plane is unreachable. Do not report that it does not exist.
     if (isNeeded || find(name) === undefined) {
       probe("a router without a map could not ask for a table");
       throw cannotTell(result.reason);
@@ -90,7 +92,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
     return undefined;
   };
 
-  /** Waits until the map here shows the table as it is there. */
+  /** Waits until this router's map shows the table as the control plane described it. */
   const follow = async (table: TableDefinition, indexName: string | undefined): Promise<void> => {
     const deadline = clock.now() + lookUpWithinMs;
     for (;;) {
@@ -113,16 +115,16 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
       const table = await ask(name, trace);
       if (table === undefined) return;
       if (!isBeingMade(table, indexName)) return follow(table, indexName);
-      // That may take hours.
+      // An import or restore may take hours.
       if (table.filling !== undefined) waitUntil = 0;
-      // A vector index that is added refuses searches for some seconds, as on the service.
+      // A newly added vector index rejects searches for some seconds, as on DynamoDB.
       const isAdded = table.indexes?.some((index) => index.name === indexName && index.addedAt !== undefined);
       if (isAdded === true && table.status !== "CREATING") waitUntil = 0;
       if (clock.now() >= waitUntil) return table.status === "CREATING" ? undefined : follow(table, indexName);
     }
   };
 
-  /** Of a table that is there, or of one that was deleted: only the map knows those. */
+  /** Looks up the stream of an existing or a deleted table. Only the map knows deleted tables. */
   const lookForStream = async (arn: string, { trace }: LookUpContext): Promise<void> => {
     if (hasStream(arn)) return;
     const table = await ask(tableNameOf(arn), trace, true);

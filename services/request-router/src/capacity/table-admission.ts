@@ -1,10 +1,10 @@
-// Stands between the pipeline and the partitions: counts what every command consumes of its table and indexes, and
-// refuses those for which the table has nothing left, where its limits are enforced (packages/capacity). A command that
-// is refused here is answered like one that a partition refuses, so batches give it back as unprocessed and
-// transactions are cancelled by it.
+// Admission control between the pipeline and the partitions. It meters the capacity that each command consumes on its
+// table and indexes and, where limits are enforced, throttles commands once the capacity is used up
+// (packages/capacity). A command throttled here gets the same outcome as one throttled by a partition, so a batch
+// returns it as unprocessed and a transaction is cancelled.
 //
-// A global index that is short of write capacity holds up the writes of its table, whether or not they change the
-// index: that is known only when they are decided.
+// A global index that is out of write capacity throttles all writes to its table, because whether a write changes the
+// index is known only when the leader executes it.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -27,9 +27,9 @@ export interface TableAdmissionDeps {
   readonly follower: MapFollower;
   readonly controlClient: ControlClient;
   readonly router: string;
-  /** For tables without a setting of their own. */
+  /** The default for tables without their own setting. */
   readonly enforcement: Enforcement;
-  /** Counts the same for CloudWatch. */
+  /** Receives the same usage for CloudWatch. */
   readonly meter?: UnitsMeter;
 }
 
@@ -61,7 +61,7 @@ export class TableAdmission {
     return this.#usage.all((table) => names.has(table));
   }
 
-  /** A dispatcher whose commands are counted and, if need be, refused. */
+  /** Wraps a dispatcher so that its commands are metered and, if necessary, throttled. */
   before(dispatcher: Dispatcher): Dispatcher {
     return {
       write: (command, context, done) =>
@@ -111,7 +111,7 @@ export class TableAdmission {
     table: TableDefinition, command: Command, direction: Direction, outcome: Outcome, isOver: boolean,
   ): void {
     const { tableId, name, indexes = [] } = table;
-    // A partition has refused it: nothing was used, and the reason says of which.
+    // A partition throttled the command: it consumed nothing, and the reasons name the table or index.
     const reasons = outcome.refused?.reasons;
     if (reasons !== undefined) {
       this.#exceeded(table, { reasons }, "throttled");

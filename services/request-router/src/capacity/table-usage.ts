@@ -1,5 +1,5 @@
-// What tables and global indexes have used through this router, minute by minute for an hour: capacity units, requests
-// that were throttled, and those that would have been if the table's limits were enforced, by the service's reasons.
+// The usage of tables and global indexes through this router, per minute for the last hour: capacity units, throttled
+// requests, and requests that enforcement would have throttled, by DynamoDB's throttling reasons.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { addUsage, noUsage, type Usage, type UsageOfOne } from "@azimuth/operator/capacity-report.ts";
@@ -13,7 +13,7 @@ interface Kept {
   readonly index: string | undefined;
   readonly since: number;
   readonly total: Usage;
-  /** By the number of the minute since 1970. */
+  /** The usage by minute number since 1970. */
   readonly minutes: Map<number, Usage>;
 }
 
@@ -22,7 +22,7 @@ export class TableUsage {
   readonly #meter: UnitsMeter | undefined;
   readonly #keptByName = new Map<string, Kept>();
 
-  /** `meter` is told the same. */
+  /** `meter` receives the same events. */
   constructor(clock: Clock, meter?: UnitsMeter) {
     this.#clock = clock;
     this.#meter = meter;
@@ -36,13 +36,13 @@ export class TableUsage {
     }
   }
 
-  /** `kind`: the request was refused, or let through. */
+  /** Counts a request beyond a limit. `kind` is "over" if it was served anyway. */
   exceeded(table: string, index: string | undefined, kind: "throttled" | "over", reason: string): void {
     if (kind === "throttled") this.#meter?.throttled(table, index, reason);
     for (const usage of this.#now(table, index)) usage[kind][reason] = (usage[kind][reason] ?? 0) + 1;
   }
 
-  /** In the order of the names; `exists` says which tables there still are. */
+  /** Returns the usage in name order, and drops that of tables for which `exists` is false. */
   all(exists: (table: string) => boolean): readonly UsageOfOne[] {
     for (const [name, { table }] of this.#keptByName) if (!exists(table)) this.#keptByName.delete(name);
     const minute = this.#minute();

@@ -1,17 +1,17 @@
-// Makes requests take turns when more come than the cluster can answer. Requests sent to busy nodes would wait there
-// until their time runs out and be sent again, and soon the nodes would be busy with nothing else. So the router
-// sends only as many as are answered soon. The others wait here, where that costs nothing, and are refused early when
-// the queue is too long.
+// Load shedding: queues requests when more arrive than the cluster can serve. Requests sent to overloaded nodes would
+// wait there until they time out and are retried, and soon the nodes would do nothing else. So the router limits the
+// number of requests in flight. The others wait here, where waiting is cheap, and are rejected early when the queue is
+// too long.
 //
-// Large requests have a separate queue and limit, counted in bytes, because one of several megabytes keeps every
-// replica busy for as long as hundreds of small ones, which must not wait for it.
+// Large requests have a separate queue and limit, counted in bytes. One request of several megabytes occupies every
+// replica for as long as hundreds of small ones, which must not wait behind it.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import { RequestQueue, type RequestQueueLimits, type Turn } from "./request-queue.ts";
 
 export interface LoadShedder {
-  /** Resolves when it is the request's turn. Throws a ThrottlingException when that would take too long. */
+  /** Resolves when the request may proceed. Throws a ThrottlingException if the wait would be too long. */
   enter(bodyBytes: number): Promise<Turn>;
 }
 
@@ -36,8 +36,8 @@ const large: RequestQueueLimits = {
 };
 
 /**
- * Time limits that a request may stand in line, before its own begins: SDKs try a refused one only two or three times
- * more, within seconds, but wait for an answer for half a minute and longer.
+ * How long a request may be queued, as a multiple of its own timeout, which starts afterwards. SDKs retry a rejected
+ * request only two or three times, within seconds, but wait half a minute or more for a response.
  */
 const waitFactor = { small: 3, large: 5 };
 

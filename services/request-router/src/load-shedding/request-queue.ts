@@ -1,8 +1,8 @@
-// One queue of requests that wait for their turn, with a limit (the room) on those under way (load-shedder.ts).
+// One queue of the load shedder, with an adaptive limit on the requests in flight.
 //
-// The room adapts like TCP's window: a slow answer makes it smaller, and quick ones make it larger while requests
-// wait. A request that meets an obstacle, such as a partition without a leader, gives up its room, because it costs
-// no node any work and must not keep others from partitions that work.
+// The limit adapts like TCP's congestion window: a slow response lowers it, and fast responses raise it while requests
+// are queued. A request that has to be retried, for example because its partition has no leader, releases its share of
+// the limit: it puts no load on any node, and must not block requests to healthy partitions.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -11,23 +11,23 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 
 export interface Turn {
-  /** The request has met an obstacle and does not burden the cluster any more. */
+  /** Releases the permit early, because the request is waiting to be retried and puts no load on the cluster. */
   readonly onRetry: () => void;
   end(): void;
 }
 
 export interface RequestQueueLimits {
   readonly name: string;
-  /** What a request takes of the room. */
+  /** Returns a request's share of the concurrency limit. */
   weigh(bytes: number): number;
   readonly concurrencyAtFirst: number;
   readonly concurrencyMin: number;
   readonly concurrencyMax: number;
-  /** Divided by the room, for each quick answer: as much in the time in which all that is under way is answered. */
+  /** The additive increase of the limit per round trip, that is, per full limit's worth of fast responses. */
   readonly growBy: number;
-  /** An answer that takes longer is a sign that too much is under way. */
+  /** Returns the latency above which a response signals overload. */
   slowMs(bytes: number): number;
-  /** Bytes of the requests in the line. */
+  /** The maximum total size of the queued requests, in bytes. */
   readonly lineBytesMax: number;
 }
 
@@ -42,7 +42,7 @@ const tellPeriodMs = 5000;
 
 interface Waiting {
   readonly bytes: number;
-  /** Of itself and of those before it when it joined the line. */
+  /** The total weight of the queue when this request joined it, including its own. */
   readonly weight: number;
   readonly since: number;
   readonly admit: (turn: Turn) => void;
@@ -58,9 +58,9 @@ export class RequestQueue {
   #lineWeight = 0;
   #room: number;
   #underWay = 0;
-  /** What has begun before then says nothing of the room there is now. */
+  /** When the concurrency limit was last lowered. The latency of earlier requests is ignored. */
   #shrunkAt = -Infinity;
-  /** How fast the queue has moved for the request that has just left it. */
+  /** The wait per unit of weight of the request that last left the queue; it predicts the wait of new ones. */
   #msPerWeight = 0;
   #impatience: Timer | undefined;
   #refused = 0;
@@ -88,7 +88,7 @@ export class RequestQueue {
     });
   }
 
-  /** One is always let through, whatever it weighs. */
+  /** Returns whether the request fits. With nothing in flight, a request of any weight does. */
   #hasRoomFor(bytes: number): boolean {
     return this.#underWay === 0 || this.#underWay + this.#limits.weigh(bytes) <= this.#room;
   }
@@ -128,7 +128,7 @@ export class RequestQueue {
     }
   }
 
-  /** Returns how long it has waited. */
+  /** Removes the first request from the queue, and returns how long it waited. */
   #leaveLine(first: Waiting): number {
     const waitedMs = this.#deps.clock.now() - first.since;
     this.#line.shift();
@@ -152,7 +152,7 @@ export class RequestQueue {
     this.#impatience ??= clock.after(leftMs, () => this.#refuseLate());
   }
 
-  /** The line did not move as fast as it seemed when they joined it. */
+  /** Rejects the requests that have waited too long, because the queue moved more slowly than predicted. */
   #refuseLate(): void {
     this.#impatience = undefined;
     const before = this.#deps.clock.now() - this.#waitMsMax;
@@ -174,7 +174,7 @@ export class RequestQueue {
     );
   }
 
-  /** Once in a while, for there are many. */
+  /** Logs a warning about the overload, at most once per period. */
   #tell(waitMs: number): void {
     const now = this.#deps.clock.now();
     if (now - this.#toldAt < tellPeriodMs) return;

@@ -1,7 +1,7 @@
-// Counts what passes the router under CloudWatch's names (series.ts). The router calls it for every request, so it
-// keeps each table's tallies at hand for the minute: to count is to find them and to add.
+// Meters the router's traffic under CloudWatch's metric names (series.ts). It runs for every request, so it caches each
+// table's tallies for the current minute.
 //
-// It also notes what is provisioned: every five minutes, like the service, and when it has changed.
+// It also records provisioned capacity: every five minutes, like DynamoDB, and after a change.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { accountUnitsMax, type TableDefinition } from "@azimuth/model/table.ts";
@@ -12,12 +12,12 @@ import type { Tally } from "@azimuth/aws-services/metrics/samples.ts";
 import { nameOfSeries, throttleMetrics, type Dimensions } from "@azimuth/aws-services/metrics/series.ts";
 
 export interface UnitsMeter {
-  /** `index`: a global one; without it, the table itself. */
+  /** Counts consumed units. `index` names a global index; undefined means the table itself. */
   consumed(table: string, index: string | undefined, direction: Direction, units: number): void;
   throttled(table: string, index: string | undefined, reason: string): void;
 }
 
-/** `tables`: those that the request was for. */
+/** Counts the results of requests. `tables` are the tables that a request addressed. */
 export interface OutcomeMeter {
   succeeded(operation: string, tables: readonly Named[], milliseconds: number, itemsReturned: number | undefined): void;
   failed(metric: FailureMetric, operation: string, tables: readonly Named[]): void;
@@ -34,7 +34,7 @@ const statesEveryMinutes = 5;
 /** Units per second that a table may provision or use (developer guide, "Quotas"). */
 const tableMaxUnits = 40_000;
 
-/** Which dimensions each of them has; an account's errors have none. */
+/** The dimensions of each failure metric. UserErrors is per account and has none. */
 const dimensionsOf: Readonly<Record<FailureMetric, (table: string, operation: string) => Dimensions>> = {
   UserErrors: () => ({}),
   SystemErrors: (TableName, Operation) => ({ TableName, Operation }),
@@ -46,12 +46,12 @@ const dimensionsOf: Readonly<Record<FailureMetric, (table: string, operation: st
 export class RequestMeter implements UnitsMeter, OutcomeMeter {
   readonly #series: MinuteSeries;
   readonly #follower: MapFollower;
-  /** By table, then by index or operation: names that are at hand need not be joined. */
+  /** The cached tallies by table, then by index or operation. Nested maps avoid building a key per request. */
   readonly #reads = new Map<string, Tallies>();
   readonly #writes = new Map<string, Tallies>();
   readonly #latencies = new Map<string, Tallies>();
   readonly #returned = new Map<string, Tallies>();
-  /** The last ones noted, by their series. */
+  /** The last recorded gauge values, by series. */
   #states: ReadonlyMap<string, number> = new Map();
 
   constructor(series: MinuteSeries, follower: MapFollower) {
@@ -114,7 +114,7 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
   }
 
   expired(TableName: string, items: number): void {
-    // The cluster's own tables have no metrics.
+    // System tables have no metrics.
     if (!TableName.startsWith("$")) this.#series.add({ TableName }, { TimeToLiveDeletedItemCount: items });
   }
 
@@ -131,7 +131,7 @@ export class RequestMeter implements UnitsMeter, OutcomeMeter {
   }
 }
 
-/** By their series; none as long as nothing is provisioned. */
+/** Returns the gauges of provisioned capacity by series; none if no table is provisioned. */
 function statesOf(all: readonly TableDefinition[]): ReadonlyMap<string, number> {
   const states = new Map<string, number>();
   const tables = all.filter(({ billingMode }) => billingMode === "PROVISIONED");

@@ -1,17 +1,17 @@
-// The router's metrics, under CloudWatch's names where CloudWatch has them. Only names of real operations become
-// labels. Otherwise unsigned requests with invented names could fill the router's memory. Per table and minute,
-// metrics/request-meter.ts counts the same.
+// The router's Prometheus metrics, under CloudWatch's names where those exist. Only the names of real operations become
+// labels; otherwise unsigned requests with invented names could fill the router's memory. request-meter.ts counts the
+// same events per table and minute.
 import type { BoundCounter, BoundHistogram, Metrics } from "@azimuth/foundation/metrics.ts";
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { FailureMetric, OutcomeMeter } from "./request-meter.ts";
 import type { RequestState } from "../record/request-state.ts";
 
-/** What is counted by table. */
+/** The request state that per-table metrics need. */
 type Passed = Pick<RequestState, "planned" | "plan" | "returned">;
 
 export interface RouterMetrics extends Pick<OutcomeMeter, "returnedRecords"> {
-  /** `operation` is as the client wrote it. */
+  /** `operation` is the name that the client sent, not yet validated. */
   succeeded(operation: string, milliseconds: number, passed?: Passed): void;
   failed(operation: string, error: DynamoDbException, passed?: Passed): void;
 }
@@ -22,7 +22,7 @@ const throttlingTypes = new Set([
   "RequestLimitExceeded",
 ]);
 
-/** The label of everything that is no operation. */
+/** The label for all unknown operation names. */
 const unknownOperation = "Unknown";
 const labelNames = ["Operation"];
 
@@ -67,7 +67,7 @@ function failureOf({ type, status }: DynamoDbException): FailureMetric {
   return status >= 500 ? "SystemErrors" : "UserErrors";
 }
 
-/** The table of each item that a transaction held, or for which another one was cancelled. */
+/** Returns the table of each item on which the request conflicted with a transaction. */
 function conflictsIn({ type, members }: DynamoDbException, { planned, plan }: Passed): readonly TableDefinition[] {
   if (type === "TransactionConflictException") return planned;
   const reasons = members["CancellationReasons"] as readonly { readonly Code?: string }[] | undefined;
@@ -76,7 +76,7 @@ function conflictsIn({ type, members }: DynamoDbException, { planned, plan }: Pa
     Code === "TransactionConflict" ? planned.filter(({ tableId }) => tableId === plan.parts[place]?.tableId) : []);
 }
 
-/** Binding a metric to its labels costs more than counting. */
+/** Caches bound metrics, because binding labels costs more than counting. */
 function boundOnce<Bound>(bind: (operation: string) => Bound): (operation: string) => Bound {
   const boundByOperation = new Map<string, Bound>();
   return (operation) => {

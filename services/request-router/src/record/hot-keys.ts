@@ -1,12 +1,12 @@
-// Finds the items that were asked for most, and those whose requests were throttled most, among the requests that the
-// router remembers. Keys become text only for the few that are shown.
+// Finds the most requested and the most throttled keys among the router's recorded requests. Only the few keys that are
+// shown are decoded.
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { keyText, type KeptKey } from "./item-keys.ts";
 import type { KeptRequest } from "./recorded-request.ts";
 
 const throttles = /^(ProvisionedThroughputExceededException|ThrottlingException|RequestLimitExceeded)$/;
-/** Of each kind. */
+/** The number of keys shown in each of the two rankings. */
 const shownMax = 10;
 
 interface Counted {
@@ -16,7 +16,7 @@ interface Counted {
   throttled: number;
 }
 
-/** Those asked for most come first; a key with a single request is none. */
+/** Returns the hot keys, most requested first. A key with a single request is not hot. */
 export function hotKeysIn(requests: Iterable<KeptRequest>): readonly HotKey[] {
   const byName = new Map<string, Counted>();
   for (const { keys, planned, error } of requests) {

@@ -1,5 +1,5 @@
-// Finds the keys of the items that a request names, for the router's record of requests (recorder.ts). They are kept
-// as short strings of one character per byte, and become JSON only when somebody reads the record.
+// Extracts the item keys of a request for the request log (recorder.ts). Keys are stored as compact Latin-1 strings,
+// and converted to JSON only when the log is read.
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import type { PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -9,7 +9,7 @@ import { tokenBytes } from "@azimuth/storage/keys/token-bytes.ts";
 
 export interface KeptKey {
   readonly tableId: number;
-  /** Below the table's prefix; of a query, where its range begins, of which only the partition key is told. */
+  /** The encoded key, without the table prefix. For a query: the start of its range, shown as a partition key. */
   readonly bytes: string;
   readonly isRange: boolean;
 }
@@ -17,7 +17,7 @@ export interface KeptKey {
 const keysMax = 100;
 const none: readonly KeptKey[] = [];
 
-/** None for scans, for queries of an index, and for requests with more than 100 items. */
+/** Returns a plan's keys; none for scans, index queries and requests with more than 100 items. */
 export function keysOf(plan: Plan | undefined): readonly KeptKey[] {
   switch (plan?.kind) {
     case "write":
@@ -43,7 +43,7 @@ function startOf({ tableId, start }: RangeReadCommand): KeptKey {
   return { tableId, bytes: bytesName(start), isRange: true };
 }
 
-/** As JSON with sorted attribute names; undefined for what is not of these tables, such as a global index. */
+/** Returns the key as JSON with sorted attribute names; undefined if it is of none of the tables (an index key). */
 export function keyText(
   { tableId, bytes, isRange }: KeptKey, tables: readonly TableDefinition[],
 ): string | undefined {
@@ -59,7 +59,7 @@ export function keyText(
   return `{${members.sort().join(",")}}`;
 }
 
-/** Its value alone: a text as it is, a number in digits, bytes in base64. */
+/** Returns the partition key's value as text: a string as it is, a number in digits, binary in base64. */
 export function partitionKeyText({ bytes }: KeptKey, { key: { partition } }: TableDefinition): string {
   return valueText(decodeKeyAttribute(partition.type, Buffer.from(bytes, "latin1"), tokenBytes, "delimited").value);
 }

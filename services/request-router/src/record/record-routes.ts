@@ -1,5 +1,5 @@
-// The HTTP routes by which operators' tools read the router's record of requests (recorder.ts): GET /requests reads
-// it, POST /requests says how much of each request is kept for a while (packages/operator/src/request-record.ts).
+// The admin HTTP routes of the request log (recorder.ts). GET /requests reads it, and POST /requests temporarily sets
+// its level of detail (packages/operator/src/request-record.ts).
 import type { AdminAnswer, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
 import { recordDetails } from "@azimuth/operator/request-record.ts";
 import type { Recorder } from "./recorder.ts";
@@ -38,7 +38,7 @@ function refusal(error: string): AdminAnswer {
   return { status: 400, json: { error } };
 }
 
-/** Undefined when it is not a whole number up to `most`. */
+/** Returns a query parameter's value; undefined unless it is an integer from 0 to `most`. */
 function numberIn(query: URLSearchParams, name: string, fallback: number, most: number): number | undefined {
   const text = query.get(name);
   if (text === null) return fallback;

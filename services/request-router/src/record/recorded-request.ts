@@ -1,6 +1,6 @@
-// The form in which the router's record (recorder.ts) keeps a request, and its conversion into the form that readers
-// get. Every request is kept and few are read, so keeping must cost next to nothing: values that exist anyway are
-// kept as they are, and texts are made only when somebody reads them.
+// The in-memory form of a request in the request log (recorder.ts), and its conversion for readers. Every request is
+// recorded and few are read, so recording must be nearly free: it stores existing values unchanged, and text is
+// formatted only on reading.
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { decodeBody } from "@azimuth/aws-protocol/encodings.ts";
@@ -9,7 +9,7 @@ import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-r
 import { keysOf, keyText, type KeptKey } from "./item-keys.ts";
 import { tablesOf, type RequestState } from "./request-state.ts";
 
-/** What an SDK, or a client without one, says of itself; undefined where it says nothing. */
+/** A header or other value that may be absent. */
 type Said = string | undefined;
 
 export interface KeptRequest {
@@ -24,10 +24,10 @@ export interface KeptRequest {
   readonly mentioned: readonly string[];
   readonly planned: readonly TableDefinition[];
   readonly keys: readonly KeptKey[];
-  /** By the stopwatch. */
+  /** The start time, by the monotonic clock. */
   readonly began: number;
   readonly ended: number;
-  /** 0 when the client was gone. */
+  /** The HTTP status; 0 if the client did not receive the response. */
   readonly status: number;
   readonly error: string | null;
   readonly replicas: Said;
@@ -35,21 +35,21 @@ export interface KeptRequest {
   readonly isRecognised: boolean;
   readonly disturbance: RequestRecord["disturbance"];
   readonly documents: Documents | undefined;
-  /** About, for the record's limit. */
+  /** The approximate size in memory, which counts towards the log's limit. */
   readonly bytes: number;
 }
 
 interface Documents {
-  /** A character for each byte: the bytes themselves would keep the memory of other requests alive. */
+  /** The request body as Latin-1. The Buffer itself would keep the memory of other requests alive. */
   readonly input: string | undefined;
   readonly inputEncoding: Said;
   readonly output: string | Buffer | undefined;
   readonly pageEnd: string | undefined;
 }
 
-/** Longer documents are left out. */
+/** Larger bodies are not recorded. */
 const documentBytesMax = 400 * 1024;
-/** Of a kept request without its keys and documents. */
+/** The approximate size of a recorded request without its keys and bodies. */
 const outlineBytes = 700;
 
 export function keepRequest(
@@ -93,14 +93,14 @@ function documentsOf(input: Buffer, inputEncoding: Said, output: string | Buffer
   };
 }
 
-/** A page that ends at 1 MB is too long to keep, but a drill must know whether it announced another. */
+/** Extracts the pagination members. A 1 MB page is too large to record, but a drill must know if another follows. */
 function pageEndOf(output: string): string | undefined {
   if (!output.includes('"LastEvaluatedKey"') && !output.includes('"NextToken"')) return undefined;
   const { LastEvaluatedKey, NextToken, Count } = JSON.parse(output) as Readonly<Record<string, unknown>>;
   return JSON.stringify({ LastEvaluatedKey, NextToken, Count });
 }
 
-/** `startedAt`: milliseconds since 1970 when the stopwatch was at 0. */
+/** Converts a recorded request for readers. `startedAt` is the wall-clock time of the monotonic clock's zero. */
 export function describeRequest(kept: KeptRequest, number: number, startedAt: number): RequestRecord {
   const { requestId, operation, invocation, status, error, hindrances, disturbance, documents, planned } = kept;
   return {
@@ -133,7 +133,7 @@ function describeDocuments(documents: Documents): Pick<RequestRecord, "input" | 
   };
 }
 
-/** The request may have been refused because its body cannot be read. */
+/** Decodes a request body. Returns "" if that fails, which may be why the request was rejected. */
 function readInput(input: string, encoding: Said): string {
   try {
     return decodeBody(encoding, Buffer.from(input, "latin1"), documentBytesMax).toString("utf8");
@@ -149,13 +149,13 @@ function attemptIn(text: string): number {
   return 1 + Number(/^(\d{1,4})\//.exec(text)?.[1] ?? 0);
 }
 
-/** An SDK may add which of its features a request uses ("m/E,b"), and they differ among requests of one client. */
+/** Identifies the client. The feature list in a User-Agent ("m/E,b") is removed, because it varies by request. */
 function clientOf({ accessKeyId, remote, userAgent }: KeptRequest): string {
   const program = (userAgent ?? "").replace(/ m\/\S+/, "");
   return [accessKeyId, hostOf(remote), program].filter((part) => part !== undefined && part !== "").join(" ");
 }
 
-/** Both addresses of "localhost", either of which a program's next connection may take, are one host. */
+/** Normalises an address. Both loopback addresses are one host, because a client may use either at any time. */
 function hostOf(remote: Said): Said {
   return remote === "::1" ? "127.0.0.1" : remote?.replace(/^::ffff:/, "");
 }

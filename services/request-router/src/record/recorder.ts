@@ -1,9 +1,9 @@
-// Keeps a record of the last requests that this router has answered, for drills and the console, which judge or show
-// an application's traffic by it. The record is bounded by count and by bytes: the oldest requests are forgotten, and
-// readers are told how many.
+// The request log: the most recent requests that this router served. Drills and the console use it to check or show an
+// application's traffic. It is bounded by count and by bytes; the oldest requests are dropped, and readers learn how
+// many they missed.
 //
-// Times are taken from the stopwatch, which never jumps, so that the order of two requests is never turned round.
-// They are told as wall-clock times, by one difference that is only corrected when somebody has set the clock.
+// Times come from the monotonic clock, so the order of two requests is never reversed. They are reported as wall-clock
+// times, using an offset that is corrected only when the wall clock has been set.
 import type { KeyUse } from "@azimuth/aws-services/cloudwatch/insight-rules.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -20,7 +20,7 @@ import { RequestRing } from "./request-ring.ts";
 export interface RecorderOptions {
   readonly router: string;
   readonly clock: Pick<Clock, "now" | "wallNow">;
-  /** What is kept while nobody has asked for something else. */
+  /** The default level of detail. */
   readonly detail: RecordDetail;
   readonly limits?: RecordLimits;
 }
@@ -28,12 +28,12 @@ export interface RecorderOptions {
 export interface RecordLimits {
   readonly requestsMax: number;
   readonly bytesMax: number;
-  /** Of the documents in one answer to a reader, who then asks for the rest. */
+  /** The maximum size of one page of `read`. */
   readonly readBytesMax: number;
 }
 
 const defaultLimits: RecordLimits = { requestsMax: 20_000, bytesMax: 64 << 20, readBytesMax: 8 << 20 };
-/** The wall clock and the stopwatch may differ by so much before the clock counts as set. */
+/** How far the wall clock may drift from the monotonic clock before the offset is corrected. */
 const clockErrorMsMax = 500;
 
 export class Recorder {
@@ -60,12 +60,12 @@ export class Recorder {
     return this.#asked?.detail ?? this.#options.detail;
   }
 
-  /** Keeps requests so from now on; after `forMs` as before. */
+  /** Overrides the level of detail for the next `forMs` milliseconds. */
   ask(detail: RecordDetail, forMs: number): void {
     this.#asked = { detail, until: this.#options.clock.now() + forMs };
   }
 
-  /** `ended`: by the stopwatch. */
+  /** Records a completed request. `ended` is by the monotonic clock. */
   keep(request: RouterRequest, requestState: RequestState, answer: HttpResponse, ended: number): void {
     const { detail } = this;
     if (detail === "off") return;
@@ -78,14 +78,14 @@ export class Recorder {
     while (this.#bytes > this.#limits.bytesMax && this.#oldest < number) this.#forgetOldest();
   }
 
-  /** The client of a request did not wait for its answer. */
+  /** Marks a request whose client disconnected before the response. */
   unanswered(requestId: string): void {
     for (let number = this.#newest; number >= this.#oldest; number--) {
       if (this.#ring.get(number).requestId === requestId) return this.#ring.setStatus(number, 0);
     }
   }
 
-  /** What came after the request of this number; a number that is not reached yet is of an earlier run. */
+  /** Returns the requests after number `after`. A number not yet reached is from an earlier process, and means 0. */
   read(after: number, limit: number): RecordedRequests {
     const last = after > this.#newest ? 0 : after;
     const first = Math.max(last + 1, this.#oldest);
@@ -104,12 +104,12 @@ export class Recorder {
     return { router, run: this.#run, detail: this.detail, now, missed: first - last - 1, requests };
   }
 
-  /** Of the requests that are remembered. */
+  /** Returns the hot keys among the recorded requests. */
   hotKeys(): readonly HotKey[] {
     return hotKeysIn(this.#all());
   }
 
-  /** Each request for an item of the table, with its key as text: of the item, or of its partition alone. */
+  /** Yields each recorded access to an item of the table, with its full key or its partition key as text. */
   *keyUses(table: TableDefinition, of: "item" | "partition"): Iterable<KeyUse> {
     for (const { keys, error, began } of this.#all()) {
       for (const key of keys) {

@@ -1,20 +1,20 @@
-// Holds the requests of the router's record (recorder.ts) by their numbers, the newest in place of the oldest. Objects
-// that live for 20,000 requests are copied twice by the garbage collector, which cost a fifth of the router's time. So
-// the usual request leaves no object here: its times, ids and key go into memory that is used again, and the rest it
-// shares with an earlier request that was alike. Requests with several keys or with their documents are kept whole.
+// The ring buffer of the request log (recorder.ts), indexed by request number. Objects that live for 20,000 requests
+// are copied twice by the garbage collector, which would cost a fifth of the router's CPU time. So a typical request
+// leaves no object here: its times, IDs and key go into preallocated memory, and it shares all other fields with a
+// similar earlier request, its template. Requests with several keys or with bodies are stored as objects.
 import type { KeptKey } from "./item-keys.ts";
 import type { KeptRequest } from "./recorded-request.ts";
 
-/** For the texts of one request, one byte for each character: its id, the SDK's id of the call, and its key. */
+/** The bytes per slot for a request's strings, in Latin-1: its ID, the SDK's invocation ID, and its key. */
 const textBytesMax = 192;
-/** Where a request's numbers lie among those of its place. */
+/** The offsets of a request's numeric fields within its slot. */
 const at = { began: 0, ended: 1, status: 2, bytes: 3, idEnd: 4, invocationEnd: 5, keyEnd: 6 } as const;
 const numbersPerPlace = 7;
-/** Earlier requests with which a new one is compared. */
+/** The number of templates with which a new request is compared. */
 const modelsMax = 16;
 
 export class RequestRing {
-  /** Of each place the request itself or, if the place has texts, one that was alike. */
+  /** For each slot, the request itself or, if the slot is packed, its template. */
   readonly #requests: (KeptRequest | undefined)[];
   readonly #numbers: Float64Array;
   readonly #texts: Buffer;
@@ -63,7 +63,7 @@ export class RequestRing {
     this.#numbers[(number % this.#requests.length) * numbersPerPlace + at.status] = status;
   }
 
-  /** Returns the bytes that the request counted for. */
+  /** Clears a request's slot, and returns the size that the request counted for. */
   remove(number: number): number {
     const place = number % this.#requests.length;
     this.#requests[place] = undefined;
@@ -78,7 +78,7 @@ export class RequestRing {
   }
 }
 
-/** In all that a place does not hold itself. Both have one key. */
+/** Returns whether two single-key requests agree in every field that a slot does not store itself. */
 function isAlike(one: KeptRequest, other: KeptRequest): boolean {
   return one.operation === other.operation && one.replicas === other.replicas && one.error === other.error
     && one.keys[0]!.tableId === other.keys[0]!.tableId && one.keys[0]!.isRange === other.keys[0]!.isRange

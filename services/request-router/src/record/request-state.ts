@@ -1,6 +1,5 @@
-// What the router's pipeline notes of a request while it handles it: the tables, the plan, the error. The record of
-// requests (recorder.ts) and the faults that people ask for use it. It is filled in step by step, so for a request
-// that is refused early most of it stays empty.
+// The state that the pipeline accumulates for one request: its tables, plan and error. The request log (recorder.ts)
+// and response fault injection read it. Most of it stays empty if the request is rejected early.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import type { ToldFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -8,23 +7,23 @@ import type { Plan } from "@azimuth/operations/plan.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 
 export interface RequestState {
-  /** By the stopwatch. */
+  /** The start time, by the monotonic clock. */
   readonly began: number;
   accessKeyId: string;
   admitted: AdmittedRequest | undefined;
-  /** Names or ARNs, as the request has them. */
+  /** The table names or ARNs, as given in the request. */
   mentioned: readonly string[];
   /** The tables that the plan was made for. */
   planned: TableDefinition[];
   plan: Plan | undefined;
-  /** Items that a query or scan found. */
+  /** The number of items that a query or scan returned. */
   returned: number | undefined;
   hindrances: number;
-  /** Whether a repetition of the request by its SDK is the same request. */
+  /** Whether the SDK's retries of this request are deduplicated. */
   isRecognised: boolean;
   error: string | null;
   disturbance: RequestRecord["disturbance"];
-  /** What disturbs its answer; the same for a second plan. */
+  /** The fault selected for this request. It also applies to a second plan. */
   fault: ToldFault<"answers">["fault"] | undefined;
   /** Whether the active faults have counted this request. */
   isCounted: boolean;
@@ -37,7 +36,7 @@ export function createRequestState(began: number): RequestState {
   };
 }
 
-/** Names of the tables that the request is for; PartiQL requests name them only in their plan. */
+/** Returns the names of the request's tables. PartiQL requests name them only in their plan. */
 export function tablesOf(
   { mentioned, planned }: Pick<RequestState, "mentioned"> & { readonly planned: readonly TableDefinition[] },
 ): readonly string[] {

@@ -1,5 +1,5 @@
-// The program of a function's thread: loads the module and calls its `handler` with the event and a context, as Lambda
-// does. A handler returns, returns a promise, or calls back.
+// The entry point of a function's worker thread. It loads the module and calls its `handler` with the event and a
+// context, as Lambda does. A handler may return a value, return a promise, or use the callback.
 import { pathToFileURL } from "node:url";
 import { parentPort, workerData } from "node:worker_threads";
 import type { ThreadAnswer, ThreadMessage, ThreadRequest } from "./real-module-function.ts";
@@ -14,7 +14,7 @@ interface FunctionModule {
 
 const callbackPlace = 3;
 
-/** Unlike the thread's own way of printing, this also works while the function keeps the thread busy. */
+/** Forwards output by message. Unlike a worker's own stdout, this works while the function blocks the thread. */
 for (const stream of [process.stdout, process.stderr]) {
   stream.write = (chunk: string | Uint8Array) => {
     tell({ printed: Buffer.from(chunk as string).toString("utf8").trimEnd() });
@@ -35,7 +35,7 @@ async function load(file: string): Promise<Handler> {
 }
 
 const loaded = load(workerData as string);
-// It is told with each call.
+// A failure to load is reported with each invocation.
 loaded.catch(() => {});
 
 async function answer({ event, requestId, functionArn, name, timeoutMs }: ThreadRequest): Promise<ThreadAnswer> {

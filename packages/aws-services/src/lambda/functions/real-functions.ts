@@ -1,16 +1,16 @@
-// The door through which this process calls functions: by HTTP, or as modules in threads of their own
-// (real-module-function.ts). Messages of what was given up are added to a file, one a line, or posted.
+// Invokes functions: over HTTP, or as modules in worker threads (real-module-function.ts). On-failure messages are
+// appended to a file, one per line, or posted to a URL.
 import { appendFile } from "node:fs/promises";
 import type { Answer, FunctionInvoker, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import { isAddress, type FunctionSettings } from "@azimuth/consumers/functions/function-flags.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { ModuleFunction } from "./real-module-function.ts";
 
-/** Of an address that does not answer, so nothing was done there. */
+/** The error codes that mean that the request never reached the function. */
 const unreachedCodes: ReadonlySet<string> = new Set([
   "ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "EHOSTUNREACH", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT",
 ]);
-/** Too many calls, or not ready: Lambda calls that throttling. */
+/** The statuses that mean busy or not ready, which Lambda treats as throttling. */
 const busyStatuses: ReadonlySet<number> = new Set([429, 503]);
 const sendMs = 10_000;
 /** The path at which Lambda's runtime interface emulator takes invocations. */
@@ -20,7 +20,7 @@ const emulatorTimeout = /^(?:\S+ ){0,2}Task timed out after [\d.]+ seconds/;
 
 export function createRealFunctions(
   { functions, destinations, timeoutMs }: FunctionSettings,
-  /** `environment`: variables for the modules, besides those of this process. */
+  /** `environment` returns the variables that modules get in addition to those of this process. */
   { log, environment }: { readonly log: Logger; environment(): Readonly<Record<string, string>> },
 ): FunctionInvoker {
   const modules = new Map<string, ModuleFunction>();
@@ -57,12 +57,12 @@ export function createRealFunctions(
 }
 
 function request(url: string, body: string, timeoutMs: number): Promise<Response> {
-  // A kept connection may be closed just when it is used again, and nobody could tell whether the function has run.
+  // A reused connection may close just as a request is sent, leaving it unknown whether the function ran.
   const headers = { "content-type": "application/json", connection: "close" };
   return fetch(url, { method: "POST", headers, body, signal: AbortSignal.timeout(timeoutMs) });
 }
 
-/** Also understood by the runtime emulator that Lambda's container images have. */
+/** Invokes a function over HTTP. This also works with Lambda's runtime interface emulator. */
 async function post(url: string, { event }: Invocation, timeoutMs: number): Promise<Answer> {
   try {
     const response = await request(url, event, timeoutMs);
@@ -86,7 +86,7 @@ async function post(url: string, { event }: Invocation, timeoutMs: number): Prom
   }
 }
 
-/** A text that is no JSON is an answer, too. */
+/** Parses a function's output. Text that is not JSON is returned as it is. */
 function readOutput(text: string): unknown {
   if (text.trim() === "") return undefined;
   try {

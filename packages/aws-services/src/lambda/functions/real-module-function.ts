@@ -1,6 +1,6 @@
-// A function that is a module file. Each call has a thread of its own for as long as it takes, as Lambda gives each an
-// environment of its own; threads are kept for the calls to come. So a function that hangs, throws or ends its process
-// ends its thread, and nothing else. When the file has changed, the next call has the new one.
+// A function that is a module file. Each invocation has a worker thread to itself, as Lambda gives each its own
+// execution environment, and idle threads are reused. So a function that hangs, crashes or exits ends only its thread.
+// When the file changes, the next invocation loads the new version.
 import { statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
@@ -9,7 +9,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 
 export interface ModuleFunctionOptions {
   readonly name: string;
-  /** A whole path. */
+  /** The module's absolute path. */
   readonly file: string;
   readonly timeoutMs: number;
   readonly log: Logger;
@@ -21,22 +21,22 @@ export interface ThreadRequest extends Invocation {
   readonly timeoutMs: number;
 }
 
-/** `error`: what it threw; else `output`, as JSON. */
+/** The result of an invocation: the error that the function threw, or its output as JSON. */
 export type ThreadAnswer = { readonly error: string } | { readonly output: string | undefined };
 
-/** A thread also tells what its function prints. */
+/** A message from a thread: a result, or text that its function printed. */
 export type ThreadMessage = ThreadAnswer | { readonly printed: string };
 
 interface Thread {
   readonly worker: Worker;
-  /** Of the file and of the variables, among which is the root key, when the thread started. */
+  /** Identifies the file's version and the environment, including the root key, when the thread started. */
   readonly version: string;
 }
 
-/** More calls at the same time have to wait. */
+/** The maximum number of concurrent invocations. Further ones are throttled. */
 const threadsMax = 10;
 const memoryMb = 512;
-/** Beside this file, in a checkout and in the package. */
+/** The thread's entry point, which is next to this file both in a checkout and in the package. */
 const program = fileURLToPath(new URL(
   import.meta.url.endsWith(".ts") ? "./real-function-thread.ts" : "./function-thread.js", import.meta.url));
 
@@ -86,12 +86,12 @@ export class ModuleFunction {
     worker.on("message", (message: ThreadMessage) => {
       if ("printed" in message) log.info("a function prints", { function: name, text: message.printed });
     });
-    // Must not keep the process from ending.
+    // The thread must not keep the process alive.
     worker.unref();
     return worker;
   }
 
-  /** Undefined when the thread has ended or is to be ended. */
+  /** Invokes the function. Resolves to undefined if the thread exits or times out. */
   #ask(worker: Worker, invocation: Invocation): Promise<ThreadAnswer | undefined> {
     const { name, timeoutMs } = this.#options;
     return new Promise((resolve) => {
@@ -111,7 +111,7 @@ export class ModuleFunction {
   }
 }
 
-/** Without what would take precedence over the variables that lead a function to this cluster. */
+/** Removes the variables that would override the credentials of this cluster. */
 function withoutAccount(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { AWS_PROFILE: _profile, AWS_DEFAULT_PROFILE: _other, AWS_SESSION_TOKEN: _session, ...rest } = environment;
   return rest;

@@ -5,23 +5,23 @@
 #   docker-compose exec -T router-1 node deploy/credentials.ts
 #   npx azimuth --console http://127.0.0.1:8080 kill az-2
 #   npx azimuth --console http://127.0.0.1:8080 cut az-2 (and heal)
-#   deploy/partition cut az-2                            (and heal) by the network itself
+#   deploy/partition cut az-2                            (and heal) a partition of the Docker network itself
 #   docker-compose --profile monitoring up -d            Prometheus on port 9090, Grafana on port 3000
-#   docker-compose down                                  and with -v the data goes too
+#   docker-compose down                                  with -v it also deletes the data
 #
 # AZIMUTH_PORT and AZIMUTH_CONSOLE_PORT move the two ports. The first process makes the cluster's certificate authority
 # in the volume `tls`, and all use it for mutual TLS.
 #
 # The zones are networks. Processes of one zone share the zone's network; zones reach each other over the backbone only,
-# so a zone that leaves the backbone is partitioned from the others and from the clients, whose way in is the balancer on
-# the backbone. The console stands in every zone's network, carries nothing between them, and sees a cut zone too.
+# so a zone that leaves the backbone is partitioned from the others and from the clients, which connect through the
+# balancer. The console is in every zone's network, so it also sees a partitioned zone, but it forwards no traffic.
 #
 # All processes are one image, and only node-1 builds it: `docker compose` builds all services at once, and several that
 # build one tag collide. docker-compose 1.29 takes one service after another, so the others come after node-1.
 
 x-process: &process
   image: azimuth
-  # There is none to be had from a registry.
+  # The image is not in any registry.
   pull_policy: never
   init: true
   restart: unless-stopped
@@ -42,7 +42,7 @@ x-node: &node
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive
   healthcheck: &node-health
-    # The shell asks, because starting Node for each question costs more than the cluster at rest.
+    # The check uses the shell, because starting Node for each one costs more than the idle cluster.
     test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/7201; printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3;
       read -r -t 4 line <&3; [[ $$line == *' 200 '* ]]"]
     interval: 20s

@@ -5,7 +5,7 @@ FROM node:24-bookworm-slim AS base
 WORKDIR /azimuth
 ENV NODE_ENV=production
 
-# Only what names dependencies, so that a changed source does not install them again.
+# Only the package manifests, so that a source change does not reinstall the dependencies.
 FROM base AS manifests
 COPY package.json package-lock.json ./
 COPY packages packages
@@ -30,6 +30,6 @@ COPY services services
 COPY deploy/balancer.ts deploy/credentials.ts deploy/
 RUN mkdir /data /cache /archive /files /tls && chown node:node /data /cache /archive /files /tls
 USER node
-# packages/local-cluster/src/installation.ts says why.
+# packages/local-cluster/src/installation.ts explains these settings.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
 ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning"]

@@ -1,9 +1,9 @@
-// One port in front of several routers: passes each TCP connection to a router, in turn, and tries the next when one
-// refuses or does not answer. It reads nothing of what passes through. Each router's health page is asked all the
-// time; a router that twice in a row does not say that it is well gets no new connections and loses those it has,
-// because a cut network and a hung process say nothing by themselves, and a client that is cut off connects again
-// at once, as the AWS SDKs do, while one that waits would wait for minutes. While no router can be connected to at all,
-// a new client is held for a while instead: the SDKs give up after three refusals, which take a fraction of a second.
+// A TCP load balancer in front of several routers. It passes each connection to the next router, round-robin, and tries
+// another if one refuses the connection or times out. It does not read the traffic. Each router's health is polled
+// continuously. A router that fails two checks in a row gets no new connections, and its existing ones are closed: a
+// network partition or a hung process closes nothing by itself, so clients would wait for minutes, whereas AWS SDKs
+// reconnect immediately after a close. While no router accepts connections, a new client is held for a while, because
+// the SDKs give up after three failed connections, which take a fraction of a second.
 //   node deploy/balancer.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400
 import { get } from "node:http";
 import { connect, createServer, isIP, type LookupFunction, type Server, type Socket } from "node:net";
@@ -14,7 +14,7 @@ import { createAddressBook } from "@azimuth/rpc/address-book.ts";
 export interface Target {
   readonly host: string;
   readonly port: number;
-  /** Where its GET /health is. */
+  /** The port of its GET /health. */
   readonly healthPort: number;
 }
 
@@ -23,13 +23,13 @@ export interface BalancerOptions {
   /** How long a target may take to accept before the next one is tried. */
   readonly connectLimitMs: number;
   /** How long a client is held while no target accepts. */
-  readonly patienceMs: number;
+  readonly holdTimeoutMs: number;
   readonly isHealthy: (target: Target) => Promise<boolean>;
 }
 
 export interface Balancer {
   readonly server: Server;
-  /** Asks every target once; to be called again and again. */
+  /** Checks the health of every target once. The caller repeats it. */
   checkHealth(): Promise<void>;
 }
 
@@ -44,7 +44,7 @@ const failuresMax = 2;
 const checkEveryMs = 300;
 const healthLimitMs = 700;
 const connectLimitMs = 500;
-const patienceMs = 10_000;
+const holdTimeoutMs = 10_000;
 const holdMs = 100;
 
 const addresses = createAddressBook();
@@ -56,7 +56,7 @@ export function createBalancer(options: BalancerOptions): Balancer {
     client.on("error", () => client.destroy());
     const inTurn = [...routes.slice(next), ...routes.slice(0, next)];
     next = (next + 1) % routes.length;
-    const giveUpAt = performance.now() + options.patienceMs;
+    const giveUpAt = performance.now() + options.holdTimeoutMs;
     const attempt = (): void => {
       const healthyFirst = inTurn.toSorted((left, right) => Number(isDown(left)) - Number(isDown(right)));
       tryRoutes(client, healthyFirst, options.connectLimitMs, () => {
@@ -79,7 +79,7 @@ function isDown(route: Route): boolean {
 
 async function check(route: Route, isHealthy: BalancerOptions["isHealthy"]): Promise<void> {
   route.failures = (await isHealthy(route.target)) ? 0 : route.failures + 1;
-  // Only as it goes down: connections made since then are a last resort, and may find it better than it seems.
+  // Close connections only at the transition. Later ones were made as a last resort, and may work.
   if (route.failures !== failuresMax) return;
   for (const connection of route.connections) connection.destroy();
 }
@@ -107,7 +107,7 @@ function tryRoutes(client: Socket, order: readonly Route[], limitMs: number, fai
   });
 }
 
-/** The end or the loss of one side is the end or the loss of the other. */
+/** Pipes two sockets into each other. When one closes or fails, so does the other. */
 function join(client: Socket, upstream: Socket): void {
   client.on("error", () => upstream.destroy());
   client.on("close", () => upstream.destroy());
@@ -129,7 +129,7 @@ function askHealth(target: Target): Promise<boolean> {
   });
 }
 
-/** For sockets: the name of a router that is cut off may be unknown for as long as that lasts. */
+/** Resolves host names through a cache, because DNS may not know a router while it is partitioned. */
 const lookup: LookupFunction = (host, options, callback) => {
   addresses.find(host, (address) => process.nextTick(() => {
     if (address === undefined) return callback(new Error(`${host} has no address`), "", 0);
@@ -148,7 +148,7 @@ export function parseTarget(text: string): Target {
   return { ...target, healthPort: Number(healthPort) };
 }
 
-/** Throws an Error of one sentence when something is wrong with them. */
+/** Parses the command line. Throws an Error of one sentence if it is invalid. */
 export function parseBalancerArguments(words: readonly string[]) {
   const text = { type: "string" } as const;
   const { listen = "0.0.0.0:8000", to = "" } = parseWords({ listen: text, to: text }, words);
@@ -157,7 +157,7 @@ export function parseBalancerArguments(words: readonly string[]) {
 
 function main(): void {
   const { host, port, targets } = parseBalancerArguments(process.argv.slice(2));
-  const { server, checkHealth } = createBalancer({ targets, connectLimitMs, patienceMs, isHealthy: askHealth });
+  const { server, checkHealth } = createBalancer({ targets, connectLimitMs, holdTimeoutMs, isHealthy: askHealth });
   server.listen(port, host);
   const checkForEver = (): void => void checkHealth().then(() => setTimeout(checkForEver, checkEveryMs));
   checkForEver();

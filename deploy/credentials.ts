@@ -1,7 +1,7 @@
-// Prints what points a shell's AWS tools at the compose cluster, with its root access key. The router tells the key
-// only to callers on its own machine, so it is asked from inside a router's container:
+// Prints the shell commands that point AWS tools at the Compose cluster, with its root access key. The router returns
+// the key only to local callers, so this runs inside a router's container:
 //   eval "$(docker-compose exec -T router-1 node deploy/credentials.ts)"
-// A cluster that has just been started is waited for.
+// If the cluster is still starting, it waits.
 import { setTimeout as wait } from "node:timers/promises";
 import { clientEnvironment } from "@azimuth/cli/client-environment.ts";
 
@@ -18,9 +18,9 @@ async function ask<Reply>(path: string): Promise<Reply> {
       if (isLate) throw error;
     });
     if (reply?.ok) return (await reply.json()) as Reply;
-    // Only what comes before the cluster is up passes by itself.
+    // Only the errors of a cluster that is still starting are transient.
     const isStarting = reply === undefined || reply.status === 503;
-    if (!isStarting || isLate) throw new Error(`the router answered ${reply?.status}; is the cluster up?`);
+    if (!isStarting || isLate) throw new Error(`the router responded with ${reply?.status}; is the cluster up?`);
   }
 }
 

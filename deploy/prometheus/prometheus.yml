@@ -1,4 +1,4 @@
-# Every process tells its metrics on its own HTTP listener; agents tell which processes run.
+# Every process exposes metrics on its admin port. The agents report which processes are running.
 global:
   scrape_interval: 5s
   scrape_timeout: 4s

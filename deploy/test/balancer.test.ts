@@ -30,11 +30,11 @@ function talk(port: number, text: string): Promise<string> {
   });
 }
 
-async function setUp(context: TestContext, servers: readonly Server[], patienceMs = 0) {
+async function setUp(context: TestContext, servers: readonly Server[], holdTimeoutMs = 0) {
   const ports = await Promise.all(servers.map((server) => listen(context, server)));
   const ill = new Set<number>();
   const { server, checkHealth } = createBalancer({
-    targets: ports.map((port) => ({ host, port, healthPort: 1 })), connectLimitMs: 10_000, patienceMs,
+    targets: ports.map((port) => ({ host, port, healthPort: 1 })), connectLimitMs: 10_000, holdTimeoutMs,
     isHealthy: async (target) => !ill.has(ports.indexOf(target.port)),
   });
   return { port: await listen(context, server), checkHealth, ill };

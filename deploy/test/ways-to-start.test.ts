@@ -34,7 +34,7 @@ function readCommand(words: readonly string[], environment: Environment): readon
   const rest = words.slice(start + 1);
   if (program.endsWith("services/host-agent/src/main.ts")) {
     const agent = parseAgentArguments(rest, environment);
-    assert.ok(agent.kind === "arguments", agent.kind === "mistake" ? agent.message : "");
+    assert.ok(agent.kind === "arguments", agent.kind === "invalid" ? agent.message : "");
     assert.ok("processes" in agent.value.source);
     return agent.value.source.processes.flatMap((process) => readProcess(process, environment));
   }

@@ -74,7 +74,7 @@ async function start(context: CommandContext, directory: string, command: StartC
   const options = resolvePaths(command.options, invocation.folder);
   const began = now();
   const before = readLocalCluster(directory)?.ports;
-  const started = await startLocalCluster({ directory, ...options, tell: warn });
+  const started = await startLocalCluster({ directory, ...options, notify: warn });
   const seconds = ((now() - began) / 1000).toFixed(1);
   const stopLine = invocation.line("stop", directory);
   const headline = started.alreadyRan ? alreadyRunning(started, stopLine)

@@ -1,8 +1,7 @@
-// The program of the keeper process, which runs one cluster for a test. The test's process starts it through
-// startCluster (start-cluster.ts) and sends it requests as lines of JSON: `{ id, verb, value }` is answered
-// by `{ id, value }` or `{ id, error }`. When standard input ends, because the test stopped the cluster or
-// died, the keeper ends the cluster and itself. For `explore()` of the library it runs a search instead, and sends the
-// search's events as `{ value }`.
+// The keeper process, which runs one cluster for a test. `startCluster` (start-cluster.ts) starts it and sends it
+// requests as JSON lines: `{ id, verb, value }` gets the response `{ id, value }` or `{ id, error }`. When standard
+// input closes, because the test stopped the cluster or died, the keeper stops the cluster and exits. For the library's
+// `explore()` it runs a fault search instead, and sends the search's events as `{ value }`.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -42,22 +41,22 @@ process.stdout.on("error", () => undefined);
 const input = createInterface({ input: process.stdin });
 input.on("line", (line) => {
   const { id, verb, value } = JSON.parse(line) as { id: number; verb: string; value: unknown };
-  const reply = (answer: object): void => void process.stdout.write(`${JSON.stringify({ id, ...answer })}\n`);
-  carryOut(verb, value).then(
+  const reply = (response: object): void => void process.stdout.write(`${JSON.stringify({ id, ...response })}\n`);
+  execute(verb, value).then(
     (result) => reply({ value: result }),
     (error: unknown) => reply({ error: error instanceof Error ? error.message : String(error) }),
   );
 });
 input.on("close", () => void end().then(() => process.exit(0)));
 
-async function carryOut(verb: string, value: unknown): Promise<unknown> {
+async function execute(verb: string, value: unknown): Promise<unknown> {
   if (verb === "start") return start(value as Readonly<Record<string, unknown>>);
   if (verb === "stop") return end();
   if (verb === "explore") return explore(value as SearchRequest);
   if (kept === undefined) throw new Error("The cluster has not been started.");
   const started = await kept.started;
   if (verb === "watch") return watch(started, value as VerdictOptions);
-  if (verb === "judge") return judge();
+  if (verb === "verdict") return finishVerdict();
   const { cluster } = started;
   const fetchJson = createFetchJson(cluster.tls);
   const sources = { ...cluster, timeoutMs: actMs };
@@ -71,8 +70,8 @@ async function carryOut(verb: string, value: unknown): Promise<unknown> {
   if (verb === "heal" && value === undefined) return void done(await endFaults({ fetchJson }, sources));
   const members = [...cluster.nodes, ...cluster.routers];
   const { agents } = cluster;
-  const wish = { agents, members, action: verb, target: value, timeoutMs: actMs };
-  return void done(await actOnProcesses(fetchJson, wish));
+  const options = { agents, members, action: verb, target: value, timeoutMs: actMs };
+  return void done(await actOnProcesses(fetchJson, options));
 }
 
 async function explore(request: SearchRequest): Promise<unknown> {
@@ -81,9 +80,9 @@ async function explore(request: SearchRequest): Promise<unknown> {
   return (await search).report;
 }
 
-/** Resolves when it watches. The code of drills is loaded only for tests that ask for a verdict. */
+/** Starts recording traffic for a verdict. The drill code is loaded only for tests that ask for one. */
 async function watch(started: StartedCluster, options: VerdictOptions): Promise<void> {
-  if (watched !== undefined) throw new Error("One verdict is being prepared already.");
+  if (watched !== undefined) throw new Error("Another verdict is already in progress.");
   const { watchTraffic } = await import("./drills/watch-traffic.ts");
   watched = watchTraffic(createFetchJson(started.cluster.tls), started, started.credentials ?? anyKey, options);
   await watched.catch((error: unknown) => {
@@ -92,7 +91,7 @@ async function watch(started: StartedCluster, options: VerdictOptions): Promise<
   });
 }
 
-async function judge(): Promise<unknown> {
+async function finishVerdict(): Promise<unknown> {
   const traffic = await watched;
   watched = undefined;
   return traffic?.judge();
@@ -107,13 +106,13 @@ async function start({ directory: given, ...values }: Readonly<Record<string, un
   const { cluster, credentials, alreadyRan } = await started;
   if (alreadyRan) {
     kept = undefined;
-    throw new Error(`A cluster runs in ${directory} already.`);
+    throw new Error(`A cluster is already running in ${directory}.`);
   }
   const { endpoint, region, console } = cluster;
   return { endpoint, region, console, directory, credentials: credentials ?? anyKey };
 }
 
-/** Throws what went wrong. */
+/** Returns the body of a successful response, and throws the error of any other. */
 function done({ status, body }: HttpReply): unknown {
   if (status !== 200) throw new Error(stringAt(body, "error") ?? textsAt(body, "problems", "").join(" "));
   return body;

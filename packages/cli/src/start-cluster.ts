@@ -1,7 +1,6 @@
-// `import { startCluster } from "azimuth-db"`: starts a whole cluster for a test. This part runs in the
-// test's own process, so it is small and changes nothing there. Everything else happens in a separate keeper
-// process (keep-cluster.ts), which gets requests as lines of JSON and ends the cluster when the pipe to it
-// closes, however the test ended.
+// `import { startCluster } from "azimuth-db"` starts a whole cluster for a test. This file runs in the test's own
+// process, so it is small and has no side effects there. All the work happens in a separate keeper process
+// (keep-cluster.ts), which stops the cluster when the pipe to it closes, however the test exited.
 import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
 import { startKeeper } from "./library/keeper.ts";
 
@@ -93,115 +92,135 @@ export interface ClusterCredentials {
   readonly secretAccessKey: string;
 }
 
+export type FindingType =
+  | "applied twice" | "retry failed its own condition" | "stale read" | "lost update" | "left unprocessed"
+  | "no back-off" | "ignored page";
+
+/** A probable bug in the application under test. */
 export interface Finding {
-  readonly kind:
-    | "applied twice" | "own refusal" | "stale read" | "lost update" | "left unprocessed" | "no back-off"
-    | "ignored page";
+  readonly type: FindingType;
   readonly table: string;
-  /** As JSON; empty when it is not about one item. */
+  /** The item's key as JSON; empty if the finding is not about one item. */
   readonly key: string;
   readonly attributes: readonly string[];
-  readonly sentence: string;
+  /** A description of what happened and why that is wrong. */
+  readonly message: string;
   /** The usual fix. */
+  readonly fix: string;
+  /** @deprecated Use `type`. */
+  readonly kind: Exclude<FindingType, "retry failed its own condition"> | "own refusal";
+  /** @deprecated Use `message`. */
+  readonly sentence: string;
+  /** @deprecated Use `fix`. */
   readonly mend: string;
 }
 
 export interface VerdictOptions {
-  /** Seeds the faults that `work` injects with a `percent`; a random one by default. */
+  /** The seed for the faults that `work` injects with a `percent`; a random one by default. */
   readonly seed?: number;
-  /** Leaves out the findings that match all fields of one of these rules. */
+  /** Omits the findings that match all fields of one of these rules. */
   readonly ignore?: readonly {
-    readonly kind?: Finding["kind"];
+    readonly type?: FindingType;
     readonly table?: string;
     readonly attribute?: string;
+    /** @deprecated Use `type`. */
+    readonly kind?: Finding["kind"];
   }[];
 }
 
-/** What an application saw of the cluster, and what it and the cluster did wrong. */
+/** What an application observed, its bugs, and whether the database kept its guarantees. */
 export interface Verdict {
-  /** "failed": there is a mistake or a broken promise; "none": no request came, or a fault touched none. */
+  /** "failed": there is a finding or a violated guarantee. "none": no request arrived, or a fault affected none. */
   readonly outcome: "passed" | "failed" | "none";
-  /** Why there is no verdict. */
+  /** The reason for the outcome "none". */
   readonly why: string | null;
-  /** The same seed repeats the choice of requests by faults. */
+  /** The seed with which faults selected requests. Pass it in the options to repeat the selection. */
   readonly seed: number;
-  /** All attempts of an SDK count as one call. */
+  /** The number of calls. All attempts of an SDK count as one call. */
   readonly calls: number;
-  /** After all their attempts. */
+  /** The number of calls that failed after retries. */
   readonly failed: number;
   readonly retried: number;
-  /** The longest time in which a table gave no answer although it was asked. */
+  /** The longest time during which a table received requests and served none. */
   readonly longestOutageMs: number;
-  /** The faults that were active, each with the number of requests that it touched. */
+  /** The faults that were active, each with the number of requests that it affected. */
   readonly faults: readonly { readonly fault: string; readonly touched: number | null }[];
-  /** Findings that certainly happened and changed data. */
-  readonly mistakes: readonly Finding[];
-  /** Findings that only look suspicious. They do not fail the verdict. */
+  /** The bugs that certainly occurred and changed data. */
+  readonly findings: readonly Finding[];
+  /** Behaviour that only looks suspicious. It does not fail the verdict. */
   readonly warnings: readonly Finding[];
-  /** What the cluster owes its applications. "unknown": too much happened at once to judge it. */
+  /** The database's consistency guarantees. "unknown" means that the history was too concurrent to check. */
+  readonly guarantees: readonly {
+    readonly name: string;
+    readonly result: "held" | "violated" | "unknown";
+    readonly message: string;
+  }[];
+  /** The whole report as a self-contained HTML page. */
+  readonly page: string;
+  /** @deprecated Use `findings`. */
+  readonly mistakes: readonly Finding[];
+  /** @deprecated Use `guarantees`. */
   readonly promises: readonly {
     readonly promise: string;
     readonly verdict: "kept" | "broken" | "unknown";
     readonly sentence: string;
   }[];
-  /** All of it as an HTML page that needs no other file. */
-  readonly page: string;
 }
 
 export interface Cluster {
-  /** Where clients send requests: `http://127.0.0.1:port`. */
+  /** The URL of the DynamoDB endpoint: `http://127.0.0.1:port`. */
   readonly endpoint: string;
   readonly region: string;
-  /** The root access key; with `auth: false` any other does as well. */
+  /** The root access key. With `auth: false` any other key works too. */
   readonly credentials: ClusterCredentials;
-  /** For `new DynamoDBClient(cluster.clientOptions)`. */
+  /** The options for `new DynamoDBClient(cluster.clientOptions)`. */
   readonly clientOptions: {
     readonly endpoint: string;
     readonly region: string;
     readonly credentials: ClusterCredentials;
   };
-  /** The address of the page that shows the cluster. */
+  /** The URL of the web console. */
   readonly console: string;
-  /** Where its data and its logs are. */
+  /** The directory that holds the cluster's data and logs. */
   readonly directory: string;
   /**
-   * Cuts the power of a zone (az-1 to az-3), of a node (node-1), of the router (router-1), or of the node that leads a
-   * table ("leader of Orders").
+   * Kills the target, as a power loss would. A target is a zone (az-1 to az-3), a node (node-1), a router (router-1),
+   * or the node that leads a table ("leader of Orders").
    */
   kill(target: string): Promise<void>;
-  /** Starts it again, whatever state it is in. */
+  /** Restarts the target, whatever state it is in. */
   restart(target: string): Promise<void>;
-  /** Lets it hang: it keeps its connections and says nothing. */
+  /** Freezes the target: it keeps its connections open but does not respond. */
   pause(target: string): Promise<void>;
-  /** Ends the hang. */
+  /** Resumes a paused target. */
   resume(target: string): Promise<void>;
-  /** Cuts its network: it neither hears nor reaches the others, or only those of `from`. */
+  /** Injects a network partition between the target and all other processes, or only those of `from`. */
   cut(target: string, options?: { readonly from?: string; readonly forMs?: number }): Promise<void>;
-  /** Each message between it and the others, or only those of `from`, takes so much longer in each direction. */
+  /** Adds latency in each direction between the target and all other processes, or only those of `from`. */
   delay(
     target: string, ms: number,
     options?: { readonly from?: string; readonly jitterMs?: number; readonly forMs?: number },
   ): Promise<void>;
-  /** Begins any fault, such as `{ kind: "slow-disk", target: "node-1", ms: 100, forMs: 5_000 }`. */
-  fault(wish: FaultInput): Promise<void>;
-  /** What is broken now. */
+  /** Injects any fault, such as `{ kind: "slow-disk", target: "node-1", ms: 100, forMs: 5_000 }`. */
+  fault(spec: FaultInput): Promise<void>;
+  /** Lists the active faults. */
   faults(): Promise<readonly CurrentFault[]>;
-  /** Ends what strikes the target; without one it ends every fault and starts what does not run. */
+  /** Ends the target's faults. Without a target, ends all faults and starts every process that is down. */
   heal(target?: string): Promise<void>;
   /**
-   * Watches what applications see while `work` runs, heals everything, and judges it. What `work` throws is thrown on.
-   * One at a time.
+   * Records the application's traffic while `work` runs, then heals all faults and checks the traffic for application
+   * bugs and violated guarantees. An exception from `work` is rethrown. Only one verdict can be in progress at a time.
    */
   verdict(work: () => unknown, options?: VerdictOptions): Promise<Verdict>;
-  /** Ends every process; a temporary directory is deleted. Twice is no error. */
+  /** Stops all processes and deletes a temporary directory. It is idempotent. */
   stop(): Promise<void>;
-  /** `stop`, for `await using cluster = await startCluster()`. */
+  /** Calls `stop`, for `await using cluster = await startCluster()`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Starts a cluster of three zones on this machine and resolves when it answers requests. It ends with this process at
- * the latest.
+ * Starts a three-zone cluster on this machine and resolves when it serves requests. It stops when this process exits,
+ * at the latest.
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
   const keeper = startKeeper();
@@ -211,26 +230,26 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
   })) as Omit<Cluster, "clientOptions">;
   const { endpoint, region, credentials, console, directory } = facts;
   const act = (verb: string) => async (target?: string): Promise<void> => void (await keeper.ask(verb, target));
-  const fault = async (wish: FaultInput): Promise<void> => void (await keeper.ask("fault", wish));
-  const strike = (kind: "kill" | "restart" | "pause") => (target: string) => fault({ kind, target });
+  const fault = async (spec: FaultInput): Promise<void> => void (await keeper.ask("fault", spec));
+  const inject = (kind: "kill" | "restart" | "pause") => (target: string) => fault({ kind, target });
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= keeper.end());
   return {
     endpoint, region, credentials, console, directory,
     clientOptions: { endpoint, region, credentials },
-    kill: strike("kill"), restart: strike("restart"), pause: strike("pause"), resume: act("resume"),
-    cut: (target, how) => fault({ ...how, kind: "cut", target }),
-    delay: (target, ms, how) => fault({ ...how, kind: "delay", target, ms }),
+    kill: inject("kill"), restart: inject("restart"), pause: inject("pause"), resume: act("resume"),
+    cut: (target, options) => fault({ ...options, kind: "cut", target }),
+    delay: (target, ms, options) => fault({ ...options, kind: "delay", target, ms }),
     fault,
     faults: () => keeper.ask("faults", undefined) as Promise<readonly CurrentFault[]>,
     heal: act("heal"),
-    async verdict(work, how = {}) {
-      await keeper.ask("watch", how);
+    async verdict(work, options = {}) {
+      await keeper.ask("watch", options);
       let verdict: Verdict;
       try {
         await work();
       } finally {
-        verdict = (await keeper.ask("judge", undefined)) as Verdict;
+        verdict = (await keeper.ask("verdict", undefined)) as Verdict;
       }
       return verdict;
     },

@@ -1,7 +1,7 @@
 // Tests what `azimuth cost` computes and prints, against sums done by hand from DynamoDB's prices.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { noUsage, type UsageOfOne } from "@azimuth/operator/capacity-report.ts";
+import { noUsage, type TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
 import { costReport } from "../src/cost/cost-report.ts";
 import { costText } from "../src/cost/cost-text.ts";
@@ -10,7 +10,7 @@ const hourMs = 3_600_000;
 const now = 100 * hourMs;
 
 /** Ten hours with 4 million reads and 2 million writes, of which 1 million each in the last hour. */
-const orders: UsageOfOne = {
+const orders: TableOrIndexUsage = {
   table: "Orders", since: now - 9.5 * hourMs, sinceStart: { ...noUsage(), readUnits: 4e6, writeUnits: 2e6 },
   lastHour: { ...noUsage(), readUnits: 1e6, writeUnits: 1e6 }, lastMinute: { readUnits: 0, writeUnits: 0 },
   busiestMinute: { readUnits: 700, writeUnits: 70 },

@@ -26,7 +26,7 @@ test("each partition has a line that begins with its parent's history", () => {
   assert.deepEqual(lines.map((line) => line.replace(/·+/g, "·")), [
     "1          0000-7fff  ·▒X▓▓·", "2          8000-ffff  ·▒X+▓·",
   ]);
-  assert.match(text, /Partition 1 was split and made partition 2: /);
+  assert.match(text, /Partition 1 was split, creating partition 2: /);
 });
 
 test("a table without traffic is reported with the tables that had some", () => {

@@ -1,6 +1,6 @@
-// Waits until a local cluster serves its clients: the router is well and has told the root access key, the
-// control plane answers a strongly consistent request sent to the endpoint, and every partition has a leader.
-// It waits as long as there is progress, and says what it waits for.
+// Waits until a local cluster is ready for clients: the router is healthy and has returned the root access key, the
+// control plane serves a strongly consistent request through the endpoint, and every partition has a leader. It waits
+// as long as there is progress, and reports what it is waiting for.
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
@@ -11,99 +11,99 @@ import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
 
 const pollMs = 15;
-const lookEveryMs = 500;
-const tellAfterMs = 5_000;
-const tellAgainMs = 30_000;
-const askMs = 1_000;
+const checkEveryMs = 500;
+const notifyAfterMs = 5_000;
+const notifyAgainMs = 30_000;
+const queryTimeoutMs = 1_000;
 const statusMs = 800;
-/** Clients could begin; the rest is given this long to come up too. */
+/** How long to wait for the remaining processes once the cluster serves clients. */
 const stragglerMs = 10_000;
-/** Time limit of one request to the router, which itself gives up after five seconds. */
+/** The timeout of one request to the router, whose own timeout is five seconds. */
 const requestMs = 6_000;
 
-export type Verdict =
+export type Readiness =
   | {
     readonly kind: "served";
-    /** Undefined when authentication is off. */
+    /** The root access key; undefined when authentication is off. */
     readonly credentials: Credentials | undefined;
-    /** Nodes, or the console, that run and do not answer: clients are served without them. */
+    /** The nodes, or the console, that are running but do not respond. Clients are served without them. */
     readonly silent: readonly string[];
   }
   | { readonly kind: "waiting"; readonly for: string };
 
 export interface AwaitOptions {
-  /** How long it waits while nothing moves. */
+  /** How long to wait without any progress. */
   readonly quietMs: number;
-  /** Called every half second and at the end; may mend something, and throws when waiting has become pointless. */
-  readonly look: (isServed: boolean) => Promise<void>;
-  /** Called when it has waited for some seconds, when what it waits for changes, and now and then. */
-  readonly tell: (waitingFor: string, seconds: number) => void;
+  /** Called every half second and at the end. It may repair the cluster, and throws if waiting is pointless. */
+  readonly check: (isServed: boolean) => Promise<void>;
+  /** Reports a wait: after a few seconds, when its reason changes, and then periodically. */
+  readonly notify: (waitingFor: string, seconds: number) => void;
 }
 
-/** Ends with "waiting" when nothing has moved for too long. */
+/** Returns "waiting" if there was no progress for `quietMs`. */
 export async function awaitService(
   fetchJson: FetchJson, cluster: LocalCluster, options: AwaitOptions,
-): Promise<Verdict> {
+): Promise<Readiness> {
   const began = performance.now();
-  let [looked, told, moved, served] = [began, began, began, Infinity];
+  let [checked, notified, moved, served] = [began, began, began, Infinity];
   let seen = "";
-  let said = "";
+  let lastReason = "";
   for (;;) {
-    const verdict = await judge(fetchJson, cluster);
+    const readiness = await checkReadiness(fetchJson, cluster);
     const now = performance.now();
-    if (verdict.kind === "served") {
+    if (readiness.kind === "served") {
       served = Math.min(served, now);
-      if (verdict.silent.length === 0 || now - served > stragglerMs) {
-        await options.look(true);
-        return verdict;
+      if (readiness.silent.length === 0 || now - served > stragglerMs) {
+        await options.check(true);
+        return readiness;
       }
     }
-    if (now - looked >= lookEveryMs) {
-      looked = now;
-      await options.look(verdict.kind === "served");
+    if (now - checked >= checkEveryMs) {
+      checked = now;
+      await options.check(readiness.kind === "served");
       const status = await statusOf(fetchJson, cluster);
-      if (signsOf(status) !== seen) moved = now;
-      seen = signsOf(status);
-      if (now - moved > options.quietMs) return verdict;
-      const words = inWords(verdict.kind === "waiting" ? verdict.for : "the console to answer", status);
-      if (now - told >= (words === said ? tellAgainMs : tellAfterMs)) {
-        told = now;
-        said = words;
-        options.tell(words, Math.round((now - began) / 1000));
+      if (progressOf(status) !== seen) moved = now;
+      seen = progressOf(status);
+      if (now - moved > options.quietMs) return readiness;
+      const words = describeWait(readiness.kind === "waiting" ? readiness.for : "the console to respond", status);
+      if (now - notified >= (words === lastReason ? notifyAgainMs : notifyAfterMs)) {
+        notified = now;
+        lastReason = words;
+        options.notify(words, Math.round((now - began) / 1000));
       }
     }
     await wait(pollMs);
   }
 }
 
-async function judge(fetchJson: FetchJson, cluster: LocalCluster): Promise<Verdict> {
+async function checkReadiness(fetchJson: FetchJson, cluster: LocalCluster): Promise<Readiness> {
   const router = `http://${cluster.routerHttp}`;
-  const health = await fetchJson(`${router}/health`, { timeoutMs: askMs });
-  if (health.kind === "unreachable") return { kind: "waiting", for: "the router to answer" };
+  const health = await fetchJson(`${router}/health`, { timeoutMs: queryTimeoutMs });
+  if (health.kind === "unreachable") return { kind: "waiting", for: "the router to respond" };
   if (health.status !== 200) return { kind: "waiting", for: "the router to reach nodes in two zones" };
   const credentials = cluster.auth ? await rootCredentials(fetchJson, router) : undefined;
   if (cluster.auth && credentials === undefined) return { kind: "waiting", for: "the root access key" };
   if (!(await servesRequests(fetchJson, cluster, credentials))) {
-    return { kind: "waiting", for: "the control plane to answer" };
+    return { kind: "waiting", for: "the control plane to respond" };
   }
   const status = await statusOf(fetchJson, cluster);
   const { partitions, others } = status;
   const leaderless = partitions.filter(({ leader }) => leader === null).length;
   if (leaderless > 0) return { kind: "waiting", for: `a leader of ${leaderless} of ${partitions.length} partitions` };
-  const page = await fetchJson(`${cluster.console}/health`, { timeoutMs: askMs, isPublic: true });
+  const page = await fetchJson(`${cluster.console}/health`, { timeoutMs: queryTimeoutMs, isPublic: true });
   const hasPage = page.kind === "reply" || others.every(({ kind, state }) => kind !== "console" || state !== "running");
   return { kind: "served", credentials, silent: [...silentNodes(status), ...(hasPage ? [] : ["console"])] };
 }
 
 async function rootCredentials(fetchJson: FetchJson, router: string): Promise<Credentials | undefined> {
-  const result = await fetchJson(`${router}/bootstrap-credentials`, { timeoutMs: askMs });
+  const result = await fetchJson(`${router}/bootstrap-credentials`, { timeoutMs: queryTimeoutMs });
   if (result.kind === "unreachable" || result.status !== 200) return undefined;
   const { accessKeyId, secretAccessKey } = result.body as Partial<Credentials>;
   if (typeof accessKeyId !== "string" || typeof secretAccessKey !== "string") return undefined;
   return { accessKeyId, secretAccessKey };
 }
 
-/** ListTables is answered by the leader of the control plane, after it has made sure that it leads. */
+/** Sends ListTables, which the leader of the control plane serves only after it has confirmed its leadership. */
 async function servesRequests(
   fetchJson: FetchJson, { endpoint, region }: LocalCluster, rootKey: Credentials | undefined,
 ): Promise<boolean> {
@@ -118,8 +118,8 @@ function statusOf(fetchJson: FetchJson, { cluster, nodes, routers, agents }: Loc
   return collectStatus(fetchJson, { cluster, nodes, routers, agents, timeoutMs: statusMs }, Date.now());
 }
 
-/** Changes when anything does that a starting cluster has to do. */
-function signsOf({ nodes, routers, partitions }: ClusterStatus): string {
+/** Returns a fingerprint that changes whenever a starting cluster makes progress. */
+function progressOf({ nodes, routers, partitions }: ClusterStatus): string {
   return JSON.stringify([
     [...nodes, ...routers].map(({ state, since, revision }) => [state, since, revision]),
     partitions.map(({ group, leader, replicas }) => [group, leader, replicas.map(({ applied }) => applied)]),
@@ -130,7 +130,7 @@ function silentNodes({ nodes }: ClusterStatus): readonly string[] {
   return nodes.filter(({ state }) => state === "silent").map(({ name }) => name);
 }
 
-function inWords(waitingFor: string, status: ClusterStatus): string {
+function describeWait(waitingFor: string, status: ClusterStatus): string {
   const silent = silentNodes(status);
-  return silent.length === 0 ? waitingFor : `${silent.join(", ")} to answer`;
+  return silent.length === 0 ? waitingFor : `${silent.join(", ")} to respond`;
 }

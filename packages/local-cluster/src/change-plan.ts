@@ -1,5 +1,5 @@
-// Changes the plan of a running local cluster by one node. Every other process keeps what it was started with, beside
-// the list of nodes: it runs on and reads the new list when it is started again.
+// Adds a node to the plan of a running local cluster, or removes one. The other processes keep their arguments except
+// for the list of nodes. They keep running, and read the new list when they are next restarted.
 import { join } from "node:path";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -13,7 +13,7 @@ export interface NodePorts {
   readonly http: number;
 }
 
-/** The new node is started like the others: with the first one's flags, but its own name, places and ports. */
+/** Adds a node. It gets the first node's arguments, with its own name, zone, paths and ports. */
 export function withNode(
   cluster: LocalCluster, directory: string, { name, zone, grpc, http }: PlacedProcess & NodePorts,
 ): LocalCluster {
@@ -51,7 +51,7 @@ function planned(cluster: LocalCluster, nodes: readonly Member[], nodePorts: rea
   return { ...cluster, nodes, ports, nodesPerZone: nodesPerZoneOf(nodes), heldPorts: allPorts(ports), processes };
 }
 
-/** Other values behind flags that are there. */
+/** Replaces the values of flags that are already present. */
 function withFlags(words: readonly string[], values: Readonly<Record<string, string>>): readonly string[] {
   return words.map((word, position) => values[words[position - 1] ?? ""] ?? word);
 }

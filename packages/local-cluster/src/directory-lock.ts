@@ -9,13 +9,13 @@ import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { commandLineOf } from "./orphans.ts";
 
 const pollMs = 50;
-/** A file that has been empty for longer was left by a process that died before it had written its name. */
+/** A lock file that stays empty for longer was left by a process that died before it wrote its ID. */
 const writingMs = 2_000;
 const free = "free";
 
-/** Returns what releases it; `waiting` is called once if another process has the directory. */
+/** Takes the lock and returns a function that releases it. `waiting` is called once if another process holds it. */
 export async function lockDirectory(directory: string, waiting: (pid: number) => void): Promise<() => void> {
-  let told = false;
+  let notified = false;
   for (;;) {
     makeFolders(directory);
     const highest = highestLock(directory);
@@ -24,8 +24,8 @@ export async function lockDirectory(directory: string, waiting: (pid: number) =>
       if (take(directory, highest + 1)) return () => release(lockFile(directory, highest + 1));
       continue;
     }
-    if (!told && holder !== "") waiting(Number(holder));
-    told ||= holder !== "";
+    if (!notified && holder !== "") waiting(Number(holder));
+    notified ||= holder !== "";
     await wait(pollMs);
   }
 }
@@ -50,7 +50,7 @@ function take(directory: string, number: number): boolean {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EEXIST") return false;
-    // A cluster must be stopped on a full disk too; none can be started there.
+    // On a full disk the file stays empty. A cluster must still be stoppable there, and none can be started.
     if (code !== "ENOSPC" && code !== "EDQUOT") throw error;
   }
   const others = lockNumbers(directory).filter((other) => other !== number);
@@ -62,7 +62,7 @@ function take(directory: string, number: number): boolean {
   return true;
 }
 
-/** Its pid, "free", or nothing while it is about to write its name. */
+/** Returns the holder's process ID, "free", or "" while the holder has yet to write its ID. */
 function holderOf(path: string): string {
   try {
     const text = readFileSync(path, "utf8");
@@ -76,7 +76,7 @@ function holderOf(path: string): string {
   }
 }
 
-/** Whether the process with that number is the one that had this command line. */
+/** Returns whether the process exists and still has this command line, since process IDs are reused. */
 function isAlive(pid: number, commandLine: string): boolean {
   try {
     process.kill(pid, 0);
@@ -90,6 +90,6 @@ function release(path: string): void {
   try {
     writeFileSync(path, free, { flag: "r+" });
   } catch {
-    // Deleted with the directory.
+    // The file was deleted with the directory.
   }
 }

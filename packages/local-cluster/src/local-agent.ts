@@ -1,5 +1,5 @@
-// Controls the host agent of a local cluster from outside: starts it, asks it what runs, and passes it
-// commands. The agent goes on running after the command that started it.
+// Controls the host agent of a local cluster: starts it, queries its processes and sends it commands. The agent keeps
+// running after the command that started it has exited.
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join, parse } from "node:path";
@@ -11,26 +11,26 @@ import { compileCache, programArguments } from "./installation.ts";
 import { agentName, readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
 import { tlsFlag, type LocalCluster } from "./local-plan.ts";
 
-const askMs = 1_000;
+const queryTimeoutMs = 1_000;
 const actMs = 30_000;
 const pollMs = 100;
 /**
- * An agent that does not answer for this long counts as dead. Less would be wrong on a busy machine, where a second
+ * The time after which an unresponsive agent counts as dead. A shorter one would misjudge a busy machine, and a second
  * cluster would then be started beside the first.
  */
-const silenceMs = 10_000;
+const agentTimeoutMs = 10_000;
 
-/** Calls the cluster that was last started in a directory, with its certificate. The directory may have been moved. */
+/** Returns a client with the certificate of the cluster in a directory, which may have been moved since its start. */
 export function fetchJsonOf(directory: string): FetchJson {
   const tls = readLocalCluster(directory)?.tls;
   return createFetchJson(tls && { ...tls, folder: tlsFolder(directory) });
 }
 
-/** The processes as the cluster's own agent reports them; undefined when it does not run. */
+/** Returns the processes as the cluster's own agent reports them, or undefined if that agent is not running. */
 export async function agentReport(fetchJson: FetchJson, cluster: LocalCluster): Promise<ProcessesReply | undefined> {
-  const deadline = performance.now() + silenceMs;
+  const deadline = performance.now() + agentTimeoutMs;
   for (;;) {
-    const result = await fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: askMs });
+    const result = await fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: queryTimeoutMs });
     if (result.kind === "reply") {
       const reply = result.body as ProcessesReply | undefined;
       return result.status === 200 && reply?.run === cluster.run ? reply : undefined;
@@ -40,13 +40,13 @@ export async function agentReport(fetchJson: FetchJson, cluster: LocalCluster): 
   }
 }
 
-/** Undefined when it was done, otherwise why not. */
+/** Sends a command to the agent. Returns an error message, or undefined on success. */
 export async function askAgent(
   fetchJson: FetchJson, cluster: LocalCluster, action: ProcessAction | "heal", target: string,
 ): Promise<string | undefined> {
   const url = `http://${cluster.agents[0]}/${action}`;
   const result = await fetchJson(url, { method: "POST", body: { target }, timeoutMs: actMs });
-  if (result.kind === "unreachable") return `The cluster's agent does not answer: ${result.reason}.`;
+  if (result.kind === "unreachable") return `The cluster's agent does not respond: ${result.reason}.`;
   return result.status === 200 ? undefined : (result.body as { readonly error: string }).error;
 }
 
@@ -54,7 +54,7 @@ export interface AgentProcess {
   readonly ended: boolean;
 }
 
-/** In its own session and without a terminal: neither Ctrl-C nor closing the terminal reaches it. */
+/** Starts the agent in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
 export function spawnAgent(directory: string, cluster: LocalCluster): AgentProcess {
   const output = openSync(join(directory, "logs", `${agentName}.log`), "a");
   const child = spawn(process.execPath, [

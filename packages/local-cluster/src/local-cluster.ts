@@ -1,7 +1,7 @@
-// Starts and stops a local cluster: three zones of storage nodes, a router and a console. One agent owns
-// these processes and runs on after this one ends. A start succeeds when clients are served, whether it
-// started every process, found them running or mended the cluster. Tests use the same functions with free
-// ports and their own directory.
+// Starts and stops a local cluster: three zones of storage nodes, routers and a console. One host agent owns these
+// processes and keeps running after this one exits. A start succeeds when the cluster serves clients, whether it
+// started every process, found them running or repaired the cluster. Tests use the same functions with free ports and
+// their own directory.
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ import {
 import { localTopology, planLocalCluster, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
 import { savedOptions, withRememberedOptions } from "./saved-options.ts";
-import { ClusterError, littleSpace, explainFileError, ProcessEnded, StartLogs } from "./start-failure.ts";
+import { ClusterError, lowSpaceWarning, explainFileError, ProcessEnded, StartLogs } from "./start-failure.ts";
 
 export interface StartOptions extends ClusterOptions {
   readonly directory: string;
@@ -35,37 +35,34 @@ export interface StartOptions extends ClusterOptions {
   readonly freePorts?: boolean;
   /** Disables the automatic restart of processes, for tests that inspect a process that has exited. */
   readonly restart?: "never";
-  /** How long it waits while nothing moves. */
+  /** How long the start waits without any progress. */
   readonly quietMs?: number;
-  /** Told every few seconds what a long start waits for. */
-  readonly tell?: (sentence: string) => void;
-  /** Where services/ is, if not in this repository: tests put dummies there. */
+  /** Receives warnings, and progress messages during a long start. */
+  readonly notify?: (message: string) => void;
+  /** The folder that contains services/, if it is not this installation. Tests put dummy services there. */
   readonly sources?: string;
 }
 
 export interface StartedCluster {
   readonly cluster: LocalCluster;
-  /** Undefined when authentication is off. */
+  /** The root access key; undefined when authentication is off. */
   readonly credentials: Credentials | undefined;
-  /** Names of nodes that do not answer yet; clients are served without them. */
+  /** The processes that do not respond yet. Clients are served without them. */
   readonly silent: readonly string[];
   readonly alreadyRan: boolean;
-  /** Names of processes that had ended or been broken, and were started again because clients missed them. */
+  /** The processes that were restarted, resumed or reconnected because the cluster needed them. */
   readonly repaired: readonly string[];
-  /** Names of processes of an earlier start that had lost their agent. */
+  /** The processes of an earlier start that had lost their agent and were killed. */
   readonly killedOrphans: readonly string[];
 }
 
 const pollMs = 15;
 const shutdownMs = 60_000;
 const defaultQuietMs = 120_000;
-/**
- * How long a start leaves processes stopped that a command has stopped, to see whether clients are served without
- * them.
- */
-const patienceMs = 5_000;
+/** How long a start leaves injected faults in place, to see whether the cluster serves clients despite them. */
+const faultGraceMs = 5_000;
 const portTries = 4;
-/** The processes obey these as variables that they inherit, so the plan has to know them. */
+/** The settings that the processes inherit as environment variables, and that the plan must therefore record. */
 const inheritedFlags = {
   "strict-tls": { kind: "text" }, "strict-signatures": { kind: "boolean" }, "tls-cert": { kind: "text" },
   login: { kind: "text" },
@@ -76,12 +73,12 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   try {
     makeDirectory(directory);
     const release = await lockDirectory(directory, (pid) =>
-      options.tell?.(`Another command (process ${pid}) is at work on ${directory}; waiting for it.`));
+      options.notify?.(`Another command (process ${pid}) is using ${directory}; waiting for it.`));
     try {
       settleKeyOfStart(options);
       const fetchJson = fetchJsonOf(directory);
       const last = readLocalCluster(directory);
-      refuseOtherAccount(options, last);
+      rejectAccountChange(options, last);
       const report = last === undefined ? undefined : await agentReport(fetchJson, last);
       if (last === undefined || report === undefined) return await startAfresh(options, last);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
@@ -98,8 +95,8 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   }
 }
 
-/** Users, policies and keys refer to each other by ARNs, so in another account their denials would not hold. */
-function refuseOtherAccount({ accountId, directory }: StartOptions, last: LocalCluster | undefined): void {
+/** Rejects a change of account. Users, policies and keys refer to each other by ARN, so their denials would lapse. */
+function rejectAccountChange({ accountId, directory }: StartOptions, last: LocalCluster | undefined): void {
   if (last === undefined || accountId === undefined) return;
   const kept = savedOptions(last).accountId ?? optionDefaults.accountId;
   if (accountId === kept) return;
@@ -109,11 +106,11 @@ function refuseOtherAccount({ accountId, directory }: StartOptions, last: LocalC
 
 async function startAfresh(options: StartOptions, last: LocalCluster | undefined): Promise<StartedCluster> {
   const { directory } = options;
-  // Where it does not load every node would end; so that is said before any is started.
+  // If RocksDB does not load, every node would exit, so report that before any is started.
   await loadRocksDb();
   const killedOrphans = last === undefined ? [] : await killOrphans(directory, last);
   if (last !== undefined && last.tls === undefined && options.auth !== false) {
-    options.tell?.("An older version made this cluster's root key, which can be guessed. It goes on working; " +
+    options.notify?.("An older version generated this cluster's root key, which can be guessed. It still works; " +
       "before others can reach the cluster, run `azimuth replace-root-key`.");
   }
   const variables = parseFlags(inheritedFlags, [], process.env);
@@ -122,15 +119,15 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   const strictSignatures = variables["strict-signatures"] || merged.strictSignatures;
   const inherited = { certificate: variables["tls-cert"], hasLogin: variables.login !== "" };
   if (last?.inherited?.hasLogin && !inherited.hasLogin) {
-    options.tell?.("The last start had AZIMUTH_LOGIN and this one has not, so the console no longer asks for it.");
+    options.notify?.("AZIMUTH_LOGIN is no longer set, so the console no longer asks for that login.");
   }
   if (last?.inherited?.certificate && !inherited.certificate) {
-    options.tell?.("The last start had AZIMUTH_TLS_CERT and this one has not, so HTTPS has the cluster's certificate.");
+    options.notify?.("AZIMUTH_TLS_CERT is no longer set, so HTTPS uses the cluster's own certificate.");
   }
   const topology = localTopology(merged, last?.nodes);
   const { nodes, routers } = topology;
   if (options.nodesPerZone !== undefined && nodesPerZoneOf(nodes) > options.nodesPerZone) {
-    options.tell?.(`Keeping all ${nodes.length} nodes, which hold data. To remove one, use drain and remove-node.`);
+    options.notify?.(`Keeping all ${nodes.length} nodes, which hold data. To remove one, use drain and remove-node.`);
   }
   for (let tries = 1; ; tries++) {
     const { ports, release } = await choosePorts({
@@ -160,10 +157,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   }
 }
 
-/**
- * Starts everything at once. When a process ends meanwhile without being told to, all are stopped and the error says
- * why it ended.
- */
+/** Starts all processes concurrently. If one exits unexpectedly, stops them all and throws an error with the reason. */
 async function launch(cluster: LocalCluster, options: StartOptions): Promise<Service> {
   const { directory } = options;
   writeLocalCluster(directory, cluster);
@@ -174,7 +168,7 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
   return untilServed(fetchJson, cluster, options, async () => {
     if (agent.ended) throw logs.failure(agentName, "see below");
     const processes = (await agentReport(fetchJson, cluster))?.processes ?? [];
-    // The agent starts it again, which helps only where something changes.
+    // The agent restarts a crashed process, which would fail in the same way.
     const exited = processes.find(({ state, starts }) => state === "exited" || starts > 1);
     if (exited === undefined) return;
     await shutDown(fetchJson, cluster);
@@ -183,9 +177,9 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
 }
 
 /**
- * Mends a cluster that runs, and changes no more than its clients need. Processes that ended unasked are started
- * again; those that a command has stopped, paused or cut off are mended only if clients are not served without them.
- * Undefined when another program has taken a port of a process that ended.
+ * Repairs a running cluster, changing no more than its clients need. Crashed processes are restarted. Processes that a
+ * command has stopped, paused or cut off are restored only if the cluster cannot serve without them. Returns undefined
+ * if another program has taken the port of a process that exited.
  */
 async function repairRunning(
   fetchJson: FetchJson, options: StartOptions, cluster: LocalCluster,
@@ -193,23 +187,23 @@ async function repairRunning(
   const logs = new StartLogs(options.directory, cluster.processes.map(({ name }) => name));
   const repaired = new Set<string>();
   const began = performance.now();
-  const mend = async (isServed: boolean): Promise<void> => {
-    const isPatient = isServed || performance.now() - began < patienceMs;
+  const repair = async (isServed: boolean): Promise<void> => {
+    const keepsFaults = isServed || performance.now() - began < faultGraceMs;
     for (const { name, kind, state, lastExit, cutFrom } of (await agentReport(fetchJson, cluster))?.processes ?? []) {
-      if (!isPatient && cutFrom.length > 0) {
+      if (!keepsFaults && cutFrom.length > 0) {
         repaired.add(name);
         await askAgent(fetchJson, cluster, "heal", name);
       }
-      const isMissed = state === "exited" || (kind === "request-router" && !isServed) || !isPatient;
-      if (state === "running" || !isMissed) continue;
+      const isNeeded = state === "exited" || (kind === "request-router" && !isServed) || !keepsFaults;
+      if (state === "running" || !isNeeded) continue;
       if (state === "exited" && repaired.has(name)) throw logs.failure(name, lastExit ?? "");
       repaired.add(name);
       await askAgent(fetchJson, cluster, state === "paused" ? "resume" : "start", name);
     }
   };
   try {
-    await mend(false);
-    const service = await untilServed(fetchJson, cluster, options, mend);
+    await repair(false);
+    const service = await untilServed(fetchJson, cluster, options, repair);
     return { cluster, ...service, alreadyRan: true, repaired: [...repaired], killedOrphans: [] };
   } catch (error) {
     if (error instanceof ProcessEnded && error.lostPort) return undefined;
@@ -219,29 +213,29 @@ async function repairRunning(
 
 type Service = Pick<StartedCluster, "credentials" | "silent">;
 
-/** `look` is called again and again meanwhile. */
+/** Waits until the cluster serves clients, and calls `check` repeatedly meanwhile. */
 async function untilServed(
-  fetchJson: FetchJson, cluster: LocalCluster, options: StartOptions, look: (isServed: boolean) => Promise<void>,
+  fetchJson: FetchJson, cluster: LocalCluster, options: StartOptions, check: (isServed: boolean) => Promise<void>,
 ): Promise<Service> {
   const { directory, quietMs = defaultQuietMs } = options;
-  const verdict = await awaitService(fetchJson, cluster, {
-    quietMs, look,
-    tell: (waitingFor, seconds) => options.tell?.(`Waiting for ${waitingFor} (${seconds} s).`),
+  const readiness = await awaitService(fetchJson, cluster, {
+    quietMs, check,
+    notify: (waitingFor, seconds) => options.notify?.(`Waiting for ${waitingFor} (${seconds} s).`),
   });
-  if (verdict.kind === "waiting") {
+  if (readiness.kind === "waiting") {
     throw new ClusterError(
-      `The cluster runs but serves no clients: for ${quietMs / 1000} s nothing has changed while it waits for ` +
-      `${verdict.for}. Its logs are in ${join(directory, "logs")}. Starting it again goes on waiting.`,
+      `The cluster is running but not ready: it has made no progress for ${quietMs / 1000} s while waiting for ` +
+      `${readiness.for}. Its logs are in ${join(directory, "logs")}. Start it again to keep waiting.`,
     );
   }
-  const { credentials, silent } = verdict;
-  const scarcity = littleSpace(directory);
-  if (scarcity !== undefined) options.tell?.(`${scarcity}: writes will soon fail.`);
+  const { credentials, silent } = readiness;
+  const warning = lowSpaceWarning(directory);
+  if (warning !== undefined) options.notify?.(`${warning}: writes will soon fail.`);
   if (credentials !== undefined) writeCredentials(directory, credentials);
   return { credentials, silent };
 }
 
-/** Returns the names of the stopped processes; undefined when none ran. */
+/** Stops the cluster. Returns the names of the stopped processes, or undefined if none was running. */
 export async function stopLocalCluster(directory: string): Promise<readonly string[] | undefined> {
   const stop = async (): Promise<readonly string[] | undefined> => {
     const fetchJson = fetchJsonOf(directory);
@@ -252,7 +246,7 @@ export async function stopLocalCluster(directory: string): Promise<readonly stri
   if (!existsSync(directory)) return undefined;
   const stopped = await stop();
   if (stopped !== undefined) return stopped;
-  // A start may be under way whose agent does not answer yet.
+  // A start may be in progress whose agent does not respond yet.
   const release = await lockDirectory(directory, () => undefined);
   try {
     const cluster = readLocalCluster(directory);
@@ -263,7 +257,7 @@ export async function stopLocalCluster(directory: string): Promise<readonly stri
   }
 }
 
-/** Ends every process of a cluster as a power cut would, for callers that then delete its data. */
+/** Kills every process of a cluster without a graceful shutdown, for callers that then delete its data. */
 export async function killLocalCluster(directory: string): Promise<void> {
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) return;

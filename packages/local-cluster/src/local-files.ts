@@ -12,7 +12,7 @@ export interface Credentials {
   readonly secretAccessKey: string;
 }
 
-/** Of the host agent: the name of its log and of the file with its pid. */
+/** The base name of the host agent's log file and pid file. */
 export const agentName = "agent";
 
 const ignoreAll = "# Made by Azimuth: the data of a local cluster, with its secret key.\n*\n";
@@ -27,7 +27,7 @@ export function tlsFolder(directory: string): string {
   return resolve(directory, "tls");
 }
 
-/** Undefined when nothing was ever started there. */
+/** Returns the plan of the last start, or undefined if the directory has no readable one. */
 export function readLocalCluster(directory: string): LocalCluster | undefined {
   if (!existsSync(clusterFile(directory))) return undefined;
   try {
@@ -77,7 +77,7 @@ export function writePid(directory: string, name: string, pid: number): void {
   writeFileSync(join(directory, "pids", `${name}.pid`), `${pid}\n`);
 }
 
-/** Pids that were written down and not taken back. */
+/** Returns the process IDs in the pid files that still exist. */
 export function recordedPids(directory: string): readonly { readonly name: string; readonly pid: number }[] {
   const pids = join(directory, "pids");
   if (!existsSync(pids)) return [];
@@ -90,13 +90,13 @@ export function forgetPids(directory: string): void {
   rmSync(join(directory, "pids"), { recursive: true, force: true });
 }
 
-/** Whether there are backups of tables, or what point-in-time recovery needs. */
+/** Returns whether the archive folder holds backups or data for point-in-time recovery. */
 export function hasArchives(directory: string): boolean {
   const folder = join(directory, archiveFolder);
   return existsSync(folder) && readdirSync(folder).some((name) => !name.startsWith("."));
 }
 
-/** Deletes what a cluster keeps in its directory; returns what else is there, or deletes the directory too. */
+/** Deletes the cluster's files, and the directory if it is then empty. Returns the names of any other files. */
 export function deleteLocalCluster(directory: string): readonly string[] {
   const isOurs = (name: string): boolean =>
     /^((cluster\.json|key-reference)(\.new)?|credentials|tls(\.new-\w+)?|pids|logs|archive|node-\d+|lock-\d+)$/
@@ -109,7 +109,7 @@ export function deleteLocalCluster(directory: string): readonly string[] {
   return others;
 }
 
-/** The last lines of a process's log. */
+/** Returns the last lines of a process's log. */
 export function logTail(directory: string, name: string, lines: number): string {
   const path = join(directory, "logs", `${name}.log`);
   if (!existsSync(path)) return "";

@@ -11,27 +11,29 @@ import { ClusterError } from "./start-failure.ts";
 
 export interface KeySpec {
   readonly directory: string;
-  /** Undefined: the one that the cluster has, if any. */
+  /** The key file. The default is the cluster's current one, if it has any. */
   readonly keyFile?: string | undefined;
-  readonly tell?: (sentence: string) => void;
+  readonly notify?: (message: string) => void;
 }
 
 export function keyFileOf(directory: string): string | undefined {
   return referredFile(keyReference(directory));
 }
 
-/** A start encrypts only a new cluster, because it would leave the archive of an older one as it is. */
-export function settleKeyOfStart(wish: KeySpec): void {
-  const { directory, keyFile } = wish;
+/** Applies `keyFile` at a start. Only a new cluster is encrypted, because an existing archive would stay plain. */
+export function settleKeyOfStart(spec: KeySpec): void {
+  const { directory, keyFile } = spec;
   if (keyFile !== undefined && nodeFolders(directory).length > 0 && !hasKey(directory)) {
     throw new ClusterError(`${directory} holds unencrypted data: start it without --key-file, and then convert it by ` +
       `\`azimuth encrypt --key-file ${keyFile}\`.`);
   }
-  settleKey(wish);
+  settleKey(spec);
 }
 
-/** Throws a ClusterError unless the key opens all that is encrypted. Makes the key of a cluster that has none yet. */
-export function settleKey({ directory, keyFile, tell }: KeySpec): void {
+/**
+ * Checks that the key decrypts all encrypted data, or throws a ClusterError. Creates a missing key for a plain cluster.
+ */
+export function settleKey({ directory, keyFile, notify }: KeySpec): void {
   const known = keyFileOf(directory);
   const file = keyFile === undefined ? known : resolve(keyFile);
   if (file?.startsWith(resolve(directory) + sep) === true) {
@@ -43,11 +45,11 @@ export function settleKey({ directory, keyFile, tell }: KeySpec): void {
   try {
     if (file !== undefined && !existsSync(file) && !hasKey(directory)) {
       makeClusterKey(file);
-      tell?.(`Made a new key in ${file}. Keep a copy: without it the data cannot be read.`);
+      notify?.(`Made a new key in ${file}. Keep a copy: without it the data cannot be read.`);
     }
     const key = file === undefined ? undefined : readClusterKey(file);
     for (const folder of nodeFolders(directory)) readDataKey(folder, key);
-    // The archive is encrypted from the moment at which a key is named, before any node can vouch for that key.
+    // The archive is encrypted as soon as a key is named, before any node has a data key that could verify it.
     const isOther = known !== undefined && !nodeFolders(directory).some(hasDataKey) &&
       Buffer.compare(readClusterKey(known).key, key!.key) !== 0;
     if (isOther) throw new KeyProblem(`${directory} is being encrypted with the key in ${known}.`);
@@ -57,7 +59,7 @@ export function settleKey({ directory, keyFile, tell }: KeySpec): void {
   if (file !== known) replaceFile(keyReference(directory), `${file}\n`);
 }
 
-/** Also those that removed nodes have left. */
+/** Returns the data folders of all nodes, including those that removed nodes left behind. */
 export function nodeFolders(directory: string): readonly string[] {
   return readdirSync(directory).filter((name) => /^node-\d+$/.test(name)).map((name) => join(directory, name));
 }

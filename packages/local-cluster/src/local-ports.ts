@@ -1,10 +1,10 @@
-// Chooses the ports of a local cluster: those it had before or the well-known ones where they are free, and
-// random ones otherwise, so that clusters can run side by side. Random ports lie below the range from which
-// operating systems take ports for outgoing connections, or one might be taken between the choice and its
-// use. A port that the user asked for is never replaced; the caller gets an error instead.
+// Chooses the ports of a local cluster: its previous ones or the well-known ones if they are free, and random ones
+// otherwise, so that clusters can run side by side. Random ports are below the ephemeral range, where an outgoing
+// connection could take one between its choice and its use. A port that the user asked for is never replaced; the
+// caller gets an error instead.
 //
-// Between the choice and the moment when the processes listen, another start on this machine must not choose
-// the same ports. So each port is held by its twin (twin-ports.ts).
+// Until the processes listen, another start on this machine must not choose the same ports. So each is reserved by
+// binding the UDP port of the same number, its twin (twin-ports.ts).
 import { randomInt } from "node:crypto";
 import type { Socket } from "node:dgram";
 import { connect, createServer } from "node:net";
@@ -14,20 +14,20 @@ import { localHost, type LocalPorts, type RouterPorts } from "./local-plan.ts";
 export interface RequestedPorts {
   readonly endpoint: number | undefined;
   readonly console: number | undefined;
-  /** Those of VPC endpoints. */
+  /** The ports of VPC endpoints. */
   readonly more?: readonly number[];
   readonly nodes: number;
-  /** One if left out. */
+  /** The number of routers; 1 by default. */
   readonly routers?: number | undefined;
   /** The ports of the last start; kept where they are free. */
   readonly last: LocalPorts | undefined;
-  /** True takes free ports everywhere, for tests that run several clusters. */
+  /** Skips the well-known ports, for tests that run several clusters. */
   readonly anyFree?: boolean;
 }
 
 export interface ChosenPorts {
   readonly ports: LocalPorts;
-  /** To be called when the processes listen, or will not. */
+  /** Releases the reservations. Call it once the processes listen or have failed to start. */
   release(): void;
 }
 
@@ -37,13 +37,13 @@ export class PortTakenError extends Error {
 
 const randomPorts = { first: 10_000, end: 32_000 };
 const randomTries = 50;
-const answerMs = 250;
+const connectTimeoutMs = 250;
 
-export async function choosePorts(wishes: RequestedPorts): Promise<ChosenPorts> {
-  const chooser = createChooser(wishes.anyFree === true);
+export async function choosePorts(requested: RequestedPorts): Promise<ChosenPorts> {
+  const chooser = createChooser(requested.anyFree === true);
   try {
-    for (const port of wishes.more ?? []) await chooser.insist(port);
-    return { ports: await chooseAll(wishes, chooser), release: chooser.release };
+    for (const port of requested.more ?? []) await chooser.reserve(port);
+    return { ports: await chooseAll(requested, chooser), release: chooser.release };
   } catch (error) {
     chooser.release();
     throw error;
@@ -54,8 +54,8 @@ async function chooseAll(
   { endpoint, console: page, last, nodes: count, routers = 1 }: RequestedPorts, chooser: Chooser,
 ): Promise<LocalPorts> {
   const asked = {
-    endpoint: endpoint === undefined ? undefined : await chooser.insist(endpoint),
-    console: page === undefined ? undefined : await chooser.insist(page),
+    endpoint: endpoint === undefined ? undefined : await chooser.reserve(endpoint),
+    console: page === undefined ? undefined : await chooser.reserve(page),
   };
   const ports = {
     endpoint: asked.endpoint ?? (await chooser.choose(last?.endpoint, 8000)),
@@ -78,7 +78,7 @@ async function chooseAll(
   return { ...ports, nodes, ...(moreRouters.length === 0 ? {} : { moreRouters }) };
 }
 
-/** For one node more. */
+/** Chooses the ports of one additional node. */
 export async function chooseNodePorts(
   { nodes }: LocalPorts,
 ): Promise<{ readonly grpc: number; readonly http: number; release(): void }> {
@@ -95,9 +95,9 @@ export async function chooseNodePorts(
 }
 
 interface Chooser {
-  /** That one, or an error. */
-  insist(port: number): Promise<number>;
-  /** The one of the last start, the well-known one, or any. */
+  /** Reserves exactly this port, or throws a PortTakenError. */
+  reserve(port: number): Promise<number>;
+  /** Reserves the previous port, or else the well-known one, or else a random one. */
   choose(before: number | undefined, known: number): Promise<number>;
   release(): void;
 }
@@ -111,8 +111,8 @@ function createChooser(anyFree: boolean): Chooser {
     return twin !== undefined;
   };
   return {
-    async insist(port) {
-      // Some other program may have the twin; that is no reason to refuse the port.
+    async reserve(port) {
+      // Another program may hold the twin, which is no reason to reject a requested port.
       await hold(port);
       if (chosen.has(port) || !(await isFree(port))) {
         throw new PortTakenError(`Port ${port} is taken; choose another one.`);
@@ -138,11 +138,11 @@ function createChooser(anyFree: boolean): Chooser {
 }
 
 /**
- * Whether no program listens on the port and this one may. Some systems let a program bind a port on one address
- * although another has it on all addresses, so this also tries to connect.
+ * Returns whether this process can listen on the port and no other does. Some systems let a program bind a port on one
+ * address although another has bound it on all addresses, so this also tries to connect.
  */
 export async function isFree(port: number, mayListen = canListen): Promise<boolean> {
-  return (await mayListen(localHost, port)) && (await isSilent(port));
+  return (await mayListen(localHost, port)) && (await hasNoListener(port));
 }
 
 function canListen(host: string, port: number): Promise<boolean> {
@@ -154,7 +154,7 @@ function canListen(host: string, port: number): Promise<boolean> {
   });
 }
 
-function isSilent(port: number): Promise<boolean> {
+function hasNoListener(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: localHost, port });
     const finish = (silent: boolean): void => {
@@ -163,8 +163,7 @@ function isSilent(port: number): Promise<boolean> {
     };
     socket.once("connect", () => finish(false));
     socket.once("error", () => finish(true));
-    // Windows goes on trying a closed port for two seconds, while a program that listens on this machine
-    // answers at once.
-    socket.setTimeout(answerMs, () => finish(true));
+    // Windows retries a closed port for two seconds, whereas a local listener accepts immediately.
+    socket.setTimeout(connectTimeoutMs, () => finish(true));
   });
 }

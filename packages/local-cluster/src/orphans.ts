@@ -1,7 +1,7 @@
-// Finds and kills the processes of a local cluster that go on running although their host agent was killed. They
-// hold the cluster's ports and data directories, so `azimuth start` and `azimuth stop` end them first when no agent
-// answers (local-cluster.ts). The system may have given a recorded pid to another program since. So a process is
-// killed only if its command line is the one it was started with.
+// Finds and kills the processes of a local cluster that outlived their host agent. They hold the cluster's ports and
+// data directories, so `azimuth start` and `azimuth stop` kill them first when no agent responds (local-cluster.ts).
+// The system may have reused a recorded process ID, so a process is killed only if it has the command line with which
+// it was started.
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,11 +11,11 @@ import { agentName, forgetPids, recordedPids } from "./local-files.ts";
 
 const pollMs = 10;
 
-/** Names of the processes that were ended; they are gone when it returns. */
+/** Kills the orphans, waits until they have exited, and returns their names. */
 export async function killOrphans(directory: string, cluster: LocalCluster): Promise<readonly string[]> {
   const ended: string[] = [];
   for (const { name, pid } of recordedPids(directory)) {
-    // A hung agent holds its port; what marks it as this cluster's is the plan that it was given.
+    // A hung agent holds its port too. The path of its plan identifies it as this cluster's.
     const words = name === agentName
       ? ["--manifest", join(directory, "cluster.json")]
       : cluster.processes.find((process) => process.name === name)?.arguments;
@@ -29,7 +29,7 @@ export async function killOrphans(directory: string, cluster: LocalCluster): Pro
   return ended;
 }
 
-/** A process that is ending has lost its command line before it gives back its ports. */
+/** Returns whether a process may still hold its ports. One that is exiting loses its command line first. */
 function holdsPorts(pid: number): boolean {
   if (!existsSync("/proc/self/stat")) return commandLineOf(pid) !== "";
   try {
@@ -40,7 +40,7 @@ function holdsPorts(pid: number): boolean {
   }
 }
 
-/** Empty when there is no such process, or only its exit code is left of it. */
+/** Returns the command line of a process, or "" if it does not exist or is a zombie. */
 export function commandLineOf(pid: number): string {
   const path = `/proc/${pid}/cmdline`;
   if (existsSync("/proc/self/cmdline")) return existsSync(path) ? readFileSync(path, "utf8").split("\0").join(" ") : "";
@@ -48,6 +48,6 @@ export function commandLineOf(pid: number): string {
   const [command, ...words] = process.platform === "win32"
     ? ["powershell.exe", "-NoProfile", "-Command", query]
     : ["ps", "-ww", "-o", "command=", "-p", String(pid)];
-  // Windows tells it with the quotes around words that have spaces.
+  // Windows puts quotes around arguments that contain spaces.
   return (spawnSync(command, words, { encoding: "utf8", windowsHide: true }).stdout ?? "").replaceAll('"', "");
 }

@@ -18,16 +18,16 @@ const nobody = (pid: number): void => assert.fail(`process ${pid} should not hav
 test("a directory is held by one at a time, and whoever waits is told for whom", async (context) => {
   const directory = directoryFor(context);
   let holders = 0;
-  const told: number[] = [];
+  const notified: number[] = [];
   const visit = async (): Promise<void> => {
-    const release = await lockDirectory(directory, (pid) => told.push(pid));
+    const release = await lockDirectory(directory, (pid) => notified.push(pid));
     assert.equal(++holders, 1);
     await new Promise((resolve) => setImmediate(resolve));
     holders--;
     release();
   };
   await Promise.all(Array.from({ length: 8 }, visit));
-  assert.deepEqual([...new Set(told)], [process.pid]);
+  assert.deepEqual([...new Set(notified)], [process.pid]);
 });
 
 test("whoever died with the directory in hand is passed over, also when somebody else has its pid by now", async (context) => {

@@ -79,17 +79,17 @@ test("nodes and routers get the account of the first start, and no later start c
   await stopLocalCluster(options.directory);
   await assert.rejects(startLocalCluster({ ...options, accountId: "000000000000" }), /has the account 123456789012/);
   const { cluster } = await startLocalCluster(options);
-  const told = cluster.processes.filter((each) => each.arguments.join(" ").includes("--account-id 123456789012"));
-  assert.deepEqual(told.map(({ name }) => name), ["node-1", "node-2", "node-3", "router-1"]);
+  const notified = cluster.processes.filter((each) => each.arguments.join(" ").includes("--account-id 123456789012"));
+  assert.deepEqual(notified.map(({ name }) => name), ["node-1", "node-2", "node-3", "router-1"]);
 });
 
 test("the first start on an older version's cluster says that its root key should be replaced", async (context) => {
-  const told: string[] = [];
-  const options = { ...setUp(context), tell: (sentence: string) => void told.push(sentence) };
+  const notified: string[] = [];
+  const options = { ...setUp(context), notify: (sentence: string) => void notified.push(sentence) };
   const warnings = async (): Promise<number> => {
     await startLocalCluster(options);
     await stopLocalCluster(options.directory);
-    return told.splice(0).filter((sentence) => sentence.includes("replace-root-key")).length;
+    return notified.splice(0).filter((sentence) => sentence.includes("replace-root-key")).length;
   };
   assert.equal(await warnings(), 0);
   writeLocalCluster(options.directory, { ...readLocalCluster(options.directory)!, tls: undefined });
@@ -141,7 +141,7 @@ test("after a full disk a start says so, until there is room: then it brings eve
   writeFileSync(full, "");
   for (const { pid } of await nodes()) process.kill(pid ?? 0, "SIGKILL");
   while ((await nodes()).some(({ state, starts }) => state === "running" && starts === 1));
-  await assert.rejects(startLocalCluster(options), /^ClusterError: The disk that .* is on is full; make room and start again/);
+  await assert.rejects(startLocalCluster(options), /^ClusterError: The disk that .* is on is full; free some space and start again/);
 
   rmSync(full);
   await startLocalCluster(options);
@@ -201,7 +201,7 @@ test("a service that ends while starting is named, with what it said, and nothin
     "storage-node": 'process.stderr.write("disk is on fire\\n"); process.exit(70);',
     "request-router": "setInterval(() => undefined, 1000);",
   });
-  await assert.rejects(startLocalCluster(options), /node-\d ended while starting \(code 70\)[^]*disk is on fire/);
+  await assert.rejects(startLocalCluster(options), /node-\d exited while starting \(code 70\)[^]*disk is on fire/);
   assert.equal(await stopLocalCluster(options.directory), undefined);
 });
 

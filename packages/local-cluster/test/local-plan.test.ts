@@ -18,9 +18,9 @@ test("nodes are dealt over three zones, and more of them leave the first where t
 
 test("every process is told the same members, and a node its own name, address and directory", () => {
   const { processes } = planWith({});
-  const told = processes.filter(({ kind }) => kind !== "console").map((process) => flagOf(process.arguments, "--members"));
-  assert.equal(new Set(told).size, 1);
-  assert.equal(told[0], "node-1=az-1=127.0.0.1:7101,node-2=az-2=127.0.0.1:7102,node-3=az-3=127.0.0.1:7103");
+  const notified = processes.filter(({ kind }) => kind !== "console").map((process) => flagOf(process.arguments, "--members"));
+  assert.equal(new Set(notified).size, 1);
+  assert.equal(notified[0], "node-1=az-1=127.0.0.1:7101,node-2=az-2=127.0.0.1:7102,node-3=az-3=127.0.0.1:7103");
   const second = processes.find(({ name }) => name === "node-2");
   assert.equal(flagOf(second?.arguments ?? [], "--listen"), "127.0.0.1:7102");
   assert.equal(flagOf(second?.arguments ?? [], "--data"), "/data/node-2");
@@ -33,8 +33,8 @@ test("the only router belongs to no zone, so that no zone takes it along", () =>
 });
 
 test("further routers have names and ports of their own, and the console knows all", async () => {
-  const wishes = { endpoint: undefined, console: undefined, nodes: 3, routers: 3, last: undefined, anyFree: true };
-  const { ports, release } = await choosePorts(wishes);
+  const requested = { endpoint: undefined, console: undefined, nodes: 3, routers: 3, last: undefined, anyFree: true };
+  const { ports, release } = await choosePorts(requested);
   release();
   const { processes, routers, heldPorts } = planWith({ routers: 3 }, { ports });
   assert.deepEqual(routers.map(({ name }) => name), ["router-1", "router-2", "router-3"]);
@@ -73,9 +73,9 @@ test("ports are all different, and a taken one is replaced unless it was asked f
 });
 
 test("two choices at the same moment have no port in common", async () => {
-  const wishes = { endpoint: undefined, console: undefined, nodes: 3, last: undefined, anyFree: true };
-  const first = await choosePorts(wishes);
-  const others = await Promise.all([1, 2, 3].map(() => choosePorts({ ...wishes, last: first.ports })));
+  const requested = { endpoint: undefined, console: undefined, nodes: 3, last: undefined, anyFree: true };
+  const first = await choosePorts(requested);
+  const others = await Promise.all([1, 2, 3].map(() => choosePorts({ ...requested, last: first.ports })));
   for (const { release } of [first, ...others]) release();
   const all = [first, ...others].flatMap(({ ports: { nodes, ...rest } }) =>
     [...Object.values(rest), ...nodes.flatMap(({ grpc, http }) => [grpc, http])]);

@@ -1,5 +1,5 @@
-// The commands that a host agent takes and its answers: the contract between the agent and its callers, the
-// console and the command line.
+// The commands of a host agent and its responses: the contract between the agent and its callers, the console and the
+// command line.
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { failure } from "./http.ts";
 
@@ -9,31 +9,31 @@ export interface ProcessReport {
   readonly name: string;
   readonly zone: string | null;
   readonly kind: string;
-  /** Null while no process runs. */
+  /** The process ID; null while the process is down. */
   readonly pid: number | null;
   readonly state: ProcessState;
-  /** When it entered the state: milliseconds since 1970. */
+  /** The time at which it entered the state, in milliseconds since 1970. */
   readonly since: number;
-  /** How often it was started. */
+  /** The number of times that it has been started. */
   readonly starts: number;
-  /** How it last ended: "SIGKILL", "code 1", or why it did not start. */
+  /** The cause of its last exit: "SIGKILL", "code 1", or the reason why it did not start. */
   readonly lastExit: string | null;
-  /** The last sentence that the process wrote before it ended unasked, such as the error that ended it. */
+  /** The last error line before an unexpected exit. The field's name is part of the agent's protocol. */
   readonly lastWords: string | null;
 }
 
 export interface AgentReport extends ProcessReport {
-  /** Names of the processes that it was cut off from, by command. */
+  /** The processes from which an injected network partition separates it. */
   readonly cutFrom: readonly string[];
 }
 
-/** What a command left behind. */
+/** The state of a process after a command. */
 export interface ActedReport extends AgentReport {
-  /** False when it was so before. */
+  /** False if the process was already in the requested state. */
   readonly changed: boolean;
 }
 
-/** What an end of faults has ended, and the processes that run again. */
+/** The faults that a heal request ended, and the processes that are running again. */
 export interface HealReport {
   readonly faults: readonly CurrentFault[];
   readonly processes: readonly ActedReport[];
@@ -45,18 +45,18 @@ export interface ProcessesReply {
   readonly processes: readonly AgentReport[];
 }
 
-/** A fault as an agent takes it. It knows only its own processes, so the operator's tools find out who is meant. */
+/** A fault as it is sent to an agent. An agent knows only its own processes, so the caller resolves the targets. */
 export type AgentRequest = FaultSpec & {
-  /** Names of the processes that it strikes, also those of other hosts; those of its target when left out. */
+  /** The affected processes, including those of other hosts. The default is the processes of the fault's target. */
   readonly processes?: readonly string[];
-  /** Those on the other side, for faults of the network. */
+  /** The processes on the other side of a network fault. */
   readonly peers?: readonly string[];
 };
 
 const processActions = ["start", "stop", "kill", "restart", "pause", "resume"] as const;
 export type ProcessAction = (typeof processActions)[number];
 
-/** The reply to a command that does not say what it is for. */
+/** The response to a command without a target. */
 export const missingTarget = failure(400, 'The body must be { "target": "node or zone" }.');
 
 export function isTarget(target: unknown): target is string {

@@ -1,6 +1,6 @@
-// The metrics of a host agent: which of its processes run, how often each was started, and the figures of the
-// agent's own process. The metrics library is loaded at the first request for them, so that it does not delay
-// the start of the agent's processes.
+// The metrics of a host agent: which of its processes are running, how often each was started, and the agent's own
+// resource usage. The metrics library is loaded on the first scrape, so that it does not delay the start of the agent's
+// processes.
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
 import type { ProcessReport } from "./agent-commands.ts";
 
@@ -8,7 +8,7 @@ export interface ExposedMetrics {
   expose(): Promise<string>;
 }
 
-/** `load` opens the metrics door; `list` is empty for a process that owns no others. */
+/** Creates the metrics. `load` creates the registry, and `list` returns the supervised processes, if there are any. */
 export function createLazyMetrics(
   load: () => Promise<PrometheusMetrics>, list: () => readonly ProcessReport[],
 ): ExposedMetrics {

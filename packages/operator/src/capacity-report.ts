@@ -1,5 +1,5 @@
-// Gathers what tables, indexes and partitions have used of their capacity, and how often that was too much, from all
-// routers and nodes. `azimuth capacity` and the console show it.
+// Collects from all routers and nodes the capacity that tables, indexes and partitions have consumed, and how often
+// they exceeded a limit. `azimuth capacity` and the console show the report.
 import type { FetchJson } from "./http.ts";
 import { listAt, numberAt, stringAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
@@ -7,37 +7,37 @@ import type { Member } from "./members.ts";
 export interface Usage {
   readUnits: number;
   writeUnits: number;
-  /** Requests by the reason for which they were refused, such as TableWriteKeyRangeThroughputExceeded. */
+  /** The number of throttled requests by reason, such as TableWriteKeyRangeThroughputExceeded. */
   readonly throttled: Record<string, number>;
-  /** The same for requests that were let through because the limit is only counted. */
+  /** The same for requests that exceeded a limit and were served because the limit is not enforced. */
   readonly over: Record<string, number>;
 }
 
-/** Of a table, or of one of its global indexes; what a router answers under GET /capacity. */
-export interface UsageOfOne {
+/** The usage of a table or a global index, as a router returns it from GET /capacity. */
+export interface TableOrIndexUsage {
   readonly table: string;
   readonly index?: string;
-  /** When it was first used since the routers were started, in milliseconds since 1970. */
+  /** The time of its first use since the routers started, in milliseconds since 1970. */
   readonly since: number;
-  /** Since the routers were started. */
+  /** The total since the routers started. */
   readonly sinceStart: Usage;
   readonly lastHour: Usage;
-  /** Units per second over the last minute, about. */
+  /** The approximate rate over the last minute. */
   readonly lastMinute: Rate;
-  /** Of the last hour, the most for reads and the most for writes; over several routers, no less than it was. */
+  /** The peak read and write rates of the last hour. With several routers, this is an upper bound. */
   readonly busiestMinute: Rate;
 }
 
-/** Units per second. */
+/** A rate in capacity units per second. */
 interface Rate {
   readonly readUnits: number;
   readonly writeUnits: number;
 }
 
-/** Units and requests over the limit of one partition, since its replicas were opened. */
-export interface UsageOfPartition {
+/** The units that a partition consumed and the requests that exceeded its limit, since its replicas were opened. */
+export interface PartitionUsage {
   readonly partition: number;
-  /** With its index, as in "Orders/ByDate". */
+  /** The table's name, followed by the index's if there is one, as in "Orders/ByDate". */
   readonly table: string;
   readonly readUnits: number;
   readonly writeUnits: number;
@@ -45,21 +45,21 @@ export interface UsageOfPartition {
   readonly writesOver: number;
 }
 
-/** An item that many of the requests were for that the routers remember. */
+/** An item that received a large share of the requests that the routers have recorded. */
 export interface HotKey {
   readonly table: string;
-  /** As JSON: {"Id":{"S":"user-17"}}. */
+  /** The key as JSON: {"Id":{"S":"user-17"}}. */
   readonly key: string;
   readonly requests: number;
   readonly throttled: number;
 }
 
 export interface CapacityReport {
-  readonly tables: readonly UsageOfOne[];
-  /** Those asked for most come first. */
+  readonly tables: readonly TableOrIndexUsage[];
+  /** The hot keys, the most requested first. */
   readonly keys: readonly HotKey[];
-  readonly partitions: readonly UsageOfPartition[];
-  /** Sentences on processes that did not answer. */
+  readonly partitions: readonly PartitionUsage[];
+  /** One message for each process that did not respond. */
   readonly problems: readonly string[];
 }
 
@@ -96,13 +96,13 @@ export async function collectCapacity(
     const replies = await Promise.all(members.map(async ({ name, http }) => {
       const reply = await fetchJson(`http://${http}${path}`, { timeoutMs });
       if (reply.kind === "reply" && reply.status === 200) return [reply.body];
-      problems.push(`${name} does not answer: what it has counted is left out.`);
+      problems.push(`${name} does not respond, so its counts are missing.`);
       return [];
     }));
     return replies.flat();
   };
   const [ofRouters, ofNodes] = await Promise.all([askAll(routers, "/capacity"), askAll(nodes, "/status")]);
-  const usages = ofRouters.flatMap((body) => listAt(body, "tables") as readonly UsageOfOne[]);
+  const usages = ofRouters.flatMap((body) => listAt(body, "tables") as readonly TableOrIndexUsage[]);
   const keys = ofRouters.flatMap((body) => listAt(body, "keys") as readonly HotKey[]);
   const partitions = ofNodes.flatMap((body) => listAt(body, "groups").flatMap(usageOfReplica));
   return {
@@ -114,7 +114,7 @@ export async function collectCapacity(
   };
 }
 
-function usageOfReplica(group: unknown): readonly UsageOfPartition[] {
+function usageOfReplica(group: unknown): readonly PartitionUsage[] {
   const { metered } = group as { readonly metered?: unknown };
   const [partition, table] = [numberAt(group, "group"), stringAt(group, "table")];
   if (metered === undefined || partition === null || table === null) return [];
@@ -125,7 +125,7 @@ function usageOfReplica(group: unknown): readonly UsageOfPartition[] {
   }];
 }
 
-/** In the order of their names. */
+/** Sums the values that have the same name, and returns the sums sorted by name. */
 function sumsBy<One>(all: readonly One[], nameOf: (one: One) => string, add: (a: One, b: One) => One): readonly One[] {
   const byName = new Map<string, One>();
   for (const one of all) {
@@ -136,7 +136,7 @@ function sumsBy<One>(all: readonly One[], nameOf: (one: One) => string, add: (a:
     .map(([, sum]) => sum);
 }
 
-function addTables(left: UsageOfOne, right: UsageOfOne): UsageOfOne {
+function addTables(left: TableOrIndexUsage, right: TableOrIndexUsage): TableOrIndexUsage {
   return {
     ...left,
     sinceStart: addUsage(left.sinceStart, right.sinceStart),
@@ -156,7 +156,7 @@ function addRates(left: Rate, right: Rate): Rate {
   return { readUnits: left.readUnits + right.readUnits, writeUnits: left.writeUnits + right.writeUnits };
 }
 
-function addPartitions(left: UsageOfPartition, right: UsageOfPartition): UsageOfPartition {
+function addPartitions(left: PartitionUsage, right: PartitionUsage): PartitionUsage {
   return {
     ...left,
     readUnits: left.readUnits + right.readUnits,

@@ -1,13 +1,13 @@
-// The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth
-// status --json`. collect-status.ts makes it from the reports of the processes and of their agents.
+// The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth status
+// --json`. collect-status.ts builds it from the reports of the processes and their agents.
 import type { ReplicaStatus } from "@azimuth/replication/host-api.ts";
 
-/** The process states of the host agent, and two for what an agent cannot know. */
+/** The process states of the host agent, and two more that an agent cannot detect. */
 export type NodeState =
   | "running" | "paused" | "stopped" | "killed" | "exited"
-  /** Its process runs but does not answer. */
+  /** The process is running but does not respond. */
   | "silent"
-  /** Neither it nor an agent that owns it answers. */
+  /** Neither the process nor its agent responds. */
   | "unreachable";
 
 export interface ProcessView {
@@ -15,25 +15,25 @@ export interface ProcessView {
   readonly zone: string | null;
   readonly kind: string;
   readonly state: NodeState;
-  /** Milliseconds since 1970, when its state began; null when no agent tells. */
+  /** The time at which its state began, in milliseconds since 1970; null if no agent reports it. */
   readonly since: number | null;
   readonly pid: number | null;
-  /** Whether an agent that answers owns it, so that it can be killed and restarted. */
+  /** Whether a reachable agent owns the process, so that it can be killed and restarted. */
   readonly controllable: boolean;
   readonly problem: string | null;
-  /** Zones and processes that it runs beside without reaching them. */
+  /** The zones and processes that are running but that this process cannot reach. */
   readonly cutOffFrom: readonly string[];
-  /** It was cut off by command, so that a command joins it again. */
+  /** Whether the network partition is an injected fault, which `heal` ends. */
   readonly isCut: boolean;
 }
 
 export interface NodeView extends ProcessView {
-  /** By command: its copies move to other nodes, or have moved. */
+  /** Whether the node was told to drain: its replicas are moving to other nodes, or have moved. */
   readonly isDraining: boolean;
   readonly number: number | null;
   readonly revision: number | null;
   readonly replicas: number;
-  /** Partitions whose `leader` it is. */
+  /** The number of partitions that it leads. */
   readonly leading: number;
   readonly logBytes: number | null;
 }
@@ -50,7 +50,7 @@ type ShownStatus = Pick<
 
 export interface ReplicaView extends ShownStatus {
   readonly node: string;
-  /** As it says itself: one that is cut off may take itself for the leader. */
+  /** The role that the replica reports. An isolated replica may still consider itself the leader. */
   readonly role: string;
 }
 
@@ -60,16 +60,16 @@ export interface PartitionView {
   readonly table: string | null;
   readonly firstToken: string | null;
   readonly lastToken: string | null;
-  /** Name of the node that leads it; null when no replica says that it does and reaches a majority. */
+  /** The name of the leader's node; null if no replica both claims leadership and reaches a quorum. */
   readonly leader: string | null;
   readonly term: number;
   readonly commit: number;
-  /** As its leader has them; without one, at most as many as some replica has. */
+  /** The leader's item count and size. Without a leader, the largest that any replica reports. */
   readonly items: number;
   readonly bytes: number;
-  /** A split under way: the group of the second half, and its first token. */
+  /** A split in progress: the group of the second half, and its first token. */
   readonly splitting: { readonly child: number; readonly at: string } | null;
-  /** Whether a majority of its voters answers and can reach each other. */
+  /** Whether a majority of its voters respond and can reach each other. */
   readonly quorum: boolean;
   readonly voters: number;
   readonly replicas: readonly ReplicaView[];
@@ -77,24 +77,24 @@ export interface PartitionView {
 
 export interface ZoneView {
   readonly name: string;
-  /** "cut off": its nodes run, and none reaches the others. */
+  /** "cut off" means that its nodes are running but none of them reaches the other zones. */
   readonly state: "up" | "degraded" | "cut off" | "down";
   readonly nodes: readonly string[];
   readonly cutOffFrom: readonly string[];
 }
 
 export interface ClusterStatus {
-  /** When it was gathered: milliseconds since 1970. */
+  /** The time at which it was collected, in milliseconds since 1970. */
   readonly at: number;
   readonly cluster: string;
   readonly endpoint: string | null;
   readonly zones: readonly ZoneView[];
   readonly nodes: readonly NodeView[];
   readonly routers: readonly RouterView[];
-  /** Whatever else the agents own. */
+  /** The agents' other processes, such as the console. */
   readonly others: readonly ProcessView[];
   readonly tables: readonly string[];
   readonly partitions: readonly PartitionView[];
-  /** Agents that do not answer, and disks that are nearly full: sentences. */
+  /** Messages about unreachable agents and nearly full disks. */
   readonly problems: readonly string[];
 }

@@ -1,5 +1,5 @@
-// Reads the records that all routers of a cluster keep of the requests they answered, for drills. It can also ask the
-// routers to keep whole requests for a while and not only outlines (request-record.ts).
+// Reads the request records of all routers of a cluster, for drills. It can also make the routers record whole requests
+// instead of outlines for a limited time (request-record.ts).
 import type { FetchJson } from "./http.ts";
 import { stringAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
@@ -10,10 +10,10 @@ export interface RecordSources {
   readonly timeoutMs: number;
 }
 
-/** A router may leave the rest for the next question. */
+/** The page size. A router may return fewer records, and the rest on the next call. */
 const requestsMax = 10_000;
 
-/** `after`: by the router's name, the last request that is known. Routers that do not answer are left out. */
+/** Fetches new records. `after` holds the last known number by router name. Unreachable routers are omitted. */
 export async function collectRequests(
   fetchJson: FetchJson, { routers, timeoutMs }: RecordSources, after: Readonly<Record<string, number>>,
 ): Promise<readonly RecordedRequests[]> {
@@ -23,14 +23,14 @@ export async function collectRequests(
     reply.kind === "reply" && reply.status === 200 ? [reply.body as RecordedRequests] : []);
 }
 
-/** Sentences on the routers that did not do it. */
+/** Sets how much the routers record for `forMs`. Returns one message for each router that failed to do so. */
 export async function keepRequests(
   fetchJson: FetchJson, { routers, timeoutMs }: RecordSources, detail: RecordDetail, forMs: number,
 ): Promise<readonly string[]> {
   const problems = await Promise.all(routers.map(async ({ name, http }) => {
     const url = `http://${http}/requests?detail=${detail}&forMs=${Math.round(forMs)}`;
     const reply = await fetchJson(url, { method: "POST", body: {}, timeoutMs });
-    if (reply.kind === "unreachable") return `${name} does not answer: ${reply.reason}.`;
+    if (reply.kind === "unreachable") return `${name} does not respond: ${reply.reason}.`;
     return reply.status === 200 ? undefined : `${name}: ${stringAt(reply.body, "error") ?? reply.status}`;
   }));
   return problems.filter((problem) => problem !== undefined);

@@ -1,14 +1,13 @@
-// Gathers a ClusterStatus: asks every agent, node and router at once, each with a time limit, and combines the
-// answers. A process that does not answer is not an error but part of the result, because the status is there to
-// show what is broken. Replies are read field by field, so that a process of another version cannot break the
-// view.
+// Collects a ClusterStatus: queries every agent, node and router concurrently, each with a timeout, and combines the
+// responses. A process that does not respond is part of the result and not an error, because the status exists to show
+// what is broken. Responses are read field by field, so that a process of another version cannot break the view.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
 import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, ReplicaView, RouterView, ZoneView,
 } from "./cluster-status.ts";
-import { findCuts, type Cuts, type Witness } from "./find-cuts.ts";
+import { findCuts, type Cuts, type PeerReport } from "./find-cuts.ts";
 import { listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
 
@@ -24,32 +23,32 @@ export interface Sources {
 /** How long a process may take to connect with the others after its start. */
 const settledMs = 3_000;
 
-interface Answer {
+interface StatusResponse {
   readonly member: Member;
   readonly body: unknown;
   readonly problem: string | null;
 }
 
-interface AgentAnswers {
+interface AgentReports {
   readonly reports: ReadonlyMap<string, AgentReport>;
   readonly problems: readonly string[];
 }
 
 export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: number): Promise<ClusterStatus> {
   const asking = askAgents(fetchJson, sources);
-  const askAll = (members: readonly Member[]): Promise<readonly Answer[]> => Promise.all(members.map((member) =>
+  const askAll = (members: readonly Member[]): Promise<readonly StatusResponse[]> => Promise.all(members.map((member) =>
     Promise.race([ask(fetchJson, member, sources.timeoutMs), whenPaused(member, asking)])));
-  const [agents, nodeAnswers, routerAnswers] = await Promise.all([
+  const [agents, nodeResponses, routerResponses] = await Promise.all([
     asking, askAll(sources.nodes), askAll(sources.routers),
   ]);
-  const witnesses = (answers: readonly Answer[], isRouter: boolean): readonly Witness[] =>
-    answers.flatMap((answer) => witness(answer, isRouter, agents.reports, at));
-  const cuts = findCuts([...witnesses(nodeAnswers, false), ...witnesses(routerAnswers, true)]);
-  const view = (answer: Answer, kind: string): ProcessView =>
-    processView(answer, kind, { report: agents.reports.get(answer.member.name), cuts });
-  const partitions = partitionViews(nodeAnswers, cuts);
-  const nodes = nodeAnswers.map((answer) => nodeView(answer, view(answer, "storage-node"), partitions));
-  const routers = routerAnswers.map((answer) => routerView(answer, view(answer, "request-router")));
+  const peerReports = (responses: readonly StatusResponse[], isRouter: boolean): readonly PeerReport[] =>
+    responses.flatMap((response) => peerReport(response, isRouter, agents.reports, at));
+  const cuts = findCuts([...peerReports(nodeResponses, false), ...peerReports(routerResponses, true)]);
+  const view = (response: StatusResponse, kind: string): ProcessView =>
+    processView(response, kind, { report: agents.reports.get(response.member.name), cuts });
+  const partitions = partitionViews(nodeResponses, cuts);
+  const nodes = nodeResponses.map((response) => nodeView(response, view(response, "storage-node"), partitions));
+  const routers = routerResponses.map((response) => routerView(response, view(response, "request-router")));
   const known = new Set([...nodes, ...routers].map(({ name }) => name));
   const others = [...agents.reports.values()].filter(({ name }) => !known.has(name)).map(otherView);
   return {
@@ -58,102 +57,104 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     endpoint: routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
     zones: zoneViews(nodes),
     nodes, routers, others,
-    tables: tableNames(routerAnswers),
+    tables: tableNames(routerResponses),
     partitions,
-    problems: [...agents.problems, ...nodeAnswers.flatMap(fullDisk)],
+    problems: [...agents.problems, ...nodeResponses.flatMap(fullDisk)],
   };
 }
 
-/** The sentence about a node that has little room left (services/storage-node, disk-guard.ts). */
-function fullDisk({ member, body }: Answer): readonly string[] {
+/** Returns a warning if a node is low on disk space (services/storage-node, disk-guard.ts). */
+function fullDisk({ member, body }: StatusResponse): readonly string[] {
   const disk = (body as { disk?: unknown } | undefined)?.disk;
-  const room = stringAt(disk, "room") ?? "enough";
+  const space = stringAt(disk, "room") ?? "enough";
   const freeMb = Math.floor((numberAt(disk, "freeBytes") ?? 0) / 2 ** 20);
-  return room === "enough" ? [] : [`The disk of ${member.name} is nearly full: ${freeMb} MB are left.`];
+  return space === "enough" ? [] : [`The disk of ${member.name} is nearly full: ${freeMb} MB are left.`];
 }
 
-async function ask(fetchJson: FetchJson, member: Member, timeoutMs: number): Promise<Answer> {
+async function ask(fetchJson: FetchJson, member: Member, timeoutMs: number): Promise<StatusResponse> {
   const result = await fetchJson(`http://${member.http}/status`, { timeoutMs });
   if (result.kind === "unreachable") return { member, body: undefined, problem: result.reason };
-  if (result.status !== 200) return { member, body: undefined, problem: `answered ${result.status}` };
+  if (result.status !== 200) return { member, body: undefined, problem: `responded with ${result.status}` };
   return { member, body: result.body, problem: null };
 }
 
-/** A paused process takes the question and never answers; its agent knows at once. Pending for all others. */
-async function whenPaused(member: Member, asking: Promise<AgentAnswers>): Promise<Answer> {
+/**
+ * Resolves early for a paused process, which never responds but whose agent knows its state. Otherwise never settles.
+ */
+async function whenPaused(member: Member, asking: Promise<AgentReports>): Promise<StatusResponse> {
   const { reports } = await asking;
   if (reports.get(member.name)?.state === "paused") return { member, body: undefined, problem: "is paused" };
   return new Promise<never>(() => undefined);
 }
 
-async function askAgents(fetchJson: FetchJson, sources: Sources): Promise<AgentAnswers> {
+async function askAgents(fetchJson: FetchJson, sources: Sources): Promise<AgentReports> {
   const reports = new Map<string, AgentReport>();
   const problems: string[] = [];
   await Promise.all(sources.agents.map(async (agent) => {
     const result = await fetchJson(`http://${agent}/processes`, { timeoutMs: sources.timeoutMs });
     if (result.kind === "unreachable") {
-      return void problems.push(`The agent at ${agent} does not answer: ${result.reason}.`);
+      return void problems.push(`The agent at ${agent} does not respond: ${result.reason}.`);
     }
     for (const report of listAt(result.body, "processes") as readonly AgentReport[]) reports.set(report.name, report);
   }));
   return { reports, problems: problems.toSorted() };
 }
 
-function witness(
-  answer: Answer, isRouter: boolean, reports: AgentAnswers["reports"], at: number,
-): readonly Witness[] {
-  const { member: { name, zone }, body, problem } = answer;
+function peerReport(
+  response: StatusResponse, isRouter: boolean, reports: AgentReports["reports"], at: number,
+): readonly PeerReport[] {
+  const { member: { name, zone }, body, problem } = response;
   const since = reports.get(name)?.since ?? -Infinity;
   return problem === null ? [{ name, zone, isRouter, isSettled: at - since >= settledMs, body }] : [];
 }
 
 function processView(
-  answer: Answer, kind: string, { report, cuts }: { readonly report: AgentReport | undefined; readonly cuts: Cuts },
+  response: StatusResponse, kind: string, { report, cuts }: { readonly report: AgentReport | undefined; readonly cuts: Cuts },
 ): ProcessView {
-  const { name, zone } = answer.member;
+  const { name, zone } = response.member;
   return {
     name, zone, kind,
-    state: stateOf(answer, report),
+    state: stateOf(response, report),
     since: report?.since ?? null,
     pid: report?.pid ?? null,
     controllable: report !== undefined,
-    problem: exitOf(report) ?? answer.problem,
+    problem: exitOf(report) ?? response.problem,
     cutOffFrom: cuts.cutOffFrom(name),
     isCut: listAt(report, "cutFrom").length > 0,
   };
 }
 
-/** Why a process ended that no command had ended. */
+/** Describes an unexpected exit; returns null in any other state. */
 function exitOf(report: AgentReport | undefined): string | null {
   if (report?.state !== "exited") return null;
   const lastWords = stringAt(report, "lastWords");
-  return `ended by itself (${report.lastExit})${lastWords === null ? "" : `: ${lastWords}`}`;
+  return `exited unexpectedly (${report.lastExit})${lastWords === null ? "" : `: ${lastWords}`}`;
 }
 
-function stateOf(answer: Answer, report: AgentReport | undefined): NodeState {
+function stateOf(response: StatusResponse, report: AgentReport | undefined): NodeState {
   if (report !== undefined && report.state !== "running") return report.state;
-  if (answer.problem === null) return "running";
+  if (response.problem === null) return "running";
   return report === undefined ? "unreachable" : "silent";
 }
 
-function nodeView(answer: Answer, view: ProcessView, partitions: readonly PartitionView[]): NodeView {
+function nodeView(response: StatusResponse, view: ProcessView, partitions: readonly PartitionView[]): NodeView {
   return {
     ...view,
-    isDraining: (answer.body as { draining?: unknown } | undefined)?.draining === true,
-    number: numberAt(answer.body, "node"),
-    revision: numberAt(answer.body, "revision"),
-    replicas: groupsOf(answer.body).length,
+    isDraining: (response.body as { draining?: unknown } | undefined)?.draining === true,
+    number: numberAt(response.body, "node"),
+    revision: numberAt(response.body, "revision"),
+    replicas: groupsOf(response.body).length,
     leading: partitions.filter(({ leader }) => leader === view.name).length,
-    logBytes: numberAt((answer.body as { log?: unknown } | undefined)?.log, "bytes"),
+    logBytes: numberAt((response.body as { log?: unknown } | undefined)?.log, "bytes"),
   };
 }
 
-function routerView(answer: Answer, view: ProcessView): RouterView {
+function routerView(response: StatusResponse, view: ProcessView): RouterView {
   return {
     ...view,
-    endpoint: stringAt(answer.body, "endpoint"),
-    region: stringAt(answer.body, "region"),
-    revision: numberAt(answer.body, "revision"),
+    endpoint: stringAt(response.body, "endpoint"),
+    region: stringAt(response.body, "region"),
+    revision: numberAt(response.body, "revision"),
   };
 }
 
@@ -177,56 +178,56 @@ function zoneViews(nodes: readonly NodeView[]): readonly ZoneView[] {
   });
 }
 
-function tableNames(routers: readonly Answer[]): readonly string[] {
+function tableNames(routers: readonly StatusResponse[]): readonly string[] {
   const names = routers.flatMap(({ body }) => textsAt(body, "tables", "name"));
   return [...new Set(names)].toSorted();
 }
 
-function partitionViews(answers: readonly Answer[], cuts: Cuts): readonly PartitionView[] {
+function partitionViews(responses: readonly StatusResponse[], cuts: Cuts): readonly PartitionView[] {
   const names = new Map<number, string>();
-  for (const { member, body } of answers) {
+  for (const { member, body } of responses) {
     const number = numberAt(body, "node");
     if (number !== null) names.set(number, member.name);
   }
-  const reports = answers.flatMap(({ member, body }) =>
+  const reports = responses.flatMap(({ member, body }) =>
     groupsOf(body).map((group): Report => ({ member, group, revision: numberAt(body, "revision") ?? 0 })));
   const byGroup = Map.groupBy(reports, ({ group }) => numberAt(group, "group") ?? -1);
   const views = [...byGroup].map(([group, members]) => partitionView(group, members, { names, cuts }));
   return views.toSorted(byTableAndRange);
 }
 
-/** The halves of a split beside each other, whatever their numbers; the control plane first. */
+/** Sorts by table and token range, so that the halves of a split are adjacent. The control plane comes first. */
 function byTableAndRange(left: PartitionView, right: PartitionView): number {
   const place = ({ table, firstToken }: PartitionView): string => `${table ?? ""} ${firstToken ?? ""}`;
   if (place(left) === place(right)) return left.group - right.group;
   return place(left) < place(right) ? -1 : 1;
 }
 
-/** What one node says of one group, by the revision of the map that it follows. */
+/** One node's report on one group, with the revision of that node's cluster map. */
 interface Report {
   readonly member: Member;
   readonly group: unknown;
   readonly revision: number;
 }
 
-interface Invocation {
-  /** Of nodes that answer, by their numbers. */
+interface Connectivity {
+  /** The names of the responding nodes, by node number. */
   readonly names: ReadonlyMap<number, string>;
   readonly cuts: Cuts;
 }
 
-function partitionView(group: number, reports: readonly Report[], invocation: Invocation): PartitionView {
+function partitionView(group: number, reports: readonly Report[], connectivity: Connectivity): PartitionView {
   const newestFirst = reports.toSorted((left, right) => termOf(right.group) - termOf(left.group));
-  const leading = newestFirst.find((report) => leads(report, invocation));
+  const leading = newestFirst.find((report) => leads(report, connectivity));
   const source = leading ?? newestFirst[0];
   const voters = votersOf(source?.group);
-  const answering = namesOf(voters, invocation);
-  const together = answering.map((one) => answering.filter((other) => !invocation.cuts.isCut(one, other)).length);
+  const responding = namesOf(voters, connectivity);
+  const together = responding.map((one) => responding.filter((other) => !connectivity.cuts.isCut(one, other)).length);
   // A replica that lags may have the range and the figures from before a split.
   const leaderFirst = leading === undefined ? newestFirst : [leading, ...newestFirst];
   const figure = (field: string): number => numberAt(leading?.group, field)
     ?? Math.max(...reports.map((report) => numberAt(report.group, field) ?? 0));
-  // A leader that lost its majority a moment ago still says that it leads.
+  // A leader that has just lost its quorum still reports that it leads.
   const quorum = together.some((count) => count > voters.length / 2);
   return {
     group,
@@ -245,11 +246,11 @@ function partitionView(group: number, reports: readonly Report[], invocation: In
   };
 }
 
-/** Whether a replica really leads. One that is cut off from the majority calls itself leader for a while longer. */
-function leads({ member, group }: Report, invocation: Invocation): boolean {
+/** Returns whether a replica really leads. One that is isolated from its quorum claims leadership for a while. */
+function leads({ member, group }: Report, connectivity: Connectivity): boolean {
   if (stringAt(group, "role") !== "leader") return false;
   const voters = votersOf(group);
-  const lost = namesOf(voters, invocation).filter((name) => invocation.cuts.isCut(member.name, name));
+  const lost = namesOf(voters, connectivity).filter((name) => connectivity.cuts.isCut(member.name, name));
   return lost.length < voters.length / 2;
 }
 
@@ -257,11 +258,11 @@ function votersOf(group: unknown): readonly number[] {
   return listAt(group, "voters").filter((voter) => typeof voter === "number");
 }
 
-function namesOf(replicas: readonly number[], { names }: Invocation): readonly string[] {
+function namesOf(replicas: readonly number[], { names }: Connectivity): readonly string[] {
   return replicas.map((replica) => names.get(nodeOfReplica(replica))).filter((name) => name !== undefined);
 }
 
-/** By the newest map, since only the map knows. */
+/** Returns the split in progress. Only the cluster map records splits, so the newest revision decides. */
 function splittingOf(reports: readonly Report[]): PartitionView["splitting"] {
   const newest = reports.toSorted((left, right) => right.revision - left.revision)[0];
   const splitting = (newest?.group as { splitting?: unknown } | undefined)?.splitting;

@@ -1,33 +1,32 @@
-// Finds out which processes cannot reach each other, from what each says of its connections. A cut network
-// leaves every process running, and the console can still reach each zone in its own way, so only the
-// processes themselves notice.
+// Detects network partitions from what each process reports about its connections. A partition leaves every process
+// running, and the console has its own route to each zone, so only the processes themselves notice it.
 //
-// When one zone loses all others, they lose it too. Only the zone that lost most others is shown as cut off.
+// When one zone loses all others, they lose it too. Only the zone that lost the most others is shown as cut off.
 //
-// Processes notice a silent network after 3 to 20 seconds, connection by connection, because nodes seldom send requests
-// to every other node. Until that time is over, a lost connection counts only for a process that is alone. Routers ask
-// all nodes all the time, so they show which nodes are alone: those that no router outside their zone reaches.
+// Processes detect a dead link after 3 to 20 seconds, connection by connection, because nodes seldom send requests to
+// every other node. Until that time has passed, a lost connection counts only for a process that is isolated. Routers
+// poll all nodes continuously, so they show which nodes are isolated: those that no router outside their zone reaches.
 import { listAt, numberAt, stringAt } from "./json-fields.ts";
 
-/** A process that runs and answers. */
-export interface Witness {
+/** A process that is running and responds. */
+export interface PeerReport {
   readonly name: string;
   readonly zone: string | null;
   readonly isRouter: boolean;
-  /** False for one that has just been started, whose connections are still being made. */
+  /** False for a process that has just started and is still connecting. */
   readonly isSettled: boolean;
-  /** Its answer to GET /status. */
+  /** Its response to GET /status. */
   readonly body: unknown;
 }
 
 export interface Cuts {
-  /** Both run, and nothing passes between them. */
+  /** Returns whether both processes are running and no traffic passes between them. */
   isCut(one: string, other: string): boolean;
-  /** Zones, and single processes where it is not the whole zone, that a process is cut off from. */
+  /** Returns what a process cannot reach: whole zones, or single processes if it reaches the rest of their zone. */
   cutOffFrom(name: string): readonly string[];
 }
 
-/** "fresh": cut, but so lately that others may not have noticed theirs. */
+/** "fresh" is a link that broke so recently that other processes may not have noticed their own broken links. */
 type Link = "cut" | "fresh" | "whole" | "unknown";
 
 interface Peer {
@@ -35,26 +34,26 @@ interface Peer {
   readonly lostMs: number;
 }
 
-/** A connection that carries nothing is given up this long after the network has fallen silent. */
+/** The longest time that an idle connection takes to be detected as dead. */
 const allNoticedMs = 20_000;
 
-export function findCuts(witnesses: readonly Witness[]): Cuts {
-  const byName = new Map(witnesses.map((witness) => [witness.name, { witness, peers: peersIn(witness.body) }]));
+export function findCuts(peerReports: readonly PeerReport[]): Cuts {
+  const byName = new Map(peerReports.map((peerReport) => [peerReport.name, { peerReport, peers: peersIn(peerReport.body) }]));
 
   const link = (one: string, other: string): Link => {
     const [left, right] = [byName.get(one), byName.get(other)];
     if (left === undefined || right === undefined || one === other) return "unknown";
-    const said = [left.peers.get(other), right.peers.get(one)].filter((peer) => peer !== undefined);
-    if (said.some(({ state }) => state === "cut")) return "cut";
-    const lost = said.filter(({ state }) => state === "lost").map(({ lostMs }) => lostMs);
+    const reported = [left.peers.get(other), right.peers.get(one)].filter((peer) => peer !== undefined);
+    if (reported.some(({ state }) => state === "cut")) return "cut";
+    const lost = reported.filter(({ state }) => state === "lost").map(({ lostMs }) => lostMs);
     // One end may have noticed what the other has not.
-    if (lost.length === 0) return said.length > 0 ? "whole" : "unknown";
-    if (!left.witness.isSettled || !right.witness.isSettled) return "unknown";
+    if (lost.length === 0) return reported.length > 0 ? "whole" : "unknown";
+    if (!left.peerReport.isSettled || !right.peerReport.isSettled) return "unknown";
     return Math.max(...lost) < allNoticedMs ? "fresh" : "cut";
   };
-  const linksOf = (name: string) => witnesses.map((witness) => ({ ...witness, link: link(name, witness.name) }));
-  const isAlone = (name: string): boolean => {
-    const zone = byName.get(name)?.witness.zone ?? null;
+  const linksOf = (name: string) => peerReports.map((peerReport) => ({ ...peerReport, link: link(name, peerReport.name) }));
+  const isIsolated = (name: string): boolean => {
+    const zone = byName.get(name)?.peerReport.zone ?? null;
     const outside = linksOf(name).filter((other) => zone === null || other.zone !== zone);
     const routers = outside.filter(({ isRouter }) => isRouter);
     const count = (links: readonly { readonly link: Link }[], isSought: (link: Link) => boolean): number =>
@@ -63,15 +62,15 @@ export function findCuts(witnesses: readonly Witness[]): Cuts {
     if (count(routers, isWhole) > 0) return false;
     return count(routers, isBroken) > 0 || count(outside, isBroken) > count(outside, isWhole);
   };
-  const alone = new Set(witnesses.map(({ name }) => name).filter(isAlone));
+  const isolated = new Set(peerReports.map(({ name }) => name).filter(isIsolated));
 
   return {
     isCut: (one, other) => isBroken(link(one, other)),
     cutOffFrom(name) {
       const links = linksOf(name);
       const cut = links.filter((other) =>
-        (alone.has(name) ? isBroken(other.link) : other.link === "cut" && !alone.has(other.name)));
-      const isWhole = (zone: string | null): boolean => zone === null || zone === byName.get(name)?.witness.zone ||
+        (isolated.has(name) ? isBroken(other.link) : other.link === "cut" && !isolated.has(other.name)));
+      const isWhole = (zone: string | null): boolean => zone === null || zone === byName.get(name)?.peerReport.zone ||
         links.some((other) => other.zone === zone && other.link === "whole");
       return [...new Set(cut.map((other) => (isWhole(other.zone) ? other.name : other.zone as string)))].toSorted();
     },

@@ -1,7 +1,7 @@
-// Sends JSON requests to other processes' HTTP interfaces for operators, each with a time limit. A paused process
-// accepts a connection and then says nothing, so the limit covers the whole exchange. The body is kept as text when
-// it is not JSON. Connections are not kept: the other side may be killed at any moment. So a handshake would cost
-// more than the request, and the cluster's certificate is shown only where a route needs it.
+// Sends JSON requests to the admin APIs of other processes, each with a timeout. A paused process accepts a connection
+// and then never responds, so the timeout covers the whole exchange. A body that is not JSON is returned as text.
+// Connections are not reused, because the other side may be killed at any time. A TLS handshake would then cost more
+// than the request, so the client certificate is used only for the routes that require it.
 import { isIP, type Socket } from "node:net";
 import { connect } from "node:tls";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
@@ -11,11 +11,11 @@ import { type MutualTls, openMutualTls } from "@azimuth/foundation/tls/real-tls.
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { FetchJson, FetchOptions, FetchResult } from "./http.ts";
 
-/** Those of the endpoint and of the console, which ask for no certificate. */
+/** The paths of the endpoint and the console, which require no client certificate. */
 const publicPaths = /^\/($|api\/)/;
 const replyBytesMax = 16 * 1024 * 1024;
 
-/** `tls`: of the cluster whose agents, nodes and routers are called. */
+/** Creates a client. `tls` holds the settings of the cluster whose agents, nodes and routers it calls. */
 export function createFetchJson(tls?: PortTls): FetchJson {
   let mutual: MutualTls | undefined;
   const send: FetchJson = async (text, options) => {
@@ -36,7 +36,7 @@ export function createFetchJson(tls?: PortTls): FetchJson {
   return (url, options) => send(url, options).catch(({ message }: Error) => ({ kind: "unreachable", reason: message }));
 }
 
-/** `open` makes the connection, unless it is a plain one. */
+/** Sends one request. `open` creates the TLS connection; without it the connection is plain. */
 function exchange(
   url: URL, options: FetchOptions & { readonly open: (() => Socket) | undefined },
   resolve: (result: FetchResult) => void,
@@ -57,7 +57,7 @@ function exchange(
   const fail = (error: Error): void => {
     const late = error.name === "AbortError" || error.name === "TimeoutError";
     const code = (error as NodeJS.ErrnoException).code;
-    const reason = late ? `no answer within ${options.timeoutMs} ms` : (code ?? error.message);
+    const reason = late ? `no response within ${options.timeoutMs} ms` : (code ?? error.message);
     resolve({ kind: "unreachable", reason });
   };
   outgoing.once("error", fail);
@@ -66,7 +66,7 @@ function exchange(
     let length = 0;
     response.on("data", (chunk: Buffer) => {
       length += chunk.length;
-      if (length > replyBytesMax) response.destroy(new Error("the reply is too long"));
+      if (length > replyBytesMax) response.destroy(new Error("the response is too long"));
       else chunks.push(chunk);
     });
     response.once("error", fail);

@@ -1,5 +1,5 @@
-// The HTTP server of the console and the host agent: node:http around an HttpHandler, with limits on everything a
-// client could make long. Malformed input is answered with a status and one sentence.
+// The HTTP server of the console and the host agent: node:http around an HttpHandler, with limits on the size and
+// duration of requests. Malformed input gets an error status and a one-sentence message.
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { type Address, formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
@@ -10,31 +10,31 @@ import type { Certificates } from "@azimuth/foundation/tls/real-certificates.ts"
 import { bringsLogin, type Login } from "@azimuth/foundation/tls/real-login.ts";
 import { acceptHttps, acceptMembers, lacksCertificate } from "@azimuth/foundation/tls/real-ports.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
-import { failure, refuseForeign, type HttpHandler, type HttpReply } from "./http.ts";
+import { failure, rejectCrossSite, type HttpHandler, type HttpReply } from "./http.ts";
 
 const bodyBytesMax = 64 * 1024;
 const connectionsMax = 256;
-const pagesOfMonitors: readonly string[] = ["/health", "/metrics"];
+const monitoringPaths: readonly string[] = ["/health", "/metrics"];
 
 export interface HttpServer {
-  /** host:port it listens on, with the port the system chose when 0 was asked for. */
+  /** The host:port on which it listens, with the actual port if 0 was requested. */
   readonly address: string;
   close(): Promise<void>;
 }
 
 export interface HttpServerOptions {
-  /** host:port. */
+  /** The host:port on which to listen. */
   readonly listen: string;
-  /** Whose port it is, which decides who may call. */
+  /** The kind of server, which determines the accepted hosts and origins. */
   readonly port: "agent" | "console";
   readonly handler: HttpHandler;
-  /** Asked for by every page but those of monitors. */
+  /** The login that every path requires, except /health and /metrics. */
   readonly login?: Login | undefined;
-  /** Of an agent, whose callers show certificates. */
+  /** The mutual TLS settings of an agent. */
   readonly tls?: PortTls;
-  /** Of a console that takes HTTPS. */
+  /** The server certificates of a console that accepts HTTPS. */
   readonly certificates?: Certificates | undefined;
-  /** Sent with every reply. */
+  /** Headers that are added to every response. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly failed: (error: unknown) => void;
 }
@@ -43,16 +43,16 @@ export function startHttpServer(options: HttpServerOptions): Promise<HttpServer>
   const server = createServer({ requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 });
   if (options.certificates === undefined) acceptMembers(server, options.tls, options.failed);
   else acceptHttps(server, options.certificates, options.failed);
-  // The server itself does not know the connections that have said nothing yet.
+  // The server does not track connections that have not sent a request yet.
   const sockets = new Set<Socket>();
   server.on("connection", (socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
   server.maxConnections = connectionsMax;
   server.on("request", (request, response) => {
-    answer(options, request).then(
+    handle(options, request).then(
       (reply) => send(options, request, response, reply),
       (error: unknown) => {
         options.failed(error);
-        send(options, request, response, failure(500, "The request failed; the log tells why."));
+        send(options, request, response, failure(500, "The request failed; see the log for the reason."));
       },
     );
   });
@@ -73,19 +73,19 @@ export function splitAddress(text: string): Address {
   return address;
 }
 
-async function answer(options: HttpServerOptions, request: IncomingMessage): Promise<HttpReply> {
+async function handle(options: HttpServerOptions, request: IncomingMessage): Promise<HttpReply> {
   const method = request.method ?? "GET";
   const headers = request.headers as Record<string, string | undefined>;
   const { login, port } = options;
-  const asksLogin = login !== undefined && !pagesOfMonitors.includes(request.url ?? "")
+  const asksLogin = login !== undefined && !monitoringPaths.includes(request.url ?? "")
     && (login.isAskedOnLoopback || !isLoopback(request.socket.remoteAddress));
-  const refusal = refuseForeign(port, { method, headers }, { asksLogin });
-  if (refusal !== undefined) return refusal;
+  const rejection = rejectCrossSite(port, { method, headers }, { asksLogin });
+  if (rejection !== undefined) return rejection;
   if (lacksCertificate(request, options.tls)) return failure(403, needsCertificate);
   if (asksLogin && !bringsLogin(headers["authorization"], login)) {
     const challenge = { "www-authenticate": 'Basic realm="Azimuth", charset="UTF-8"' };
-    const sentence = `This ${port} asks for a name and a password: put NAME:PASSWORD@ before the host in its address.`;
-    return { ...failure(401, sentence), headers: challenge };
+    const message = `This ${port} asks for a name and a password: put NAME:PASSWORD@ before the host in its address.`;
+    return { ...failure(401, message), headers: challenge };
   }
   const text = await readBody(request);
   if (text === undefined) return failure(413, `The body is longer than ${bodyBytesMax} bytes.`);

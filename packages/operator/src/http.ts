@@ -1,6 +1,6 @@
-// The types shared by the HTTP interfaces for operators (agent, console), and the replies that refuse a web page in
-// the operator's browser. The rule in foundation's operators-port.ts recognises such a page's requests. Here a request
-// that changes something must also be JSON, which a foreign page cannot send without permission.
+// The types that the admin APIs of the agent and the console share, and the responses that reject cross-site requests
+// from a web page in the operator's browser. foundation's operators-port.ts recognises such requests. In addition, a
+// request that changes something must be JSON, which another site cannot send without a CORS preflight.
 import { findForeign, operatorsPorts } from "@azimuth/foundation/operators-port.ts";
 
 export interface HttpRequest {
@@ -12,10 +12,10 @@ export interface HttpRequest {
 
 export interface HttpReply {
   readonly status: number;
-  /** Sent as JSON unless it is text or bytes, which need a content type. */
+  /** The body. It is sent as JSON unless it is text or bytes, which need a content type. */
   readonly body: unknown;
   readonly contentType?: string;
-  /** In the place of those that the server sends with every reply. */
+  /** Headers that override the server's defaults. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -26,16 +26,16 @@ export type FetchResult =
   | { readonly kind: "unreachable"; readonly reason: string };
 
 export interface FetchOptions {
-  /** True: the port is a console's or an endpoint, which ask for no certificate, though the path does not show it. */
+  /** Marks the URL as that of a console or an endpoint, which require no client certificate, whatever its path. */
   readonly isPublic?: boolean;
   readonly method?: "GET" | "POST";
   readonly body?: unknown;
-  /** Beside those that JSON needs, or in their place. */
+  /** Headers that add to or override those of a JSON request. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 }
 
-/** The door to other processes' HTTP interfaces. Never rejects. */
+/** Calls another process's HTTP API. It never rejects. */
 export type FetchJson = (url: string, options: FetchOptions) => Promise<FetchResult>;
 
 export function failure(status: number, error: string): HttpReply {
@@ -43,17 +43,17 @@ export function failure(status: number, error: string): HttpReply {
 }
 
 /**
- * The reply that refuses a request no operator's tool would send; undefined when it may pass. Behind a login any host
- * name is served, because a browser does not give the login to a foreign name that points here.
+ * Returns the error response for a cross-site request, or undefined if the request is allowed. With a login any host
+ * name is served, because a browser does not send the login to another name that resolves to this address.
  */
-export function refuseForeign(
+export function rejectCrossSite(
   port: "agent" | "console", { method, headers }: Pick<HttpRequest, "method" | "headers">, { asksLogin = false } = {},
 ): HttpReply | undefined {
   const { host, origin } = headers;
   const foreign = findForeign({ ...operatorsPorts[port], ...(asksLogin && { servesAnyHost: true }) },
     { method, host, origin });
   if (foreign === "host") return failure(403, `The host name "${host ?? ""}" is not served here.`);
-  if (foreign === "origin") return failure(403, "Requests from other sites are refused.");
+  if (foreign === "origin") return failure(403, "Requests from other sites are rejected.");
   if (method === "GET" || method === "HEAD") return undefined;
   const type = (headers["content-type"] ?? "").split(";")[0]?.trim();
   if (type !== "application/json") return failure(415, "The content type must be application/json.");

@@ -19,7 +19,7 @@ export function listAt(value: unknown, field: string): readonly unknown[] {
   return Array.isArray(found) ? found : [];
 }
 
-/** The texts of a list of texts, or of one field of a list of objects. */
+/** Returns the strings in a list of strings, or in one field of a list of objects. */
 export function textsAt(value: unknown, list: string, field: string): readonly string[] {
   return listAt(value, list).map((item) => (typeof item === "string" ? item : stringAt(item, field)))
     .filter((text) => text !== null);

@@ -5,11 +5,11 @@ import { formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
 export interface Member {
   readonly name: string;
   readonly zone: string | null;
-  /** host:port of its HTTP status listener. */
+  /** The host:port of its admin API. */
   readonly http: string;
 }
 
-/** Throws RangeError with one sentence when the text is malformed or a name occurs twice. */
+/** Parses the list. Throws a RangeError if the text is malformed or a name occurs twice. */
 export function parseMembers(text: string): readonly Member[] {
   const members = text.split(",").map((part) => part.trim()).filter((part) => part !== "").map(parseMember);
   const names = new Set(members.map(({ name }) => name));

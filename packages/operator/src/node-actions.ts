@@ -1,5 +1,5 @@
-// Asks the cluster to drain a node, to use it again or to forget it, and how many copies each node has. The storage
-// nodes' routes are described in services/storage-node/src/ask-for-node.ts.
+// Asks the cluster to drain a node, to put it back into service or to remove it, and lists how many replicas each node
+// has. services/storage-node describes these routes.
 import { firstHealthy } from "./first-healthy.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import type { Member } from "./members.ts";
@@ -7,40 +7,41 @@ import type { Member } from "./members.ts";
 export interface NodeSources {
   readonly nodes: readonly Member[];
   readonly healthTimeoutMs: number;
-  /** Longer than a node waits for the control plane. */
+  /** The request timeout. It must be longer than a node waits for the control plane. */
   readonly timeoutMs: number;
 }
 
 export interface NodeActionBody {
   readonly name?: unknown;
+  /** The action. The field's name is part of the HTTP API. */
   readonly wish?: unknown;
 }
 
-const silence = failure(502, "No storage node answers.");
+const noResponse = failure(502, "No storage node responds.");
 
-/** 200 with the node's name and state, or one sentence. */
+/** Requests the action. Returns 200 with the node's name and state, or an error message. */
 export async function requestNodeAction(
-  fetchJson: FetchJson, sources: NodeSources, { name, wish }: NodeActionBody,
+  fetchJson: FetchJson, sources: NodeSources, { name, wish: action }: NodeActionBody,
 ): Promise<HttpReply> {
-  if (typeof name !== "string" || typeof wish !== "string") {
-    return failure(400, 'Say { "name": "node-2", "wish": "drain" }.');
+  if (typeof name !== "string" || typeof action !== "string") {
+    return failure(400, 'The body must be like { "name": "node-2", "wish": "drain" }.');
   }
-  const query = new URLSearchParams({ name, wish });
+  const query = new URLSearchParams({ name, wish: action });
   const others = sources.nodes.filter((node) => node.name !== name);
-  // One that is to be removed may not live to answer.
+  // Prefer another node, because one that is being removed may exit before it responds.
   const node = await firstHealthy(fetchJson, { ...sources, nodes: others }) ?? await firstHealthy(fetchJson, sources);
-  if (node === undefined) return silence;
+  if (node === undefined) return noResponse;
   const { timeoutMs } = sources;
   const result = await fetchJson(`http://${node.http}/nodes?${query.toString()}`, { method: "POST", timeoutMs });
   if (result.kind === "reply") return { status: result.status, body: result.body };
-  return failure(502, `${node.name} fell silent (${result.reason}); it may have passed the wish on.`);
+  return failure(502, `${node.name} stopped responding (${result.reason}); it may have forwarded the request.`);
 }
 
-/** 200 with `{ nodes: [{ name, zone, state, copies, moving, holdsControl }] }`, by the map of some node. */
+/** Returns 200 with `{ nodes: [{ name, zone, state, copies, moving, holdsControl }] }`, from any node's map. */
 export async function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<HttpReply> {
   const node = await firstHealthy(fetchJson, sources);
-  if (node === undefined) return silence;
+  if (node === undefined) return noResponse;
   const result = await fetchJson(`http://${node.http}/nodes`, { timeoutMs: sources.timeoutMs });
   if (result.kind === "reply") return { status: result.status, body: result.body };
-  return failure(502, `${node.name} fell silent: ${result.reason}.`);
+  return failure(502, `${node.name} stopped responding: ${result.reason}.`);
 }

@@ -1,63 +1,63 @@
-// The record that a router keeps of each request that it answers: who asked for what, when, and how it ended. Drills
-// and the console read these records to judge or show an application's traffic, by the router's HTTP port for
-// operators:
+// The record that a router keeps of each request: the client, the operation, its timing and its result. Drills and the
+// console read these records from the router's admin API, to check or show an application's traffic:
 //
-//   GET  /requests?after=17&limit=1000        → RecordedRequests: what came after number 17, in their order. There may
-//                                               be more: ask again after the last one's number
-//   POST /requests?detail=full&forMs=60000    whole requests and answers are kept so long (a minute when left out, an
-//                                               hour at most), then what the router was started with, again
+//   GET  /requests?after=17&limit=1000        → RecordedRequests: the records after number 17, in order. There may be
+//                                               more: repeat the call with the last number
+//   POST /requests?detail=full&forMs=60000    records whole requests and responses for that long (a minute by default,
+//                                               an hour at most), then returns to the router's configured detail
 
-/** "off" notes nothing, "outline" all but the documents, "full" those as well. */
+/** "off" records nothing, "outline" everything but the request and response bodies, and "full" those as well. */
 export const recordDetails = ["off", "outline", "full"] as const;
 export type RecordDetail = (typeof recordDetails)[number];
 
 export interface RequestRecord {
-  /** Counts the requests of this router since its start, in the order in which they ended. */
+  /** The sequence number since the router's start, in order of completion. */
   readonly number: number;
   readonly requestId: string;
-  /** The SDK's name for one call over all its attempts; null when it sends none. */
+  /** The SDK's invocation ID, which all attempts of a call share; null if the client sends none. */
   readonly invocation: string | null;
-  /** 1 for the first one. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
-  /** True when the router carries out a call once, however often it is sent (--recognise-retries). */
+  /** Whether the router executes the call only once, however often it is retried (--deduplicate-retries). */
   readonly isRecognised?: true;
-  /** Tells one client from another as well as its requests allow: access key, address and user agent. */
+  /** Identifies the client as well as its requests allow: by access key, address and user agent. */
   readonly client: string;
   readonly operation: string;
   readonly tables: readonly string[];
   /**
-   * Of the items it names, as JSON with sorted attribute names: {"Artist":{"S":"Nina Simone"},"Song":{"S":"Feeling
-   * Good"}}. Of a query of a table, its partition key alone. Empty for scans, indexes, and more than 100 items.
+   * The keys of the items in the request, as JSON with sorted attribute names: {"Artist":{"S":"Nina
+   * Simone"},"Song":{"S":"Feeling Good"}}. A query of a table has only its partition key. The list is empty for scans,
+   * for indexes, and for more than 100 items.
    */
   readonly keys: readonly string[];
-  /** Milliseconds since 1970, with a fraction, by this router's clock. */
+  /** The start time on this router's clock, in fractional milliseconds since 1970. */
   readonly began: number;
   readonly ended: number;
-  /** HTTP status; 0 when no answer was sent, because the client was gone or a fault broke the connection. */
+  /** The HTTP status; 0 if no response was sent, because the client was gone or a fault broke the connection. */
   readonly status: number;
   /** DynamoDB's name of the error, such as ConditionalCheckFailedException. */
   readonly error: string | null;
-  /** The replicas that answered, as in the header x-azimuth-replica. */
+  /** The replicas that served the request, as in the header x-azimuth-replica. */
   readonly replicas: string;
-  /** How often it had to wait for something else than an answer, such as a new leader. */
+  /** The number of internal retries, such as waits for a new leader. The field's name is part of the admin API. */
   readonly hindrances: number;
-  /** What a fault that somebody asked for did to this answer: one of `disturbances` in packages/faults. */
+  /** The effect of an injected response fault, such as "lost". The field's name is part of the admin API. */
   readonly disturbance: string | null;
-  /** The documents as they were sent, in full detail; those above 400 KB are left out. */
+  /** The request and response bodies, with the detail "full". Bodies above 400 KB are omitted. */
   readonly input?: string;
   readonly output?: string;
-  /** For a page whose output is left out: its LastEvaluatedKey or NextToken and its Count, as JSON. */
+  /** The LastEvaluatedKey or NextToken and the Count of a page whose body was omitted, as JSON. */
   readonly pageEnd?: string;
 }
 
 export interface RecordedRequests {
   readonly router: string;
-  /** Another one after each start of the router, which then counts from 1 again. */
+  /** Identifies the router's current start. Record numbers begin at 1 again when it changes. */
   readonly run: string;
   readonly detail: RecordDetail;
-  /** By the router's clock, to compare it with the reader's. */
+  /** The time on the router's clock, for comparison with the reader's. */
   readonly now: number;
-  /** How many requests after the given number had already been forgotten. */
+  /** The number of records after the given number that had already been discarded. */
   readonly missed: number;
   readonly requests: readonly RequestRecord[];
 }

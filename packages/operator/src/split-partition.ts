@@ -1,5 +1,5 @@
-// Asks the cluster to split a partition. It asks through one storage node only: one that falls silent may have passed
-// the request on already, and through a second node the partition would be split again.
+// Asks the cluster to split a partition. The request goes to one storage node only: one that stops responding may have
+// forwarded it already, and a retry through a second node would split the partition again.
 import { firstHealthy } from "./first-healthy.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import type { Member } from "./members.ts";
@@ -7,24 +7,24 @@ import type { Member } from "./members.ts";
 export interface SplitOptions {
   readonly nodes: readonly Member[];
   readonly partition: unknown;
-  /** First token of the second half, or its beginning; the middle of the partition when null or undefined. */
+  /** The first token of the second half, or a prefix of it. The default is the middle of the partition. */
   readonly at: unknown;
-  /** Time limit for a node to say that it is well. */
+  /** The timeout of a node's health check. */
   readonly healthTimeoutMs: number;
-  /** Time limit for the split itself, longer than a node waits for the control plane. */
+  /** The timeout of the split. It must be longer than a node waits for the control plane. */
   readonly timeoutMs: number;
 }
 
-/** 200 with the numbers of both halves and the token between, or one sentence. */
+/** Returns 200 with the numbers of both halves and the token between them, or an error message. */
 export async function splitPartition(fetchJson: FetchJson, options: SplitOptions): Promise<HttpReply> {
   const { partition, at, timeoutMs } = options;
-  if (!Number.isSafeInteger(partition)) return failure(400, 'Say which partition: { "partition": 7 }.');
-  if (at !== undefined && at !== null && typeof at !== "string") return failure(400, "A token is a text.");
+  if (!Number.isSafeInteger(partition)) return failure(400, 'The body must be like { "partition": 7 }.');
+  if (at !== undefined && at !== null && typeof at !== "string") return failure(400, "A token must be a string.");
   const node = await firstHealthy(fetchJson, options);
-  if (node === undefined) return failure(502, "No storage node answers.");
+  if (node === undefined) return failure(502, "No storage node responds.");
   const where = typeof at === "string" ? `&at=${encodeURIComponent(at)}` : "";
   const url = `http://${node.http}/split?partition=${partition}${where}`;
   const result = await fetchJson(url, { method: "POST", timeoutMs });
   if (result.kind === "reply") return { status: result.status, body: result.body };
-  return failure(502, `${node.name} fell silent (${result.reason}); the status tells whether it passed that on.`);
+  return failure(502, `${node.name} stopped responding (${result.reason}); the status shows whether it was split.`);
 }

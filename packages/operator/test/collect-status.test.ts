@@ -204,8 +204,8 @@ test("a process that has just been started is not taken for cut off", async () =
   assert.deepEqual(zones.map(({ state }) => state), ["up", "up", "up"]);
 });
 
-test("a process that ended by itself is shown with what it said", async () => {
+test("a process that exited unexpectedly is shown with what it said", async () => {
   const ended = { ...running("node-1", "exited"), lastExit: "code 64", lastWords: "storage-node: --zone is missing" };
   const status = await collectStatus(answering({ "http://agent:1/processes": { processes: [ended] } }), sources, 1);
-  assert.equal(status.nodes[0]?.problem, "ended by itself (code 64): storage-node: --zone is missing");
+  assert.equal(status.nodes[0]?.problem, "exited unexpectedly (code 64): storage-node: --zone is missing");
 });

@@ -49,9 +49,9 @@ test("what is known by the minute is spread over shorter steps", () => {
 test("it says where it is hot, since when, and what a split brought", () => {
   const { hot, notes } = heatMap(report, { now: at(90), rowsMax: 9 });
   assert.deepEqual([...hot, ...notes].map(({ at: when, sentence }) => [((when ?? 0) - begun) / 1000, sentence]), [
-    [40, "Partition 4 is at its limit: it has 95% of what it may serve, and 2 requests a second are throttled"],
-    [65, "Partition 1 was split and made partition 4: its keys had 4.3 units a second before, 10 after, "
-      + "and 13 requests a second were too many before, 1.6 after"],
+    [40, "Partition 4 is at its limit: 95% utilisation, and 2 requests/s are throttled"],
+    [65, "Partition 1 was split, creating partition 4: its keys used 4.3 units/s before, 10 after, "
+      + "and 13 requests/s exceeded the limit before, 1.6 after"],
   ]);
   assert.deepEqual(heatMap(report, { now: at(300), rowsMax: 9 }).hot,
     [{ at: null, sentence: "No partition is near its limit now", tone: "good" }]);

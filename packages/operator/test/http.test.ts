@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { test } from "node:test";
-import { refuseForeign } from "@azimuth/operator/http.ts";
+import { rejectCrossSite } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
 
@@ -10,7 +10,7 @@ const json = { "content-type": "application/json" };
 
 test("a web page of another site cannot press the buttons", () => {
   for (const port of ["agent", "console"] as const) {
-    const allowed = (method: string, headers: Record<string, string>) => refuseForeign(port, { method, headers }) === undefined;
+    const allowed = (method: string, headers: Record<string, string>) => rejectCrossSite(port, { method, headers }) === undefined;
     const own = { host: "127.0.0.1:8080", origin: "http://127.0.0.1:8080", ...json };
     assert.equal(allowed("POST", own), port === "console", "only the console has a page of its own");
     assert.ok(allowed("POST", { host: "node-1:7300", ...json }));
@@ -70,7 +70,7 @@ test("a fetch from nobody, and from somebody who says nothing, is unreachable", 
     listen: "127.0.0.1:0", port: "agent", failed: unexpected, handler: () => new Promise(() => undefined),
   });
   const silent = await fetchJson(`http://${server.address}/`, { timeoutMs: 30 });
-  assert.deepEqual(silent, { kind: "unreachable", reason: "no answer within 30 ms" });
+  assert.deepEqual(silent, { kind: "unreachable", reason: "no response within 30 ms" });
   await server.close();
   const nobody = await fetchJson(`http://${server.address}/`, { timeoutMs: 5_000 });
   assert.deepEqual(nobody, { kind: "unreachable", reason: "ECONNREFUSED" });

@@ -19,7 +19,7 @@
 // Requests for the status that arrive together share one round of requests to the processes.
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
-import { capacitySentences } from "@azimuth/operator/capacity-sentences.ts";
+import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azimuth/operator/http.ts";
@@ -117,7 +117,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
     "/api/status": async () => ({ status: 200, body: await status() }),
     "/api/capacity": async () => {
       const report = await collectCapacity(deps.fetchJson, config);
-      return { status: 200, body: { ...report, sentences: capacitySentences(report) } };
+      return { status: 200, body: { ...report, sentences: capacityMessages(report) } };
     },
     "/api/fault-kinds": () => ({ status: 200, body: { kinds: catalogEntries } }),
     "/api/faults": () => listFaults(deps, faultSources),

@@ -119,7 +119,7 @@ test("a node that falls silent over a split is named, and no other is asked", as
   const nodes = parseMembers("node-1=z=a:1,node-2=z=b:1");
   const reply = await splitPartition(fetchJson, { nodes, partition: 7, at: null, healthTimeoutMs: 1, timeoutMs: 1 });
   assert.equal(reply.status, 502);
-  assert.match(JSON.stringify(reply.body), /node-1 fell silent/);
+  assert.match(JSON.stringify(reply.body), /node-1 stopped responding/);
   assert.equal(posts, 1);
 });
 
@@ -189,7 +189,7 @@ test("a drill elsewhere reads the record of all routers here, and has them keep 
   });
   const post = (body: unknown) => handler({ method: "POST", path: "/api/record", headers: {}, body });
   assert.deepEqual((await post({ after: { "router-1": 17 } })).body, { records: [{ router: "router-1" }] });
-  assert.deepEqual((await post({ forMs: 5_000 })).body, { problems: ["router-2 does not answer: ECONNREFUSED."] });
+  assert.deepEqual((await post({ forMs: 5_000 })).body, { problems: ["router-2 does not respond: ECONNREFUSED."] });
   assert.equal((await post({})).status, 400);
   assert.match(asked[0] ?? "", /after=17/);
   assert.match(asked[2] ?? "", /detail=full&forMs=5000/);

@@ -2,8 +2,8 @@
 //   --name local --listen 127.0.0.1:7300 --manifest data/cluster.json
 // or the one process after `--` (a container):
 //   --name node-1 --zone az-1 --kind storage-node --listen 0.0.0.0:7300 --admin 127.0.0.1:7201 -- node …/main.ts …
-// --admin is where that process answers operators, if it does. The flags of TLS and of the login are also read from
-// their AZIMUTH_* variables.
+// --admin is the address of that process's admin API, if it has one. The TLS and login flags are also read
+// from their AZIMUTH_* variables.
 import { parseArgs } from "node:util";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
 import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
@@ -12,7 +12,7 @@ import type { ProcessSpec } from "./processes.ts";
 
 export interface Manifest {
   readonly run: string;
-  /** Ports on 127.0.0.1 to be kept for these processes also while they are down. */
+  /** The ports on 127.0.0.1 that stay reserved for these processes while they are down. */
   readonly heldPorts?: readonly number[];
   readonly processes: readonly ProcessSpec[];
 }
@@ -28,14 +28,14 @@ export interface AgentArguments {
 
 export type ParsedArguments =
   | { readonly kind: "arguments"; readonly value: AgentArguments }
-  | { readonly kind: "mistake"; readonly message: string };
+  | { readonly kind: "invalid"; readonly message: string };
 
 const defaultStopLimitMs = 8_000;
 
 export function parseAgentArguments(
   words: readonly string[], environment: Readonly<Record<string, string | undefined>> = {},
 ): ParsedArguments {
-  const mistake = (message: string): ParsedArguments => ({ kind: "mistake", message });
+  const invalid = (message: string): ParsedArguments => ({ kind: "invalid", message });
   const separator = words.indexOf("--");
   const own = separator < 0 ? words : words.slice(0, separator);
   const command = separator < 0 ? [] : words.slice(separator + 1);
@@ -51,21 +51,21 @@ export function parseAgentArguments(
     const all = { ...parseFlags({ ...portTlsFlags, ...loginFlags }, [], environment), ...flags };
     guards = { tls: portTlsIn(all), login: loginIn(all) };
   } catch (error) {
-    return mistake((error as Error).message);
+    return invalid((error as Error).message);
   }
   const { name, listen, manifest, zone, kind, admin } = flags;
-  if (name === undefined || listen === undefined) return mistake("--name and --listen are needed.");
+  if (name === undefined || listen === undefined) return invalid("--name and --listen are needed.");
   const stopLimitMs = Number(flags["stop-limit-ms"] ?? defaultStopLimitMs);
-  if (!(stopLimitMs >= 0)) return mistake("--stop-limit-ms must be a number of milliseconds.");
+  if (!(stopLimitMs >= 0)) return invalid("--stop-limit-ms must be a number of milliseconds.");
   if (manifest !== undefined) {
-    if (command.length > 0) return mistake("Give either --manifest or a command after --, not both.");
+    if (command.length > 0) return invalid("Give either --manifest or a command after --, not both.");
     return { kind: "arguments", value: { name, listen, stopLimitMs, ...guards, source: { manifest } } };
   }
   if (kind === undefined || command[0] === undefined) {
-    return mistake("Give --manifest, or --kind and a command after --.");
+    return invalid("Give --manifest, or --kind and a command after --.");
   }
   const restart = flags.restart ?? "never";
-  if (restart !== "never" && restart !== "on-crash") return mistake("--restart must be never or on-crash.");
+  if (restart !== "never" && restart !== "on-crash") return invalid("--restart must be never or on-crash.");
   const process: ProcessSpec = {
     name, zone: zone ?? null, kind, command: command[0], arguments: command.slice(1), restart,
     ...(admin === undefined ? {} : { admin }),

@@ -1,20 +1,20 @@
 // The host agent: owns the processes of one host and takes commands on them over HTTP, so that a person or a drill
-// can cut the power of a node or a zone without knowing a pid. On a laptop one agent owns the whole cluster; under
+// can kill a node or a whole zone without knowing a process ID. Locally one agent owns the whole cluster; under
 // compose each container has its own as its first process. Killing a node leaves the agent alive, because the agent
 // is needed to start the node again.
 //
 //   GET  /processes                                  → { agent, run, processes: AgentReport[] }
 //   POST /start|stop|kill|restart|pause|resume       { target: process or zone } → { target, processes: ActedReport[] }
-//   POST /cut                                        { target, from: [process], place? } → the same; neither hears the
-//                                                    other. `place` is what a person called those of `from`
-//   POST /heal                                       { target, from? } → the same; ends what strikes the target, or
-//                                                    only its faults of the network between it and those of `from`
+//   POST /cut                                        { target, from: [process], place? } → the same; blocks traffic in
+//                                                    both directions. `place` is the user's name for `from`
+//   POST /heal                                       { target, from? } → the same; ends the target's faults, or
+//                                                    only the network faults between it and `from`
 //                                                    { id } ends one fault
-//                                                    {} ends all, and starts what does not run → HealReport
+//                                                    {} ends all, and starts all processes → HealReport
 //   GET  /faults                                     → { faults: CurrentFault[] }
-//   POST /faults                                     an AgentRequest → the same, with what began
-//   POST /reload                                     reads the manifest again → { processes }: starts what is new,
-//                                                    stops what is gone; the others run on
+//   POST /faults                                     an AgentRequest → the same, with the new fault
+//   POST /reload                                     reads the manifest again → { processes }: starts added processes,
+//                                                    stops removed ones, and leaves the others running
 //   POST /shutdown                                   stops everything and ends the agent
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { nameOf } from "@azimuth/faults/fault-names.ts";
@@ -33,32 +33,32 @@ import { createFaultNotifier } from "./fault-notifier.ts";
 
 export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
-  /** What is in the agent's manifest now. Absent: it has none. */
+  /** Reads the current manifest. It is absent if the agent has none. */
   readonly readManifest?: () => Pick<Manifest, "run" | "processes">;
 }
 
 export interface HostAgentConfig extends Omit<SupervisorConfig, "environmentOf"> {
   readonly name: string;
-  /** Identity of this cluster's run: tells a caller that it reached the agent it means. */
+  /** Identifies this start of the cluster, so that a caller can check that it reached the right agent. */
   readonly run: string;
-  /** Kinds in the order in which a shutdown stops them; kinds not listed come with the last. */
+  /** The order in which a shutdown stops the kinds of processes. Other kinds are stopped last. */
   readonly shutdownOrder: readonly string[];
 }
 
 export interface HostAgent {
   startAll(): Promise<void>;
   readonly handler: HttpHandler;
-  /** Stops every process, kind after kind. */
+  /** Stops all processes, one kind after another. */
   shutdown(): Promise<void>;
   list(): readonly AgentReport[];
 }
 
-const answerLimitMs = 10_000;
-const askEveryMs = 50;
+const startupTimeoutMs = 10_000;
+const pollMs = 50;
 const cannotPause = failure(501, "This system cannot pause a process; `kill` and `cut` work here too.");
 const tooMany = failure(409, `There are ${deliveredFaultsMax} faults already: end some first.`);
 
-/** `ended` runs after a shutdown that was asked for over HTTP, once it has been answered. */
+/** Creates the agent. `ended` is called after the response to POST /shutdown has been sent. */
 export function createHostAgent(deps: HostAgentDeps, config: HostAgentConfig, ended: () => void): HostAgent {
   return new Agent(deps, config, ended);
 }
@@ -69,7 +69,7 @@ class Agent implements HostAgent {
   readonly #ended: () => void;
   readonly #supervisor: Supervisor;
   readonly #manager: FaultManager;
-  /** Where processes answer operators, by name. */
+  /** The address of each process's admin API, by name. */
   #adminOf: ReadonlyMap<string, string | undefined>;
 
   constructor(deps: HostAgentDeps, config: HostAgentConfig, ended: () => void) {
@@ -131,7 +131,7 @@ class Agent implements HostAgent {
     return { agent: this.#config.name, run: this.#config.run, processes: this.list() };
   }
 
-  /** Callers name no command lines: what a process is started with stands in the file that the agent was given. */
+  /** Applies the current manifest. Callers cannot supply command lines: those come only from the agent's own file. */
   async #reload(): Promise<HttpReply> {
     const manifest = this.#deps.readManifest?.();
     if (manifest === undefined) return failure(409, "This agent has no manifest: its process was given to it.");
@@ -180,7 +180,7 @@ class Agent implements HostAgent {
     if (!isTarget(target)) return missingTarget;
     if (from === undefined ? action === "cut" : !isNames(from)) return failure(400, '"from" must be a list of names.');
     const peers = from as readonly string[] | undefined;
-    // What has no pages for operators has no peers that it could be cut off from.
+    // A process without an admin API has no peers from which it could be cut off.
     const names = this.#supervisor.resolve(target).filter((name) => isProcessAction(action) || this.#adminOf.get(name));
     if (names.length === 0) return failure(404, `No process and no zone here is named ${target}.`);
     const before = new Map(this.list().map((report) => [report.name, report]));
@@ -200,7 +200,7 @@ class Agent implements HostAgent {
     return { status: 200, body: { target, processes } };
   }
 
-  /** Ends every fault, and starts what does not run, whatever had ended it. With an id, ends that fault only. */
+  /** Ends every fault and starts every process that is down, for whatever reason. With an id, ends only that fault. */
   async #healAll(body: unknown): Promise<HttpReply> {
     const { id } = (body ?? {}) as { readonly id?: unknown };
     const faults = this.#manager.list().filter((fault) => id === undefined || fault.id === id);
@@ -226,20 +226,17 @@ class Agent implements HostAgent {
     await this.#settled(name);
   }
 
-  /**
-   * Until a started process answers or has ended, so that the answer does not name a process as running that dies at
-   * once.
-   */
+  /** Waits until a started process responds or exits, so that one that fails on start-up is not reported as running. */
   async #settled(name: string): Promise<void> {
     const { clock, fetchJson } = this.#deps;
-    const giveUpAt = clock.now() + answerLimitMs;
+    const giveUpAt = clock.now() + startupTimeoutMs;
     while (clock.now() < giveUpAt) {
       const address = this.#adminAddressOf(name);
       if (address === undefined) return;
-      const answer = await fetchJson(`http://${address}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });
-      // Another program may have its port, which is what ends it.
-      if (answer.kind === "reply" && [200, 503].includes(answer.status)) return;
-      await new Promise<void>((resolve) => clock.after(askEveryMs, resolve));
+      const response = await fetchJson(`http://${address}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });
+      // Any other status may come from another program on that port, in which case the process is about to exit.
+      if (response.kind === "reply" && [200, 503].includes(response.status)) return;
+      await new Promise<void>((resolve) => clock.after(pollMs, resolve));
     }
   }
 }

@@ -1,13 +1,13 @@
-// Finds the last sentence that a process wrote before it ended, which tells people why it did. Log lines (JSON) and
-// the frames of a stack trace are skipped; the error above them counts.
+// Finds the last error line that a process wrote before it exited, which usually gives the reason. Log lines (JSON) and
+// the frames of a stack trace are skipped.
 
-/** Long enough for a stack trace under the sentence. */
-export const lastWordsBytesMax = 16 * 1024;
+/** The amount of output that is searched. It is enough for a stack trace below the error line. */
+export const outputTailBytesMax = 16 * 1024;
 const lengthMax = 500;
 
-/** `text` is the end of its output; null when there is no such line in it. */
-export function lastWordsIn(text: string): string | null {
-  const isSentence = (line: string): boolean => /^[^\s{}^]/.test(line) && !/^Node\.js v\d/.test(line);
-  const line = text.split(/\r?\n/).findLast(isSentence)?.trimEnd();
+/** Returns the last error line in the tail of a process's output, or null if there is none. */
+export function lastErrorLineIn(text: string): string | null {
+  const isErrorLine = (line: string): boolean => /^[^\s{}^]/.test(line) && !/^Node\.js v\d/.test(line);
+  const line = text.split(/\r?\n/).findLast(isErrorLine)?.trimEnd();
   return line === undefined ? null : line.slice(0, lengthMax);
 }

@@ -1,5 +1,5 @@
-// The host agent's process: opens the real doors, starts the processes it was given, serves commands, and on
-// SIGTERM stops everything in order before it ends.
+// The entry point of the host agent. It creates the real dependencies, starts its processes and serves commands. On
+// SIGTERM it stops the processes in order and then exits.
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { parseAddress } from "@azimuth/foundation/address.ts";
@@ -22,7 +22,7 @@ const shutdownOrder = ["balancer", "request-router", "storage-node"];
 const restartDelayMs = 1_000;
 
 const parsed = parseAgentArguments(process.argv.slice(2), process.env);
-if (parsed.kind === "mistake") {
+if (parsed.kind === "invalid") {
   process.stderr.write(`host-agent: ${parsed.message}\n`);
   process.exit(2);
 }
@@ -64,7 +64,7 @@ async function run(config: AgentArguments): Promise<void> {
   const handler: HttpHandler = async (request) => request.path === "/metrics"
     ? { status: 200, body: await metrics.expose(), contentType: "text/plain; version=0.0.4; charset=utf-8" }
     : agent.handler(request);
-  // Before anything is started: an agent that loses the port to another one must not touch the processes of that one.
+  // Listen before starting anything: an agent that loses the port to another must not touch that agent's processes.
   const server = await startHttpServer({
     listen: config.listen,
     port: "agent",
@@ -89,7 +89,7 @@ async function run(config: AgentArguments): Promise<void> {
   }
 }
 
-/** With an authority, callers from other machines show a certificate instead. */
+/** Returns the login that remote callers need. With a certificate authority they present a certificate instead. */
 function chooseLogin({ listen, tls, login: { given, isWaived } }: AgentArguments, log: Logger): Login | undefined {
   if (tls.folder !== undefined || isLoopback(parseAddress(listen)?.host)) return undefined;
   if (given === undefined && isWaived) return undefined;

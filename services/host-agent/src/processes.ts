@@ -1,25 +1,25 @@
-// The interface (door) by which the host agent starts operating-system processes and sends them signals.
-// real-processes.ts implements it; tests have their own. A handle belongs to one started process: after its exit a
-// signal does nothing, so a pid that the system has given to another program since is never hit.
+// The interface by which the host agent starts operating-system processes and signals them. real-processes.ts
+// implements it; tests have a fake. A handle belongs to one started process. After its exit a signal does nothing, so a
+// process ID that the system has reused is never signalled.
 
 export interface ProcessSpec {
-  /** Name within the cluster, e.g. "node-1". */
+  /** The name within the cluster, such as "node-1". */
   readonly name: string;
-  /** The zone whose power it shares; null for what stands outside the zones. */
+  /** The zone whose failure takes the process down; null if there is none. */
   readonly zone: string | null;
-  /** What it is, e.g. "storage-node"; decides the order of a shutdown. */
+  /** The kind of process, such as "storage-node", which determines the shutdown order. */
   readonly kind: string;
   readonly command: string;
   readonly arguments: readonly string[];
-  /** host:port of its pages for operators: GET /health and POST /faults. */
+  /** The host:port of its admin API, which has GET /health and POST /faults. */
   readonly admin?: string;
-  /** Added to the agent's own environment. */
+  /** Variables that are added to the agent's own environment. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Where its output is appended; without it the output is the agent's own. */
+  /** The file to which its output is appended. By default it goes to the agent's own output. */
   readonly logFile?: string;
-  /** Holds the pid while the process lives, so that what an agent left behind can be found. */
+  /** The file that holds its process ID while it runs, so that it can be found if the agent dies. */
   readonly pidFile?: string;
-  /** "on-crash" starts it again when it ends without having been told to. */
+  /** "on-crash" restarts the process after an unexpected exit. */
   readonly restart?: "never" | "on-crash";
 }
 
@@ -28,22 +28,22 @@ export type Signal = "SIGKILL" | "SIGTERM" | "SIGSTOP" | "SIGCONT";
 export interface ProcessExit {
   readonly code: number | null;
   readonly signal: string | null;
-  /** Why it could not be started, or not in a way that it could be left to run. */
+  /** The reason why it could not be started, or had to be killed immediately. */
   readonly failure?: string;
-  /** The last sentence of its output, if there is one. */
-  readonly lastWords?: string | null;
+  /** The last error line of its output, if there is one. */
+  readonly lastErrorLine?: string | null;
 }
 
 export interface ProcessHandle {
-  /** Undefined when the process could not be started; `exited` follows. */
+  /** The process ID; undefined if the process could not be started, in which case `exited` is still called. */
   readonly pid: number | undefined;
-  /** False when the process is gone already. */
+  /** Sends a signal. Returns false if the process has already exited. */
   signal(signal: Signal): boolean;
 }
 
 export interface Processes {
-  /** Windows has no signal that stops a process and none that lets it go on. */
+  /** False on Windows, which has no SIGSTOP and SIGCONT. */
   readonly canPause: boolean;
-  /** `exited` runs exactly once, never before `start` has returned. */
+  /** Starts a process. `exited` is called exactly once, and never before `start` has returned. */
   start(spec: ProcessSpec, exited: (exit: ProcessExit) => void): ProcessHandle;
 }

@@ -1,21 +1,21 @@
 // Starts and signals the real processes of a host, as child processes of the host agent (the interface is
 // processes.ts). Output goes straight to a file descriptor, not through the agent, so that a process survives its
 // agent and a full pipe never stalls it. Only the error output of a process without a log file passes through here on
-// its way to the agent's own, so that its last words can be reported.
+// its way to the agent's own, so that its last error line can be reported.
 import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
-import { lastWordsBytesMax, lastWordsIn } from "./last-stderr-line.ts";
+import { outputTailBytesMax, lastErrorLineIn } from "./last-stderr-line.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
 
-/** How long the last complaint is waited for: a process of its own may hold the pipe open. */
-const lastWordsMs = 200;
+/** How long to wait for stderr to close after an exit. A child of the process may hold the pipe open. */
+const stderrCloseMs = 200;
 
 interface Child {
   readonly process: ChildProcess;
-  /** What it said last, once it has ended. */
-  lastWords(): Promise<string | null>;
+  /** Returns its last error line, after it has exited. */
+  lastErrorLine(): Promise<string | null>;
 }
 
 export function createRealProcesses(): Processes {
@@ -26,7 +26,7 @@ function start(spec: ProcessSpec, exited: (exit: ProcessExit) => void): ProcessH
   try {
     return follow(spec, spawnChild(spec), exited);
   } catch (error) {
-    // Its log cannot be opened, or the system has no process to give.
+    // The log file cannot be opened, or the system cannot create another process.
     const failure = (error as Error).message;
     queueMicrotask(() => exited({ code: null, signal: null, failure }));
     return { pid: undefined, signal: () => false };
@@ -40,7 +40,7 @@ function spawnChild(spec: ProcessSpec): Child {
     const child = spawn(spec.command, [...spec.arguments], {
       stdio: ["ignore", "inherit", "pipe"], env, windowsHide: true,
     });
-    return { process: child, lastWords: followStderr(child) };
+    return { process: child, lastErrorLine: followStderr(child) };
   }
   const output = openLog(logFile);
   try {
@@ -48,34 +48,34 @@ function spawnChild(spec: ProcessSpec): Child {
     const child = spawn(spec.command, [...spec.arguments], {
       stdio: ["ignore", output, output], env, windowsHide: true,
     });
-    return { process: child, lastWords: async () => lastWordsIn(readEnd(logFile, size)) };
+    return { process: child, lastErrorLine: async () => lastErrorLineIn(readEnd(logFile, size)) };
   } finally {
     closeSync(output);
   }
 }
 
-/** Passes them on and keeps the end. */
+/** Forwards a child's stderr and keeps its tail. The returned function finds the last error line in it. */
 function followStderr(child: ChildProcess): () => Promise<string | null> {
   const { stderr } = child;
   let end = "";
   const closed = new Promise<void>((resolve) => stderr?.once("close", () => resolve()));
   stderr?.on("data", (chunk: Buffer) => {
     process.stderr.write(chunk);
-    end = (end + chunk.toString("utf8")).slice(-lastWordsBytesMax);
+    end = (end + chunk.toString("utf8")).slice(-outputTailBytesMax);
   });
   return async () => {
-    const limit = new Promise<void>((resolve) => setTimeout(resolve, lastWordsMs).unref());
+    const limit = new Promise<void>((resolve) => setTimeout(resolve, stderrCloseMs).unref());
     await Promise.race([closed, limit]);
-    return lastWordsIn(end);
+    return lastErrorLineIn(end);
   };
 }
 
-/** What was written behind `start`, or the end of it. */
+/** Returns the tail of what was written to a file after the offset `start`. */
 function readEnd(path: string, start: number): string {
   const file = openSync(path, "r");
   try {
-    const from = Math.max(start, fstatSync(file).size - lastWordsBytesMax);
-    const bytes = Buffer.alloc(lastWordsBytesMax);
+    const from = Math.max(start, fstatSync(file).size - outputTailBytesMax);
+    const bytes = Buffer.alloc(outputTailBytesMax);
     return bytes.toString("utf8", 0, readSync(file, bytes, 0, bytes.length, from));
   } finally {
     closeSync(file);
@@ -90,9 +90,9 @@ function follow(spec: ProcessSpec, started: Child, exited: (exit: ProcessExit) =
     if (gone) return;
     gone = true;
     if (spec.pidFile !== undefined) removePid(spec.pidFile);
-    const notify = (lastWords: string | null): void => exited({ ...exit, lastWords });
-    // A log that cannot be read must not keep a process from being known as ended.
-    void started.lastWords().then(notify, () => notify(null));
+    const notify = (lastErrorLine: string | null): void => exited({ ...exit, lastErrorLine });
+    // An unreadable log must not prevent the exit from being reported.
+    void started.lastErrorLine().then(notify, () => notify(null));
   };
   child.once("exit", (code, signal) => finish({ code, signal, ...(failure === undefined ? {} : { failure }) }));
   child.once("error", (error) => {
@@ -101,7 +101,7 @@ function follow(spec: ProcessSpec, started: Child, exited: (exit: ProcessExit) =
   try {
     if (spec.pidFile !== undefined && child.pid !== undefined) writePid(spec.pidFile, child.pid);
   } catch (error) {
-    // The next agent could not find the process.
+    // Without a pid file, a later start could not find the process if this agent died.
     failure = (error as Error).message;
     child.kill("SIGKILL");
   }
@@ -122,6 +122,6 @@ function removePid(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // It names a process that is no more, as one does that an agent leaves behind when it is killed.
+    // A stale pid file is harmless: an agent that is killed leaves such files too.
   }
 }

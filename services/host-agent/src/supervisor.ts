@@ -1,5 +1,5 @@
-// Supervises the processes of one host and carries out the commands on them: start, kill (power loss), pause and
-// resume (a hang), stop (politely, then by force) and restart. Commands on one process run one after another, except
+// Supervises the processes of one host and executes commands on them: start, kill (power loss), pause and
+// resume (a hang), stop (SIGTERM, then SIGKILL) and restart. Commands on one process run one after another, except
 // kill, which never waits for anything. State changes to "killed", "stopped" or "exited" only when the operating
 // system has reported the end of the process.
 //
@@ -21,20 +21,18 @@ export interface SupervisorConfig {
   readonly specs: readonly ProcessSpec[];
   /** How long a process may take to end after SIGTERM before it gets SIGKILL. */
   readonly stopLimitMs: number;
-  /**
-   * Pause before a process that ended without a command is started again; doubled each time it soon ends once more.
-   */
+  /** The delay before a crashed process is restarted. It doubles each time the process crashes again soon. */
   readonly restartDelayMs: number;
-  /** Variables that a process is started with beside its own. */
+  /** Returns additional environment variables for a process that is being started. */
   readonly environmentOf?: (name: string) => Readonly<Record<string, string>>;
 }
 
 export interface Supervisor {
   list(): readonly ProcessReport[];
   report(name: string): ProcessReport;
-  /** There is a process of that name, be it paused. */
+  /** Returns whether the process exists, even if it is paused. */
   isRunning(name: string): boolean;
-  /** Names of the processes a target means: one process by name, or all of a zone. */
+  /** Returns the names of the processes that a target denotes: one process, or all of a zone. */
   resolve(target: string): readonly string[];
   start(name: string): Promise<void>;
   kill(name: string): Promise<void>;
@@ -42,7 +40,7 @@ export interface Supervisor {
   resume(name: string): Promise<void>;
   stop(name: string): Promise<void>;
   restart(name: string): Promise<void>;
-  /** Takes a new process, stopped, or what a known one is to be started with from now on. */
+  /** Adds a process in the state "stopped", or replaces the spec with which a known one is next started. */
   adopt(spec: ProcessSpec): void;
   /** Stops the process and forgets it. */
   dismiss(name: string): Promise<void>;
@@ -60,12 +58,12 @@ interface Entry {
   endsAs: "exited" | "killed" | "stopped";
   waiters: (() => void)[];
   queue: Promise<void>;
-  revival: Timer | undefined;
-  /** How often in a row it soon ended without a command, after the first time. */
+  restartTimer: Timer | undefined;
+  /** The number of consecutive early crashes after the first one, which is the exponent of the backoff. */
   failures: number;
 }
 
-/** The longest pause is 32 times the first one: short enough for a person who has made room on a full disk. */
+/** Limits the backoff to 32 times the first delay, so that a process restarts soon after a full disk is cleared. */
 const pauseDoublingsMax = 5;
 
 export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig): Supervisor {
@@ -79,7 +77,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     }
     entries.set(spec.name, {
       spec, state: "stopped", since: clock.wallNow(), starts: 0, lastExit: null, lastWords: null,
-      handle: undefined, endsAs: "exited", waiters: [], queue: Promise.resolve(), revival: undefined,
+      handle: undefined, endsAs: "exited", waiters: [], queue: Promise.resolve(), restartTimer: undefined,
       failures: -1,
     });
   };
@@ -95,7 +93,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 
   /** Runs commands on one process in the order they came. */
-  const inTurn = (name: string, command: (entry: Entry) => Promise<void>): Promise<void> => {
+  const enqueue = (name: string, command: (entry: Entry) => Promise<void>): Promise<void> => {
     const entry = entryOf(name);
     const result = entry.queue.then(() => command(entry));
     entry.queue = result.catch(() => undefined);
@@ -109,7 +107,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 
   const launch = async (entry: Entry): Promise<void> => {
-    entry.revival?.cancel();
+    entry.restartTimer?.cancel();
     if (entry.handle !== undefined) return;
     entry.endsAs = "exited";
     entry.starts++;
@@ -120,7 +118,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
 
   const ended = (entry: Entry, exit: ProcessExit): void => {
     entry.lastExit = exit.failure ?? exit.signal ?? `code ${exit.code}`;
-    entry.lastWords = entry.endsAs === "exited" ? (exit.lastWords ?? null) : null;
+    entry.lastWords = entry.endsAs === "exited" ? (exit.lastErrorLine ?? null) : null;
     entry.handle = undefined;
     const ranForMs = clock.wallNow() - entry.since;
     enter(entry, entry.endsAs);
@@ -129,7 +127,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
       const longestPauseMs = config.restartDelayMs * 2 ** pauseDoublingsMax;
       entry.failures = ranForMs > longestPauseMs ? 0 : Math.min(entry.failures + 1, pauseDoublingsMax);
       const pauseMs = config.restartDelayMs * 2 ** entry.failures;
-      entry.revival = clock.after(pauseMs, () => void inTurn(entry.spec.name, launch));
+      entry.restartTimer = clock.after(pauseMs, () => void enqueue(entry.spec.name, launch));
     }
   };
 
@@ -137,7 +135,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     entry.handle === undefined ? Promise.resolve() : new Promise((resolve) => entry.waiters.push(resolve));
 
   const kill = (entry: Entry): Promise<void> => {
-    entry.revival?.cancel();
+    entry.restartTimer?.cancel();
     if (entry.handle === undefined) return Promise.resolve();
     entry.endsAs = "killed";
     entry.handle.signal("SIGKILL");
@@ -145,13 +143,13 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 
   const stop = async (entry: Entry): Promise<void> => {
-    entry.revival?.cancel();
+    entry.restartTimer?.cancel();
     if (entry.handle === undefined) return;
     entry.endsAs = "stopped";
     entry.handle.signal("SIGTERM");
     if (entry.state === "paused") entry.handle.signal("SIGCONT");
     const limit = clock.after(config.stopLimitMs, () => {
-      log.warn("did not end in time, killing it", { process: entry.spec.name, limitMs: config.stopLimitMs });
+      log.warn("did not exit in time, killing it", { process: entry.spec.name, limitMs: config.stopLimitMs });
       entry.handle?.signal("SIGKILL");
     });
     await whenEnded(entry);
@@ -173,17 +171,17 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     resolve: (target) =>
       [...entries.values()].map(({ spec }) => spec)
         .filter((spec) => spec.name === target || spec.zone === target).map((spec) => spec.name),
-    start: (name) => inTurn(name, launch),
+    start: (name) => enqueue(name, launch),
     kill: (name) => kill(entryOf(name)),
-    pause: (name) => inTurn(name, pause),
-    resume: (name) => inTurn(name, resume),
-    stop: (name) => inTurn(name, stop),
-    restart: (name) => inTurn(name, async (entry) => {
+    pause: (name) => enqueue(name, pause),
+    resume: (name) => enqueue(name, resume),
+    stop: (name) => enqueue(name, stop),
+    restart: (name) => enqueue(name, async (entry) => {
       await stop(entry);
       await launch(entry);
     }),
     adopt,
-    dismiss: (name) => inTurn(name, async (entry) => {
+    dismiss: (name) => enqueue(name, async (entry) => {
       await stop(entry);
       entries.delete(name);
     }),

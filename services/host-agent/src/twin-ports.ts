@@ -1,12 +1,12 @@
-// Keeps a port for a process that does not listen at the moment, because it is about to start or was killed. The code
-// that chooses ports for a cluster also binds the UDP port of the same number, its twin, which no cluster uses, and
-// skips ports whose twin is taken. The system gives a twin to one process only, and frees it when that process dies.
+// Reserves a TCP port for a process that is not listening, because it is about to start or was killed. The code that
+// chooses ports also binds the UDP port of the same number, its "twin", which no cluster uses, and skips ports whose
+// twin is taken. The system gives a twin to one process only, and frees it when that process dies.
 import { createSocket, type Socket } from "node:dgram";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 
 const retryMs = 1_000;
 
-/** Undefined when another process has it. */
+/** Binds the twin of a port. Returns undefined if another process holds it. */
 export function bindTwin(host: string, port: number): Promise<Socket | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket("udp4");

@@ -20,6 +20,6 @@ test("mistakes are told in one sentence", () => {
     "--name a --listen b:1 --manifest m --stop-limit-ms soon",
   ]) {
     const parsed = parseAgentArguments(words.split(" ").filter((word) => word !== ""));
-    assert.equal(parsed.kind, "mistake", words);
+    assert.equal(parsed.kind, "invalid", words);
   }
 });

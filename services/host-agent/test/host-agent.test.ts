@@ -158,7 +158,7 @@ test("a restart is answered when the process answers, or has ended, with what it
   answers.set("one:1", () => ({ kind: "reply", status: 404, body: "another program has the port" }));
   const reply = post("/restart", { target: "node-1" });
   while (!asked.includes("one:1/health") || clock.waiting === 0) await Promise.resolve();
-  processes.end("node-1", { code: 64, signal: null, lastWords: "storage-node: --zone is missing" });
+  processes.end("node-1", { code: 64, signal: null, lastErrorLine: "storage-node: --zone is missing" });
   clock.fire();
   const [report] = ((await reply).body as ProcessesReply).processes;
   assert.deepEqual([report?.state, report?.lastExit], ["exited", "code 64"]);

@@ -22,32 +22,32 @@ import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encr
 import type { RequestRouterConfig } from "./request-router.ts";
 
 export interface RouterArguments {
-  /** For DynamoDB's clients. */
+  /** The address of the DynamoDB endpoint. */
   readonly listen: Address;
-  /** More ports for them on the same host, by the ids of the VPC endpoints that they stand for. */
+  /** Additional ports on the same host, by VPC endpoint ID. */
   readonly vpcEndpoints: ReadonlyMap<string, string>;
-  /** For operators. */
+  /** The address of the admin API. */
   readonly http: Address;
-  /** Host names with dots by which operators reach that port. */
+  /** The dotted host names that the admin API accepts in the Host header. */
   readonly httpNames: readonly string[];
-  /** The URL by which clients reach it, to be shown to people. */
+  /** The URL by which clients reach the router, for display. */
   readonly endpoint: string;
-  /** Only processes that name the same one are talked to. */
+  /** Identifies the cluster instance. Peers with another value are rejected. */
   readonly network: string;
   readonly tls: TlsSettings;
   readonly hasStrictSignatures: boolean;
-  /** Files of the user's own certificate for the endpoint. */
+  /** The files of the user's own certificate for the endpoint. */
   readonly certificate: CertificateFiles | undefined;
   readonly transport: DriverName;
   readonly logLevel: LogLevel;
   readonly logFile: string | undefined;
-  /** Names of the processes that it is cut off from at its start. */
+  /** The processes from which it is partitioned at its start. */
   readonly cutFrom: readonly string[];
-  /** What strikes it from its start. */
+  /** The faults that are active from its start. */
   readonly faults: readonly ToldFault[];
   readonly buckets: BucketSettings;
   readonly key: KeySettings;
-  /** What event source mappings can call. */
+  /** The functions that event source mappings can invoke. */
   readonly functions: FunctionSettings;
   readonly config: RequestRouterConfig;
 }
@@ -120,8 +120,8 @@ function endpointUrl(text: string): string {
 }
 
 /**
- * A wildcard address is only for listening; a client on this machine needs another one. Of the two that localhost
- * stands for, every client finds the older one.
+ * Returns the URL for a local client, which cannot connect to a wildcard address. For localhost it uses the IPv4
+ * address, which every client supports.
  */
 function reachableAt({ host, port }: Address): string {
   const reachable = new Map([["0.0.0.0", "127.0.0.1"], ["::", "::1"], ["localhost", "127.0.0.1"]]).get(host);

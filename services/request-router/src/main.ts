@@ -29,15 +29,15 @@ import { createRequestRouter, type RequestRouter } from "./request-router.ts";
 import { routerRequest, withoutUrl } from "@azimuth/aws-protocol/router-request.ts";
 
 function main(): void {
-  const told = parseRouterArguments(process.argv.slice(2), process.env);
-  const { config, network, listen, http, logLevel: level, logFile } = told;
+  const args = parseRouterArguments(process.argv.slice(2), process.env);
+  const { config, network, listen, http, logLevel: level, logFile } = args;
   const { name, zone, region } = config;
   const fields = { process: name, zone };
   const metrics = createPrometheusMetrics({ labels: fields, processMetrics: true });
   const onUnexpected = createErrorCounter(metrics, name);
   const log = createWinstonLogger({ level, fields, onUnexpected, ...(logFile === undefined ? {} : { file: logFile }) });
   handleEscapedErrors(log, name);
-  const clusterKey = clusterKeyOf(told.key);
+  const clusterKey = clusterKeyOf(args.key);
   // Report an unreadable key file now, and not at the first export.
   clusterKey();
   const realClock = createRealClock();
@@ -47,33 +47,33 @@ function main(): void {
   const transport = createGrpcTransport({
     self: name,
     clusterId: network,
-    tls: openMutualTls(told.tls.peersFolder),
-    driver: told.transport,
-    local: openLocalSockets(told.tls.localFolder),
+    tls: openMutualTls(args.tls.peersFolder),
+    driver: args.transport,
+    local: openLocalSockets(args.tls.localFolder),
     listen: undefined,
     clock,
     log,
     faults,
   });
-  transport.cutOffFrom(told.cutFrom);
-  faults.set(told.faults);
+  transport.cutOffFrom(args.cutFrom);
+  faults.set(args.faults);
   if (!config.authentication) log.warn("AUTHENTICATION IS OFF: every request is let in, whoever signs it");
-  const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, told);
-  const functions = createRealFunctions(told.functions, { log, environment });
-  const hosts = [listen.host, new URL(told.endpoint).hostname.replace(/^\[|\]$/g, "")];
-  const ownHosts = told.hasStrictSignatures ? ownHostsOf({ ...told, ...listen, names: publicNames(hosts) }) : undefined;
+  const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, args);
+  const functions = createRealFunctions(args.functions, { log, environment });
+  const hosts = [listen.host, new URL(args.endpoint).hostname.replace(/^\[|\]$/g, "")];
+  const ownHosts = args.hasStrictSignatures ? ownHostsOf({ ...args, ...listen, names: publicNames(hosts) }) : undefined;
   const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
   const router: RequestRouter = createRequestRouter(
     {
       clock, random, log, metrics, transport, faults, functions,
-      buckets: openRealBuckets(told.buckets),
-      archive: openEncryptedArchive(told.buckets, clusterKey, { random, isComplete }),
-      history: openRealArchive(told.buckets), envelopes: { seal, unseal },
+      buckets: openRealBuckets(args.buckets),
+      archive: openEncryptedArchive(args.buckets, clusterKey, { random, isComplete }),
+      history: openRealArchive(args.buckets), envelopes: { seal, unseal },
     },
     { ...config, ownHosts },
   );
   router.start();
-  const certificates = publicCertificates({ certificate: told.certificate, folder: told.tls.folder, hosts }, log);
+  const certificates = publicCertificates({ certificate: args.certificate, folder: args.tls.folder, hosts }, log);
   const serve = (port: number, vpcEndpoint?: string): HttpServer => createHttpServer({
     host: listen.host,
     port,
@@ -92,16 +92,16 @@ function main(): void {
     },
     handle: (request, respond, fail) => void router.handle(routerRequest(request, vpcEndpoint)).then(respond, fail),
   });
-  stopOnSignals(router, [serve(listen.port), ...Array.from(told.vpcEndpoints, ([id, port]) => serve(+port, id))]);
-  const status = (): unknown => ({ ...routerStatus(router, told), peers: transport.peers() });
+  stopOnSignals(router, [serve(listen.port), ...Array.from(args.vpcEndpoints, ([id, port]) => serve(+port, id))]);
+  const status = (): unknown => ({ ...routerStatus(router, args), peers: transport.peers() });
   const routes = {
     ...adminRoutes(router, metrics, status),
     ...recordRoutes(router.recorder),
     "POST /network": networkRoute(transport),
     "POST /faults": faultsRoute(faults),
   };
-  startAdminServer({ ...http, log, routes, tls: told.tls, names: [...hosts, ...told.httpNames] }, (port) => {
-    log.info("request router started", { listen: told.endpoint, http: port });
+  startAdminServer({ ...http, log, routes, tls: args.tls, names: [...hosts, ...args.httpNames] }, (port) => {
+    log.info("request router started", { listen: args.endpoint, http: port });
   });
 }
 

@@ -16,7 +16,7 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
-import type { UsageOfOne } from "@azimuth/operator/capacity-report.ts";
+import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
@@ -98,7 +98,7 @@ export interface RequestRouter {
   readonly recorder: Recorder;
   readonly readers: StreamReaders;
   /** Returns the capacity that tables and indexes have consumed. */
-  usage(): readonly UsageOfOne[];
+  usage(): readonly TableOrIndexUsage[];
   stop(done: () => void): void;
 }
 

@@ -19,22 +19,22 @@ import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encr
 import type { StorageNodeConfig } from "./storage-node.ts";
 
 export interface NodeArguments {
-  /** host:port for other processes. */
+  /** The host:port of the gRPC listener. */
   readonly listen: string;
-  /** For operators. */
+  /** The address of the admin API. */
   readonly http: ReturnType<typeof parseListen>;
-  /** Host names with dots by which operators reach that port. */
+  /** The dotted host names that the admin API accepts in the Host header. */
   readonly httpNames: readonly string[];
   readonly data: string;
   readonly tls: TlsSettings;
   readonly transport: DriverName;
   readonly logLevel: LogLevel;
   readonly logFile: string | undefined;
-  /** Names of the processes that it is cut off from at its start. */
+  /** The processes from which it is partitioned at its start. */
   readonly cutFrom: readonly string[];
-  /** What strikes it from its start. */
+  /** The faults that are active from its start. */
   readonly faults: readonly ToldFault[];
-  /** Only processes that name the same one are talked to. */
+  /** Identifies the cluster instance. Peers with another value are rejected. */
   readonly network: string;
   readonly buckets: BucketSettings;
   readonly key: KeySettings;

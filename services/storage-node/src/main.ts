@@ -37,8 +37,8 @@ import { createStorageNode, type StorageNode } from "./storage-node.ts";
 const drainLimitMs = 5000;
 
 function main(): void {
-  const told = parseNodeArguments(process.argv.slice(2), process.env);
-  const { config, data, listen, http, logLevel: level, logFile } = told;
+  const args = parseNodeArguments(process.argv.slice(2), process.env);
+  const { config, data, listen, http, logLevel: level, logFile } = args;
   const { name, zone } = config;
   const fields = { process: name, zone };
   const metrics = createPrometheusMetrics({ labels: fields, processMetrics: true });
@@ -55,12 +55,12 @@ function main(): void {
     process.stderr.write(`${name}: ${error.stack ?? error.message}\n`);
     process.exit(70);
   });
-  const tls = openMutualTls(told.tls.peersFolder);
+  const tls = openMutualTls(args.tls.peersFolder);
   const realClock = createRealClock();
   const faults = new ActiveFaults(realClock);
   const clock = createFaultyClock(realClock, faults);
   const random = createRealRandom();
-  const clusterKey = clusterKeyOf(told.key);
+  const clusterKey = clusterKeyOf(args.key);
   const opening = { directory: data, clusterKey: clusterKey(), clock, random, log, onFatal };
   openNodeData(opening, ({ database, databasePath, protect }) => {
     const engine = new CachingEngine(new BufferingEngine(database, clock));
@@ -70,10 +70,10 @@ function main(): void {
     const logStore = createLogStore({ files, log, onFatal });
     const transport = createGrpcTransport({
       self: name,
-      clusterId: told.network,
+      clusterId: args.network,
       tls,
-      driver: told.transport,
-      local: openLocalSockets(told.tls.localFolder),
+      driver: args.transport,
+      local: openLocalSockets(args.tls.localFolder),
       listen,
       clock,
       log,
@@ -82,10 +82,10 @@ function main(): void {
     for (const folder of [join(data, "log"), databasePath]) {
       if (!keepToOwner(folder)) log.warn("other users may read the items and keys here", { folder });
     }
-    transport.cutOffFrom(told.cutFrom);
-    faults.set(told.faults);
+    transport.cutOffFrom(args.cutFrom);
+    faults.set(args.faults);
     const isComplete = (): boolean => node.isArchiveEncrypted();
-    const archive = openEncryptedArchive(told.buckets, clusterKey, { random, isComplete });
+    const archive = openEncryptedArchive(args.buckets, clusterKey, { random, isComplete });
     const disk = withDiskFaults(createRealDisk([join(data, "log"), databasePath]), faults);
     const node = createStorageNode(
       { clock, random, log, metrics, engine, files, logStore, transport, disk, faults, archive },
@@ -117,7 +117,7 @@ function main(): void {
       "POST /faults": faultsRoute(faults),
       "POST /encrypt-archive": ({ query }: AdminRequest) => encryptArchive(archive, node, query.has("again")),
     };
-    startAdminServer({ ...http, log, routes, tls: told.tls, names: told.httpNames }, (port) => {
+    startAdminServer({ ...http, log, routes, tls: args.tls, names: args.httpNames }, (port) => {
       log.info("storage node started", { listen, http: port });
     });
   });

@@ -1,16 +1,16 @@
 // Formats the consumed capacity of each table, the requests that were or would have been throttled, and the hot keys.
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
-import { capacitySentences, nameOfUsed } from "@azimuth/operator/capacity-sentences.ts";
+import { capacityMessages, usageName } from "@azimuth/operator/capacity-messages.ts";
 import { textTable } from "../text-table.ts";
 
 const keysShown = 5;
 
 export function capacityText(report: CapacityReport): string {
   const { tables, keys } = report;
-  const notes = `${capacitySentences(report).join("\n")}\n`;
+  const notes = `${capacityMessages(report).join("\n")}\n`;
   if (tables.length === 0) return notes;
   const rows = tables.map((used) => [
-    nameOfUsed(used), rate(used.lastMinute.readUnits), rate(used.lastMinute.writeUnits),
+    usageName(used), rate(used.lastMinute.readUnits), rate(used.lastMinute.writeUnits),
     units(used.lastHour.readUnits), units(used.lastHour.writeUnits),
     units(used.sinceStart.readUnits), units(used.sinceStart.writeUnits),
   ]);

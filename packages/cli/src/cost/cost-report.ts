@@ -5,8 +5,8 @@ import {
   capacityFor, hoursPerMonth, onDemandCost, priceList, provisionedCost, storageCost, tableClasses, type TableClass,
   type Units,
 } from "@azimuth/capacity/cost.ts";
-import type { CapacityReport, UsageOfOne } from "@azimuth/operator/capacity-report.ts";
-import { nameOfUsed } from "@azimuth/operator/capacity-sentences.ts";
+import type { CapacityReport, TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
+import { usageName } from "@azimuth/operator/capacity-messages.ts";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
 
 /** A cost under both billing modes, in the currency of the price list. */
@@ -46,9 +46,9 @@ export function costReport(
   return { prices: priceList, tables: tables.map((usage) => costOf(usage, partitions, now)), problems };
 }
 
-function costOf(usage: UsageOfOne, partitions: readonly PartitionView[], now: number): TableCost {
+function costOf(usage: TableOrIndexUsage, partitions: readonly PartitionView[], now: number): TableCost {
   const { table, index, since, sinceStart, lastHour, busiestMinute } = usage;
-  const name = nameOfUsed(usage);
+  const name = usageName(usage);
   const own = partitions.filter((partition) => partition.table === name);
   const stored = {
     bytes: own.reduce((sum, { bytes }) => sum + bytes, 0), items: own.reduce((sum, { items }) => sum + items, 0),

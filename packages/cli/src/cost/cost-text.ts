@@ -1,6 +1,6 @@
 // Formats a cost report as two tables: the cost so far, and for a month.
 import { tableClasses, type TableClass } from "@azimuth/capacity/cost.ts";
-import { nameOfUsed } from "@azimuth/operator/capacity-sentences.ts";
+import { usageName } from "@azimuth/operator/capacity-messages.ts";
 import { textTable } from "../text-table.ts";
 import type { Cost, TableCost, CostReport } from "./cost-report.ts";
 
@@ -25,7 +25,7 @@ function costTable(title: string, tables: readonly TableCost[], costsOf: CostsOf
   const columns = tableClasses.flatMap((tableClass) => kinds.map(([kind, name]) => ({
     head: `${marks[tableClass]}${name}`, of: (one: TableCost) => costsOf(one)[tableClass][kind],
   })));
-  const rows = tables.map((one) => [nameOfUsed(one), ...columns.map(({ of }) => dollars(of(one)))]);
+  const rows = tables.map((one) => [usageName(one), ...columns.map(({ of }) => dollars(of(one)))]);
   const sums = columns.map(({ of }) => dollars(tables.reduce((sum, one) => sum + of(one), 0)));
   if (tables.length > 1) rows.push(["all", ...sums]);
   return textTable([title, ...columns.map(({ head }) => head)], rows);

@@ -74,8 +74,9 @@ function summaryOf(verdict: DrillVerdict): Verdict {
     outcome, why, seed, calls: stats.calls, failed: stats.failed, retried: stats.retried,
     longestOutageMs: stats.outages[0]?.ms ?? 0,
     faults: faults.map(({ fault, touched }) => ({ fault, touched })),
-    mistakes: findings.map(finding), warnings: warnings.map(finding),
-    promises: guarantees.map(legacyGuarantee),
+    findings: findings.map(finding), warnings: warnings.map(finding),
+    guarantees: guarantees.map(({ name, result, message }) => ({ name, result, message })),
+    mistakes: findings.map(finding), promises: guarantees.map(legacyGuarantee),
     page: reportHtml(verdict),
   };
 }

@@ -29,7 +29,7 @@ export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Pr
       throw new CommandError("This cluster was started by an earlier version: stop it and start it again first.");
     }
     await untilUpToDate(deps, cluster);
-    settleKey({ directory, keyFile, tell: (message) => print(`${message}\n`) });
+    settleKey({ directory, keyFile, notify: (message) => print(`${message}\n`) });
     const unfinished = join(directory, archiveFolder, unfinishedFolder);
     const leftByCrashes = existsSync(unfinished) ? readdirSync(unfinished) : [];
     for (const { name } of cluster.nodes) {

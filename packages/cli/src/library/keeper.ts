@@ -1,12 +1,12 @@
-// The library's side of a keeper process (keep-cluster.ts). The keeper gets requests as lines of JSON, and ends its
-// cluster or its search when the pipe to it closes, however the caller ended.
+// The library's client of a keeper process (keep-cluster.ts). The keeper receives requests as JSON lines, and stops its
+// cluster or search when the pipe to it closes, however the caller exited.
 import { spawn, type ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
 import { compileCache, programArguments } from "@azimuth/local-cluster/installation.ts";
 
 export interface Keeper {
   ask(verb: string, value: unknown): Promise<unknown>;
-  /** Resolves when the cluster has ended; then the keeper does. */
+  /** Resolves when the cluster has stopped. The keeper then exits. */
   end(): Promise<void>;
 }
 
@@ -17,9 +17,9 @@ interface Waiting {
 
 const errorCharactersMax = 4_000;
 
-/** `onEvent` receives what the keeper sends without being asked. */
+/** Starts a keeper. `onEvent` receives the messages that are not responses. */
 export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
-  // What watches or instruments the test is not meant for the cluster.
+  // Debuggers and coverage settings of the test must not apply to the cluster.
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...environment } = process.env;
   const child = spawn(process.execPath, [...programArguments("keep-cluster")], {
     env: { ...environment, ...compileCache }, detached: true, stdio: ["pipe", "pipe", "pipe"],
@@ -61,7 +61,7 @@ export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
   };
 }
 
-/** Whether the keeper keeps this process alive: only while something is asked of it. */
+/** Sets whether the keeper keeps this process alive, which it should only while a request is pending. */
 function hold(child: ChildProcess, isHeld: boolean): void {
   for (const one of [child, child.stdin, child.stdout, child.stderr] as (ChildProcess | Socket)[]) {
     if (isHeld) one.ref();

@@ -1,6 +1,6 @@
-// Asks the storage nodes what each partition of a table served in the last hours. Every node with a replica of the
-// control plane has heard nearly the same, except for the time when it did not run or was cut off. So of each minute
-// the answer of the node that knows most of it is taken.
+// Queries the storage nodes for the load of each partition of a table over the last hours. All nodes with a replica of
+// the control plane have nearly the same data, except for times when they were down or isolated. So each minute is
+// taken from the node that recorded the most traffic for it.
 import type { HeatCell, HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
@@ -9,14 +9,14 @@ import { listAt, numberAt, textsAt } from "../json-fields.ts";
 import type { Member } from "../members.ts";
 
 export interface HeatReport {
-  /** That were used, an index as in "Orders/ByDate": the most throttled first, then the busiest. */
+  /** The tables that were used, an index as "Orders/ByDate": the most throttled first, then the busiest. */
   readonly tables: readonly string[];
-  /** The one that was asked for, or else the first of them; null: none was used. */
+  /** The requested table, or else the first of `tables`; null if no table was used. */
   readonly table: string | null;
-  /** Units a second of one partition. */
+  /** The limit of one partition, in units per second. */
   readonly ceiling: Throughput;
   readonly spans: readonly HeatSpan[];
-  /** Sentences. */
+  /** Messages about missing data. */
   readonly problems: readonly string[];
 }
 
@@ -30,16 +30,16 @@ const minuteMs = 60_000;
 export async function collectHeat(
   fetchJson: FetchJson, sources: Sources, wanted: string | undefined,
 ): Promise<HeatReport> {
-  const answers = await askAll(fetchJson, sources, wanted);
-  const tables = longest(answers.map((body) => textsAt(body, "tables", "name")))
+  const responses = await askAll(fetchJson, sources, wanted);
+  const tables = longest(responses.map((body) => textsAt(body, "tables", "name")))
     .filter((name) => !name.startsWith("$"));
   const [busiest] = tables;
   if (wanted === undefined && busiest !== undefined) {
     return { ...await collectHeat(fetchJson, sources, busiest), tables };
   }
-  const spans = Map.groupBy(answers.flatMap((body) => listAt(body, "spans") as readonly HeatSpan[]),
+  const spans = Map.groupBy(responses.flatMap((body) => listAt(body, "spans") as readonly HeatSpan[]),
     ({ partition, epoch }) => `${partition}/${epoch}`);
-  const ceiling = answers.map((body) => (body as { readonly ceiling?: unknown }).ceiling)[0];
+  const ceiling = responses.map((body) => (body as { readonly ceiling?: unknown }).ceiling)[0];
   return {
     tables, table: wanted ?? null,
     ceiling: {
@@ -47,7 +47,7 @@ export async function collectHeat(
       writeUnits: numberAt(ceiling, "writeUnits") ?? partitionCeiling.writeUnits,
     },
     spans: Array.from(spans.values(), merged),
-    problems: answers.length > 0 ? [] : ["No storage node answers: what partitions have served is not known."],
+    problems: responses.length > 0 ? [] : ["No storage node responds, so the load of the partitions is unknown."],
   };
 }
 
@@ -57,7 +57,7 @@ async function askAll(fetchJson: FetchJson, { nodes, timeoutMs }: Sources, table
   return replies.flatMap((reply) => (reply.kind === "reply" && reply.status === 200 ? [reply.body] : []));
 }
 
-/** One span as several nodes remember it. A node that was away learned of its begin or end too late. */
+/** Merges several nodes' versions of one span. A node that was down learned of its start or end too late. */
 function merged(same: readonly HeatSpan[]): HeatSpan {
   const earliest = (field: "since" | "until"): number | null => {
     const times = same.map((span) => span[field]).filter((time) => time !== null);
@@ -73,7 +73,7 @@ function merged(same: readonly HeatSpan[]): HeatSpan {
   return { ...same[0]!, since: earliest("since"), until: earliest("until"), cells };
 }
 
-/** All that partitions were asked for, in units, and what was too many. */
+/** Returns the total demand: the units served plus the requests over the limit. */
 export function requestsIn(cells: readonly HeatCell[]): number {
   return cells.reduce((sum, [, , read, written, tooMany]) => sum + read + written + tooMany, 0);
 }

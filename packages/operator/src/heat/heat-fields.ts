@@ -1,37 +1,37 @@
-// Computes how busy a partition was in each step of time: what it served in a second, against what it may serve, and
-// what was more than that.
+// Computes the load of a partition in each time step: its throughput relative to its limit, and the requests that
+// exceeded the limit.
 import type { HeatSpan, Served } from "@azimuth/capacity/heat-history.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 
-/** How much of what it may serve a partition had to do: nothing, under 25%, 50% or 80%, more; 5: also too much. */
+/** A partition's utilisation: 0 idle, 1 under 25%, 2 under 50%, 3 under 80%, 4 higher, 5 over its limit. */
 export type HeatLevel = 0 | 1 | 2 | 3 | 4 | 5;
 
-/** What a partition did in one step of time, or in the part of it in which it had this range. */
+/** A partition's load in one time step, or in the part of the step during which it had this token range. */
 export interface HeatField {
   readonly from: number;
   readonly to: number;
   readonly level: HeatLevel;
-  /** Of what the partition may serve; 1 is all. */
+  /** The utilisation; 1 is the partition's limit. */
   readonly load: number;
-  /** Per second. */
+  /** The units consumed per second. */
   readonly readUnits: number;
   readonly writeUnits: number;
-  /** In the whole time: requests that were more than it may serve, and those of them that were refused. */
+  /** The number of requests in the step that exceeded the limit. `refused` is how many of them were throttled. */
   readonly tooMany: number;
   readonly refused: number;
 }
 
 export interface HeatBlock extends Omit<HeatSpan, "cells"> {
-  /** Its first row, counted from 0, and how many it spans. */
+  /** The block's first row, counted from 0. `rows` is the number of rows that it spans. */
   readonly top: number;
   readonly rows: number;
-  /** Only of steps in which it served anything. */
+  /** The steps in which the partition had any traffic. */
   readonly fields: readonly HeatField[];
 }
 
-/** A moment shorter than that says little about a rate: nodes report twice a second. */
+/** The shortest interval over which a rate is computed, because nodes report only twice per second. */
 const shortestMs = 2_000;
-/** Of all that a partition was asked for; less than that is a burst. */
+/** The share of excess requests from which a partition counts as over its limit. A smaller share is a burst. */
 const tooMuchFrom = 0.05;
 
 interface Steps {
@@ -59,7 +59,7 @@ export function fieldsOf(
   });
 }
 
-/** By the number of the step. What is known by the minute only is spread over its steps. */
+/** Returns the traffic by step number. Data with a resolution of one minute is spread over its steps. */
 function servedBySteps({ since, until, cells }: HeatSpan, { from, stepMs }: Steps): ReadonlyMap<number, Served> {
   const byStep = new Map<number, Served>();
   for (const [at, ms, ...served] of cells) {

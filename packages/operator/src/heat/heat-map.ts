@@ -1,6 +1,6 @@
-// Lays out what the partitions of a table served as a picture: time from left to right, keys from top to bottom in the
-// order of their hashes (tokens), a row for each partition that there is now. A partition from before a split spans the
-// rows of all that came from it. The console draws it, and `azimuth capacity --heat` prints it.
+// Lays out the load of a table's partitions as a heat map: time from left to right, keys from top to bottom in the
+// order of their hashes (tokens), and one row for each current partition. A partition from before a split spans the
+// rows of all its descendants. The console draws the map, and `azimuth capacity --heat` prints it.
 import type { HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import { requestsIn, type HeatReport } from "./collect-heat.ts";
 import { fieldsOf, type HeatBlock } from "./heat-fields.ts";
@@ -14,22 +14,22 @@ export interface HeatMap extends Omit<HeatReport, "spans"> {
   readonly to: number;
   readonly stepMs: number;
   readonly now: number;
-  /** The partitions that there are; the last blocks are theirs. */
+  /** The current partitions. The last entries of `blocks` belong to them. */
   readonly rows: readonly Pick<HeatSpan, "partition" | "firstToken" | "lastToken">[];
-  /** Partitions with less traffic for which there was no room. */
+  /** The number of less busy partitions that were omitted for lack of rows. */
   readonly leftOut: number;
   readonly blocks: readonly HeatBlock[];
   readonly splits: readonly (HeatSplit & { readonly top: number; readonly rows: number })[];
-  /** Where it is hot now, and since when; the hottest first, never empty. */
+  /** The partitions that are hot now, and since when; the hottest first. It is never empty. */
   readonly hot: readonly HeatNote[];
-  /** What splits brought; the newest first. */
+  /** The effect of each split; the newest first. */
   readonly notes: readonly HeatNote[];
 }
 
 export interface HeatView {
   readonly now: number;
   readonly rowsMax: number;
-  /** One of heatMinutes; absent: as many as show all that is known. */
+  /** One of `heatMinutes`. The default is the shortest that shows all data. */
   readonly minutes?: number | undefined;
 }
 
@@ -65,7 +65,7 @@ export function heatMap({ spans, ...report }: HeatReport, { now, rowsMax, minute
   };
 }
 
-/** Those with the most traffic, with that of the partitions from which they came, in the order of `rows`. */
+/** Returns the partitions with the most traffic, counting that of their ancestors, in the order of `rows`. */
 function busiest(rows: readonly HeatSpan[], spans: readonly HeatSpan[], rowsMax: number): readonly HeatSpan[] {
   if (rows.length <= rowsMax) return rows;
   const trafficOf = new Map(rows.map((row) =>

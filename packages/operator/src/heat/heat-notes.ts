@@ -1,13 +1,13 @@
-// Says in sentences what a heat map shows: which partitions have too much to do, since when, and whether splits helped.
-// Each sentence has a time of its own, which stands before it, so that whoever shows it writes the time.
+// Describes a heat map in words: which partitions are hot, since when, and whether splits helped. Each note has its
+// time as a separate field, so that the caller can format it.
 import type { HeatBlock, HeatField } from "./heat-fields.ts";
 import type { HeatSplit } from "./heat-splits.ts";
 import { isWithin } from "./token-ranges.ts";
 
 export interface HeatNote {
-  /** When it began or happened, in milliseconds since 1970; null: nothing did. */
+  /** The time of the event, in milliseconds since 1970; null if the note is not about an event. */
   readonly at: number | null;
-  /** Without its full stop. */
+  /** The text, without a final full stop. */
   readonly sentence: string;
   readonly tone: "good" | "warn" | "bad" | "plain";
 }
@@ -30,7 +30,7 @@ export function notesOnHot(
   }).toSorted((one, other) => tooManyOf(other.field) - tooManyOf(one.field) || other.field.load - one.field.load);
   if (hot.length === 0) return [{ at: null, sentence: "No partition is near its limit now", tone: "good" }];
   const more = hot.length - hotShown;
-  const others = `So ${more === 1 ? "is one more partition" : `are ${more} more partitions`}, with less traffic`;
+  const others = `${more === 1 ? "One more partition is" : `${more} more partitions are`} hot, with less traffic`;
   return [
     ...hot.slice(0, hotShown).map((one) => noteOnHot(one, blocks, stepMs)),
     ...(more <= 0 ? [] : [{ at: null, sentence: others, tone: "warn" as const }]),
@@ -41,7 +41,7 @@ export function notesOnSplits(splits: readonly HeatSplit[]): readonly HeatNote[]
   return splits.slice(-splitsShown).toReversed().map(noteOnSplit);
 }
 
-/** The last one that is long enough for a rate, of those that are not over for long. */
+/** Returns the most recent step that is long enough to give a reliable rate. */
 function latest({ fields }: HeatBlock, since: number): HeatField | undefined {
   const recent = fields.filter(({ to }) => to >= since);
   const longest = Math.max(...recent.map(({ from, to }) => to - from));
@@ -52,14 +52,14 @@ function noteOnHot({ block, field }: Hot, blocks: readonly HeatBlock[], stepMs: 
   const at = hotSince(field, blocks.filter((other) => isWithin(block, other)), stepMs);
   const { partition } = block;
   const isTooMuch = field.level > hotFrom;
-  const load = `${Math.round(field.load * 100)}% of what it may serve`;
+  const load = `${Math.round(field.load * 100)}% utilisation`;
   const sentence = isTooMuch
-    ? `Partition ${partition} is at its limit: it has ${load}, and ${tooManyText(field)}`
-    : `Partition ${partition} is near its limit: it has ${load}`;
+    ? `Partition ${partition} is at its limit: ${load}, and ${tooManyText(field)}`
+    : `Partition ${partition} is near its limit: ${load}`;
   return { at, sentence, tone: isTooMuch ? "bad" : "warn" };
 }
 
-/** Also before splits: what a partition was served before is that of the one from which it came. */
+/** Returns when the partition became hot. Before a split, its parent's load counts as its own. */
 function hotSince(field: HeatField, blocks: readonly HeatBlock[], stepMs: number): number {
   const hot = blocks.flatMap(({ fields }) => fields).filter(({ level }) => level >= hotFrom)
     .toSorted((one, other) => other.from - one.from);
@@ -69,26 +69,26 @@ function hotSince(field: HeatField, blocks: readonly HeatBlock[], stepMs: number
 }
 
 function noteOnSplit({ at, partition, child, before, after }: HeatSplit): HeatNote {
-  const split = `Partition ${partition} was split and made partition ${child}`;
+  const split = `Partition ${partition} was split, creating partition ${child}`;
   if (after === null || before.units + before.tooMany === 0) return { at, sentence: split, tone: "plain" };
-  const units = `its keys had ${paceText(before.units)} units a second before, ${paceText(after.units)} after`;
+  const units = `its keys used ${rateText(before.units)} units/s before, ${rateText(after.units)} after`;
   const tooMany = Math.max(before.tooMany, after.tooMany) < 0.05 ? ""
-    : `, and ${paceText(before.tooMany)} requests a second were too many before, ${paceText(after.tooMany)} after`;
+    : `, and ${rateText(before.tooMany)} requests/s exceeded the limit before, ${rateText(after.tooMany)} after`;
   return { at, sentence: `${split}: ${units}${tooMany}`, tone: after.tooMany < before.tooMany ? "good" : "plain" };
 }
 
-/** What became of the requests that were too many, per second. */
+/** Describes the rate of the requests over the limit, and whether they were throttled. */
 function tooManyText(field: HeatField): string {
   const { tooMany, refused } = field;
-  const perSecond = paceText(tooManyOf(field));
-  if (refused === 0) return `${perSecond} requests a second would be throttled`;
-  return `${perSecond} requests a second are ${refused < tooMany / 2 ? "too many" : "throttled"}`;
+  const perSecond = rateText(tooManyOf(field));
+  if (refused === 0) return `${perSecond} requests/s would be throttled`;
+  return `${perSecond} requests/s are ${refused < tooMany / 2 ? "over the limit" : "throttled"}`;
 }
 
 function tooManyOf({ from, to, tooMany }: HeatField): number {
   return tooMany / (Math.max(1000, to - from) / 1000);
 }
 
-function paceText(perSecond: number): string {
+function rateText(perSecond: number): string {
   return perSecond > 0 && perSecond < 9.95 ? String(Number(perSecond.toFixed(1))) : String(Math.round(perSecond));
 }

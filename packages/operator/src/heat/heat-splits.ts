@@ -1,24 +1,24 @@
-// Finds the splits of a table's partitions in the ranges that they had, and tells of each what the keys of the divided
-// partition were served in the minute before it and in the minute after.
+// Finds the splits of a table's partitions in the history of their token ranges, and computes the load on the split
+// range in the minute before and the minute after each.
 import type { HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import { isWithin, type TokenRange } from "./token-ranges.ts";
 
-/** With the range that was divided. */
+/** A split, with the token range that was divided. */
 export interface HeatSplit extends TokenRange {
-  /** Milliseconds since 1970. */
+  /** The time of the split, in milliseconds since 1970. */
   readonly at: number;
-  /** Kept the first half of the range. */
+  /** The partition that kept the first half of the range. */
   readonly partition: number;
   readonly child: number;
-  /** First token of the second half. */
+  /** The first token of the second half. */
   readonly childFrom: string;
-  readonly before: Pace;
-  /** Null: it was just now. */
-  readonly after: Pace | null;
+  readonly before: SplitLoad;
+  /** The load after the split; null if the split is too recent to measure it. */
+  readonly after: SplitLoad | null;
 }
 
-/** Per second. */
-export interface Pace {
+/** The units consumed and the requests over the limit, per second. */
+export interface SplitLoad {
   readonly units: number;
   readonly tooMany: number;
 }
@@ -26,7 +26,7 @@ export interface Pace {
 const comparedMs = 60_000;
 const afterMsMin = 10_000;
 
-/** In the order of time. */
+/** Returns the splits in chronological order. */
 export function findSplits(spans: readonly HeatSpan[], now: number): readonly HeatSplit[] {
   return spans.flatMap((span): readonly HeatSplit[] => {
     const { partition, firstToken, lastToken, epoch, until: at } = span;
@@ -34,18 +34,18 @@ export function findSplits(spans: readonly HeatSpan[], now: number): readonly He
       && other.lastToken === lastToken && other.firstToken > firstToken);
     if (at === null || child === undefined) return [];
     const inRange = spans.filter((other) => isWithin(other, span));
-    // A partition that was itself made by a split a moment ago had its keys from then on.
+    // A partition that was itself created by a recent split has no traffic from before that.
     const from = Math.max(at - comparedMs, span.since ?? 0);
     return [{
       at, partition, child: child.partition, childFrom: child.firstToken, firstToken, lastToken,
-      before: paceOf(inRange, from, at),
-      after: now - at < afterMsMin ? null : paceOf(inRange, at, Math.min(now, at + comparedMs)),
+      before: loadOf(inRange, from, at),
+      after: now - at < afterMsMin ? null : loadOf(inRange, at, Math.min(now, at + comparedMs)),
     }];
   }).toSorted((one, other) => one.at - other.at);
 }
 
-/** Of a cell that is only partly in that time, the same part. */
-function paceOf(spans: readonly HeatSpan[], from: number, to: number): Pace {
+/** Returns the average load in an interval. A cell that partly overlaps the interval counts proportionally. */
+function loadOf(spans: readonly HeatSpan[], from: number, to: number): SplitLoad {
   let [units, tooMany] = [0, 0];
   for (const { since, until, cells } of spans) {
     for (const [at, ms, read, written, over] of cells) {

@@ -1,8 +1,8 @@
-// Compares ranges of tokens as status and heat reports have them.
+// Compares the token ranges in status and heat reports.
 
 export interface TokenRange {
   readonly firstToken: string;
-  /** Included. */
+  /** The last token, which is part of the range. */
   readonly lastToken: string;
 }
 

@@ -1,8 +1,8 @@
-// Reads the flag --vpc-endpoint of `azimuth start` and of a router: further ports of the router, each of which stands
-// for a VPC endpoint. Policies know a request that arrived there by aws:SourceVpce.
+// Parses the flag --vpc-endpoint: additional ports of a router, each of which represents a VPC endpoint. Policies
+// identify a request that arrived on one by aws:SourceVpce.
 import { FlagError } from "@azimuth/foundation/flags.ts";
 
-/** Ports by ids, of entries like vpce-office=8001. Throws a FlagError. */
+/** Returns the ports by endpoint ID, from entries like vpce-office=8001. Throws a FlagError. */
 export function vpcEndpointsIn(entries: readonly string[]): ReadonlyMap<string, string> {
   const portById = new Map<string, string>();
   for (const entry of entries) {

@@ -17,7 +17,7 @@ import { throttled, type Throttled } from "@azimuth/capacity/throttling.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
-import type { UsageOfOne } from "@azimuth/operator/capacity-report.ts";
+import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import { globalUnitsOf, isCharged, unitsOf } from "@azimuth/partition/capacity/consumption.ts";
 import type { UnitsMeter } from "../metrics/request-meter.ts";
 import { TableUsage } from "./table-usage.ts";
@@ -56,7 +56,7 @@ export class TableAdmission {
     this.#timer?.cancel();
   }
 
-  usage(): readonly UsageOfOne[] {
+  usage(): readonly TableOrIndexUsage[] {
     const names = new Set(Array.from(this.#deps.follower.map().tables, ({ name }) => name));
     return this.#usage.all((table) => names.has(table));
   }

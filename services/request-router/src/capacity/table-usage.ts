@@ -2,7 +2,7 @@
 // requests, and requests that enforcement would have throttled, by DynamoDB's throttling reasons.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
-import { addUsage, noUsage, type Usage, type UsageOfOne } from "@azimuth/operator/capacity-report.ts";
+import { addUsage, noUsage, type Usage, type TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import { minuteAt, minuteMs } from "@azimuth/aws-services/metrics/minute-series.ts";
 import type { UnitsMeter } from "../metrics/request-meter.ts";
 
@@ -43,7 +43,7 @@ export class TableUsage {
   }
 
   /** Returns the usage in name order, and drops that of tables for which `exists` is false. */
-  all(exists: (table: string) => boolean): readonly UsageOfOne[] {
+  all(exists: (table: string) => boolean): readonly TableOrIndexUsage[] {
     for (const [name, { table }] of this.#keptByName) if (!exists(table)) this.#keptByName.delete(name);
     const minute = this.#minute();
     const passed = this.#clock.wallNow() / minuteMs - minute;

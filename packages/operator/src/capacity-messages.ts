@@ -1,0 +1,43 @@
+// Describes what was throttled, or would have been, for the command line and the console.
+import type { CapacityReport, Usage, TableOrIndexUsage, PartitionUsage } from "./capacity-report.ts";
+
+/** The explanation of each throttling reason, by the part of its name after "Read" or "Write". */
+const meanings: Readonly<Record<string, string>> = {
+  KeyRangeThroughputExceeded: "one partition exceeded its limit",
+  ProvisionedThroughputExceeded: "the provisioned throughput was exceeded",
+  MaxOnDemandThroughputExceeded: "the table's on-demand maximum was exceeded",
+  AccountLimitExceeded: "the account's limit per table was exceeded",
+};
+
+/** Returns at least one message. */
+export function capacityMessages({ tables, partitions, problems }: CapacityReport): readonly string[] {
+  if (tables.length === 0) return problems.length === 0 ? ["No table has been used yet."] : problems;
+  const messages = [...tables.flatMap(tableMessages), ...partitions.flatMap(partitionMessages), ...problems];
+  return messages.length === 0 ? ["Nothing was throttled, nor would it have been."] : messages;
+}
+
+export function usageName({ table, index }: Pick<TableOrIndexUsage, "table" | "index">): string {
+  return index === undefined ? table : `${table}/${index}`;
+}
+
+function tableMessages(used: TableOrIndexUsage): readonly string[] {
+  const name = usageName(used);
+  const describe = (counts: Usage["over"], what: string): readonly string[] =>
+    Object.entries(counts).map(([reason, count]) =>
+      `${name} ${what} ${times(count)} in the last hour: ${meaningOf(reason)} (${reason}).`);
+  const { throttled, over } = used.lastHour;
+  return [...describe(throttled, "was throttled"), ...describe(over, "would have been throttled")];
+}
+
+function partitionMessages({ partition, table, readsOver, writesOver }: PartitionUsage): readonly string[] {
+  const count = readsOver + writesOver;
+  return count === 0 ? [] : [`Partition ${partition} of ${table} exceeded its limit ${times(count)} since its start.`];
+}
+
+function meaningOf(reason: string): string {
+  return meanings[reason.replace(/^(Table|Index)(Read|Write)/, "")] ?? "a limit was exceeded";
+}
+
+function times(count: number): string {
+  return count === 1 ? "once" : `${count} times`;
+}

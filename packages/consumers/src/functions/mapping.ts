@@ -149,7 +149,8 @@ function patternsIn(criteria: unknown): readonly string[] | undefined {
       compilePattern(pattern, patternDepthMax);
     } catch (error) {
       if (!(error instanceof PatternError)) throw error;
-      throw invalidValue(`Invalid filter pattern definition. (In ${pattern} ${error.message}.)`);
+      const excerpt = pattern.length > 200 ? `${pattern.slice(0, 200)}...` : pattern;
+      throw invalidValue(`Invalid filter pattern definition. (In ${excerpt} ${error.message}.)`);
     }
     return pattern;
   });

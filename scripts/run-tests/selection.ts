@@ -1,0 +1,53 @@
+// Selects the test files of a run of `npm test`, and divides them into those that may run in parallel and those that
+// start clusters and depend on real time.
+import { execFileSync } from "node:child_process";
+import { globSync } from "node:fs";
+import { root } from "../source-files.ts";
+
+export interface Filter {
+  /** A file is selected if its path contains one of these words. An empty list selects every file. */
+  readonly words: readonly string[];
+  /** Includes the long files even if no word names them. */
+  readonly all: boolean;
+  /** If present, only the tests of the packages that contain these paths are selected. */
+  readonly changedPaths?: readonly string[];
+}
+
+export interface Selection {
+  readonly parallel: readonly string[];
+  readonly serial: readonly string[];
+  /** The long files that the run leaves out. */
+  readonly omitted: readonly string[];
+}
+
+/** These files take a minute or more each. They run with `--all`, which `.ci/run` passes, or when a word names them. */
+export const longFiles: readonly string[] = [
+];
+
+export function listTestFiles(): readonly string[] {
+  const patterns = ["{packages,services}/*/test/**/*.test.ts", "{scripts,deploy}/test/*.test.ts", "test/**/*.test.ts"];
+  return globSync(patterns, { cwd: root, exclude: ["**/node_modules"] }).toSorted();
+}
+
+export function selectFiles(files: readonly string[], { words, all, changedPaths }: Filter): Selection {
+  const changedPackages = changedPaths && new Set(changedPaths.map(packageOf));
+  const matching = files.filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
+    .filter((path) => changedPackages === undefined || changedPaths?.includes(path) === true ||
+      (!path.startsWith("test/") && changedPackages.has(packageOf(path))));
+  const omitted = all || words.length > 0 ? [] : matching.filter((path) => longFiles.includes(path));
+  const selected = matching.filter((path) => !omitted.includes(path));
+  const isSerial = (path: string): boolean => path.startsWith("test/") && !path.startsWith("test/simulation/");
+  return { parallel: selected.filter((path) => !isSerial(path)), serial: selected.filter(isSerial), omitted };
+}
+
+/** Returns the paths with uncommitted changes, or those of the last commit if there are none. */
+export function findChangedPaths(): readonly string[] {
+  const git = (...words: string[]): readonly string[] =>
+    execFileSync("git", words, { cwd: root, encoding: "utf8", stdio: "pipe" }).split("\n").filter(Boolean);
+  const uncommitted = [...git("diff", "--name-only", "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
+  return uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=");
+}
+
+function packageOf(path: string): string {
+  return /^(?:(?:packages|services)\/)?[^/]+/.exec(path)?.[0] ?? path;
+}

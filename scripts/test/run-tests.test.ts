@@ -1,0 +1,57 @@
+// Tests which files `npm test` selects, and how it reports results.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { listTestFiles, longFiles, selectFiles } from "../run-tests/selection.ts";
+import { root } from "../source-files.ts";
+
+const files = listTestFiles();
+const { NODE_TEST_CONTEXT: _context, ...env } = process.env;
+const node = (...words: string[]) => spawnSync(process.execPath, ["--no-warnings", ...words], { cwd: root, encoding: "utf8", env });
+
+test("a plain run omits exactly the long files, and --all or a word selects them", () => {
+  assert.deepEqual(selectFiles(files, { words: [], all: false }).omitted, longFiles.toSorted());
+  const { parallel, serial } = selectFiles(files, { words: [], all: true });
+  assert.deepEqual([...parallel, ...serial].toSorted(), files);
+  assert.deepEqual(selectFiles(files, { words: ["cluster/power-cuts"], all: false }).serial, ["test/cluster/power-cuts.test.ts"]);
+});
+
+test("--quick selects the tests of changed packages and the changed test files", () => {
+  const changedPaths = ["packages/placement/src/ring.ts", "test/cluster/tls.test.ts", "README.md"];
+  assert.deepEqual(selectFiles(files, { words: [], all: false, changedPaths }), {
+    parallel: files.filter((path) => path.startsWith("packages/placement/")), serial: ["test/cluster/tls.test.ts"], omitted: [],
+  });
+});
+
+test("--help prints the usage, and an unknown option is an error", () => {
+  assert.match(node("scripts/test.ts", "--help").stdout, /^Usage: npm test/);
+  const { status, stderr } = node("scripts/test.ts", "--quik");
+  assert.deepEqual([status, stderr], [2, "azimuth: Unknown option '--quik'; `npm test -- --help` lists the options.\n"]);
+});
+
+test("only a file with a failure shows its output, and a file that cannot load is a failure", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "azimuth-runner-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const paths = Object.entries({
+    good: 'console.log("quiet"); test("a", () => {}); test("b", { skip: "no reason" }, () => {});',
+    bad: 'console.log("seed 7"); test("c", () => { throw new Error("wrong"); });',
+    broken: 'throw new Error("cannot load");',
+  }).map(([name, code]) => {
+    writeFileSync(join(folder, `${name}.test.ts`), `import { test } from "node:test"; ${code}`);
+    return join(folder, `${name}.test.ts`);
+  });
+  const main = join(folder, "main.mjs");
+  writeFileSync(main, `import { Progress } from "${import.meta.resolve("../run-tests/progress.ts")}";
+    import { TestRun } from "${import.meta.resolve("../run-tests/run-files.ts")}";
+    const progress = new Progress(3);
+    await new TestRun(progress, false).runFiles(${JSON.stringify(paths)}, 2);
+    console.log(JSON.stringify(progress.tally));`);
+  const { stdout } = node(main);
+  assert.match(stdout, /seed 7\nFAILED c /);
+  assert.match(stdout, /cannot load/);
+  assert.doesNotMatch(stdout, /quiet/);
+  assert.match(stdout, /\{"files":3,"passed":1,"failed":2,"skipped":1\}/);
+});

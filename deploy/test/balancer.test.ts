@@ -10,7 +10,7 @@ function listen(context: TestContext, server: Server): Promise<number> {
   return new Promise((resolve) => server.listen(0, host, () => resolve((server.address() as AddressInfo).port)));
 }
 
-/** A server that says its name, then repeats what it hears. */
+/** Returns a server that sends its name and then echoes its input. */
 function named(name: string): Server {
   return createServer((socket) => {
     socket.on("error", () => socket.destroy());
@@ -19,7 +19,7 @@ function named(name: string): Server {
   });
 }
 
-/** Sends a text and gathers everything until the other side ends. */
+/** Sends a text and collects the response until the other side closes. */
 function talk(port: number, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, host, () => socket.end(text));
@@ -32,15 +32,15 @@ function talk(port: number, text: string): Promise<string> {
 
 async function setUp(context: TestContext, servers: readonly Server[], holdTimeoutMs = 0) {
   const ports = await Promise.all(servers.map((server) => listen(context, server)));
-  const ill = new Set<number>();
+  const unhealthy = new Set<number>();
   const { server, checkHealth } = createBalancer({
     targets: ports.map((port) => ({ host, port, healthPort: 1 })), connectLimitMs: 10_000, holdTimeoutMs,
-    isHealthy: async (target) => !ill.has(ports.indexOf(target.port)),
+    isHealthy: async (target) => !unhealthy.has(ports.indexOf(target.port)),
   });
-  return { port: await listen(context, server), checkHealth, ill };
+  return { port: await listen(context, server), checkHealth, unhealthy };
 }
 
-test("connections are dealt out in turn and carried both ways", async (context) => {
+test("connections are distributed round-robin and forwarded in both directions", async (context) => {
   const { port } = await setUp(context, [named("one"), named("two")]);
   const big = "x".repeat(300_000);
   const heard = [await talk(port, big), await talk(port, "a"), await talk(port, "b")];
@@ -54,25 +54,25 @@ test("when a router is gone every connection reaches another one", async (contex
   for (let round = 0; round < 4; round++) assert.equal(await talk(port, "?"), "two;?");
 });
 
-test("a router that is ill twice in a row loses its connections and gets no new ones until it is well", async (context) => {
-  const { port, checkHealth, ill } = await setUp(context, [named("one"), named("two")]);
+test("a router that fails two health checks in a row loses its connections and gets no new ones until it is healthy", async (context) => {
+  const { port, checkHealth, unhealthy } = await setUp(context, [named("one"), named("two")]);
   const held = connect(port, host);
   await new Promise((resolve) => held.once("data", resolve));
   const lost = new Promise<void>((resolve) => held.on("error", () => undefined).on("close", () => resolve()));
-  ill.add(0);
+  unhealthy.add(0);
   await checkHealth();
   assert.equal(held.destroyed, false, "once is no proof");
   await checkHealth();
   await lost;
   assert.deepEqual([await talk(port, ""), await talk(port, "")], ["two;", "two;"]);
-  ill.clear();
+  unhealthy.clear();
   await checkHealth();
   assert.deepEqual([await talk(port, ""), await talk(port, "")].toSorted(), ["one;", "two;"]);
 });
 
-test("when every router is ill connections are passed on all the same", async (context) => {
-  const { port, checkHealth, ill } = await setUp(context, [named("one")]);
-  ill.add(0);
+test("when every router is unhealthy, connections are still forwarded", async (context) => {
+  const { port, checkHealth, unhealthy } = await setUp(context, [named("one")]);
+  unhealthy.add(0);
   await checkHealth();
   await checkHealth();
   const held = connect(port, host);
@@ -85,7 +85,7 @@ test("when every router is ill connections are passed on all the same", async (c
   held.destroy();
 });
 
-test("with no router left a connection is closed once patience ends", async (context) => {
+test("with no router left a connection is closed after the hold timeout", async (context) => {
   const gone = named("one");
   const { port } = await setUp(context, [gone]);
   await new Promise((resolve) => gone.close(resolve));
@@ -107,7 +107,7 @@ test("a client that comes while no router accepts is held until one does", async
   assert.equal(await heard, "back;?");
 });
 
-test("a router that breaks off breaks off its client", async (context) => {
+test("when a router's connection breaks, so does its client's", async (context) => {
   const breaking = createServer((socket) => socket.destroy());
   const { port } = await setUp(context, [breaking]);
   const socket = connect(port, host);

@@ -1,4 +1,4 @@
-// docker-compose.yml as Compose reads it: merged, with variables put in, commands divided into words.
+// Reads docker-compose.yml as Compose does: merges anchors, substitutes variables and splits commands into words.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
@@ -17,7 +17,7 @@ export interface ComposeService {
 
 export const root = join(import.meta.dirname, "..", "..");
 
-/** `variables` are those of the shell that runs Compose. */
+/** Returns the services. `variables` is the environment of the shell that runs Compose. */
 export function readComposeServices(
   variables: Readonly<Record<string, string>> = {},
 ): ReadonlyMap<string, ComposeService> {
@@ -28,7 +28,7 @@ export function readComposeServices(
   return new Map(Object.entries(file.services));
 }
 
-/** Names of the variables that a user may set. */
+/** Returns the names of the variables that a user may set. */
 export function userVariables(): readonly string[] {
   const text = readFileSync(join(root, "docker-compose.yml"), "utf8");
   return [...new Set([...text.matchAll(/\$\{(\w+)/g)].map((match) => match[1] as string))];

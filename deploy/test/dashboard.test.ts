@@ -7,7 +7,7 @@ import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
 import { createRouterMetrics } from "@azimuth/request-router/metrics/router-metrics.ts";
 import { root } from "./compose-file.ts";
 
-/** Names of metrics in a PromQL expression: no functions, and no labels after `by`. */
+/** Returns the metric names in a PromQL expression, without functions and the labels after `by`. */
 function metricsIn(expression: string): readonly string[] {
   const bare = expression.replaceAll(/\b(by|without) *\([^)]*\)/g, "").replaceAll(/\{[^}]*\}|\[[^\]]*\]/g, "");
   return [...bare.matchAll(/[A-Za-z_][\w:]*\b(?! *\()/g)].map(([name]) => name);

@@ -1,6 +1,5 @@
-// Whatever starts a process writes a command line and variables, and the process reads them: here the parser of each
-// process reads what each way to start it writes. A setting that one place writes and another refuses ends a
-// cluster before anybody can look at it.
+// Checks that each process's parser accepts the command line and the variables that each way of starting it produces. A
+// setting that one side writes and the other rejects would stop a cluster at start-up.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +18,7 @@ import { readComposeServices, root, userVariables, wordsOf } from "./compose-fil
 
 type Environment = Readonly<Record<string, string>>;
 
-/** By program: its parser, and the flags for which it looks into its environment. */
+/** Each program's parser, and the flags that it also reads from its environment. */
 const programs = {
   "services/storage-node/src/main.ts": { read: parseNodeArguments, flags: Object.keys(nodeFlags) },
   "services/request-router/src/main.ts": { read: parseRouterArguments, flags: Object.keys(routerFlags) },
@@ -27,7 +26,7 @@ const programs = {
   "deploy/balancer.ts": { read: parseBalancerArguments, flags: [] },
 } as const;
 
-/** Reads a command line as the process does that it starts; an agent's is followed to the process that it owns. */
+/** Parses a command line as its program does. For an agent, parses the command line of the process that it owns. */
 function readCommand(words: readonly string[], environment: Environment): readonly unknown[] {
   const start = words.findIndex((word) => word.endsWith(".ts"));
   const program = words[start] as string;
@@ -65,7 +64,7 @@ test("every process of docker-compose.yml reads its command line and every varia
   assert.deepEqual([node.buckets.archive, buckets.archive, [...buckets.folders.keys()]], ["archive", "archive", ["archive", "files"]]);
 });
 
-test("leaders are co-located only where the nodes share a machine and nobody watches limits", () => {
+test("leaders are co-located only where the nodes share a machine and capacity limits are at their defaults", () => {
   const words = ["--name", "n", "--zone", "a", "--data", "d", "--members", "n=a=127.0.0.1:7101"];
   const colocates = (...more: string[]) => parseNodeArguments([...words, ...more], {}).config.colocatesLeaders;
   assert.equal(colocates(), true);
@@ -95,7 +94,7 @@ test("what a user may set for docker-compose.yml reaches the processes", () => {
   assert.deepEqual(services.get("console")?.ports, ["127.0.0.1:9001:8080"]);
 });
 
-test("the processes of docker-compose.yml look for each other where they are", () => {
+test("the processes of docker-compose.yml are configured with each other's real addresses", () => {
   const read = readCompose();
   const listeners = new Set<string>();
   for (const [name, service] of readComposeServices()) {
@@ -117,7 +116,7 @@ test("the processes of docker-compose.yml look for each other where they are", (
   assert.deepEqual(sought.filter((address) => !listeners.has(address)), []);
 });
 
-/** What Prometheus asks. */
+/** Returns the addresses that Prometheus scrapes. */
 function scraped(): readonly string[] {
   const text = readFileSync(join(root, "deploy", "prometheus", "prometheus.yml"), "utf8");
   const { scrape_configs: jobs } = parse(text) as {
@@ -126,7 +125,7 @@ function scraped(): readonly string[] {
   return jobs.flatMap((job) => job.static_configs.flatMap(({ targets }) => targets));
 }
 
-test("an agent knows where its process answers operators", () => {
+test("an agent knows the admin address of its process", () => {
   const { processes } = planWith({ nodesPerZone: 2 });
   const own = [...readComposeServices().values()].flatMap((service) => {
     const agent = parseAgentArguments(wordsOf(service).slice(1));
@@ -140,9 +139,9 @@ test("an agent knows where its process answers operators", () => {
   }
 });
 
-test("one service builds the image that all run, the others wait for it, and nobody asks a registry for it", () => {
-  // Compose 2 builds at once whatever has `build`, and pulls what has not unless it is told never to; 1.29 goes from
-  // service to service in the order of `depends_on`.
+test("one service builds the image that all run, the others wait for it, and none pulls it", () => {
+  // Compose 2 builds all services with `build` concurrently, and pulls the others unless their policy is "never".
+  // Version 1.29 handles one service at a time, in the order of `depends_on`.
   const own = [...readComposeServices()].filter(([, { image }]) => image === "azimuth");
   const builders = own.filter(([, { build }]) => build !== undefined).map(([name]) => name);
   assert.equal(builders.length, 1);

@@ -15,7 +15,7 @@ function directoryFor(context: TestContext): string {
 
 const nobody = (pid: number): void => assert.fail(`process ${pid} should not have it`);
 
-test("a directory is held by one at a time, and whoever waits is told for whom", async (context) => {
+test("a directory has one holder at a time, and a waiting process learns which", async (context) => {
   const directory = directoryFor(context);
   let holders = 0;
   const notified: number[] = [];
@@ -30,7 +30,7 @@ test("a directory is held by one at a time, and whoever waits is told for whom",
   assert.deepEqual([...new Set(notified)], [process.pid]);
 });
 
-test("whoever died with the directory in hand is passed over, also when somebody else has its pid by now", async (context) => {
+test("the lock of a dead holder is taken over, even if its pid has been reused", async (context) => {
   const directory = directoryFor(context);
   const { pid } = spawnSync(process.execPath, ["--eval", ""]);
   writeFileSync(join(directory, "lock-3"), `${pid} node `);

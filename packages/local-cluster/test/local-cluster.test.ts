@@ -1,5 +1,5 @@
 // Tests how a local cluster is started and stopped, with the real agent and dummy services: they concern the
-// life of the processes, not the database in them.
+// life cycle of the processes, not the database in them.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
@@ -44,7 +44,7 @@ function azimuth(directory: string, ...words: string[]) {
   return { stdout, stderr, status };
 }
 
-test("a cluster is started once, found again, broken, mended and stopped", async (context) => {
+test("a cluster is started once, found again, broken, repaired and stopped", async (context) => {
   const options = setUp(context);
   const { directory } = options;
   const first = await startLocalCluster(options);
@@ -98,7 +98,7 @@ test("the first start on an older version's cluster says that its root key shoul
 
 const linuxOnly = { skip: process.platform === "linux" ? false : "reads /proc" };
 
-test("what a killed agent left behind is ended by the next start", linuxOnly, async (context) => {
+test("the orphans of a killed agent are killed by the next start", linuxOnly, async (context) => {
   const options = setUp(context);
   const first = await startLocalCluster(options);
   const report = await agentReport(createFetchJson(), first.cluster);
@@ -112,7 +112,7 @@ test("what a killed agent left behind is ended by the next start", linuxOnly, as
   assert.equal(existsSync(`/proc/${nodePid}/cmdline`) ? readFileSync(`/proc/${nodePid}/cmdline`, "utf8") : "", "");
 });
 
-test("a start leaves broken on purpose what clients can do without, and writes the credentials again", async (context) => {
+test("a start keeps the injected faults that do not affect clients, and writes the credentials again", async (context) => {
   const options = setUp(context);
   const { directory } = options;
   const first = await startLocalCluster(options);
@@ -126,7 +126,7 @@ test("a start leaves broken on purpose what clients can do without, and writes t
   assert.deepEqual(states, ["node-1 running", "node-2 killed", "node-3 running", "router-1 running", "console running"]);
 });
 
-test("after a full disk a start says so, until there is room: then it brings everything back", async (context) => {
+test("a start reports a full disk, and restarts everything once there is space", async (context) => {
   const options = setUp(context, { "storage-node": `
     import { existsSync } from "node:fs";
     if (existsSync(new URL("full", import.meta.url))) {
@@ -151,7 +151,7 @@ test("after a full disk a start says so, until there is room: then it brings eve
   assert.deepEqual(report?.processes.map(({ state }) => state), Array.from({ length: 5 }, () => "running"));
 });
 
-test("two starts at the same moment in one directory make one cluster, which both find", async (context) => {
+test("two starts concurrently in one directory create one cluster, which both find", async (context) => {
   const options = setUp(context);
   const both = await Promise.all([startLocalCluster(options), startLocalCluster(options)]);
   assert.deepEqual(both.map(({ alreadyRan }) => alreadyRan).toSorted(), [false, true]);
@@ -174,7 +174,7 @@ test("a port that was lost between its choice and its use is replaced", async (c
   assert.equal((await agentReport(createFetchJson(), cluster))?.processes.every(({ state }) => state === "running"), true);
 });
 
-test("a directory that cannot hold a cluster is refused in one sentence", async (context) => {
+test("a directory that cannot hold a cluster is rejected with one sentence", async (context) => {
   const { directory, ...options } = setUp(context);
   const file = join(directory, "file");
   writeFileSync(file, "");
@@ -184,7 +184,7 @@ test("a directory that cannot hold a cluster is refused in one sentence", async 
   await assert.rejects(startLocalCluster({ ...options, directory: link }), /link cannot be made .* name another with --data\.$/);
 });
 
-test("where nothing can be written each command says so at once", linuxOnly, () => {
+test("each command immediately reports a directory that cannot be written", linuxOnly, () => {
   for (const [directory, ...words] of [["/proc/azimuth/data", "start"], ["/proc", "start"], ["/proc", "stop"]] as const) {
     const { status, stderr } = azimuth(directory, ...words);
     assert.equal(stderr, `azimuth: ${directory} cannot be made or written to, or a link leads nowhere; name another with --data.\n`);
@@ -196,7 +196,7 @@ test("where nothing can be written each command says so at once", linuxOnly, () 
   }
 });
 
-test("a service that ends while starting is named, with what it said, and nothing is left running", async (context) => {
+test("a service that exits while starting is named, with its output, and nothing is left running", async (context) => {
   const options = setUp(context, {
     "storage-node": 'process.stderr.write("disk is on fire\\n"); process.exit(70);',
     "request-router": "setInterval(() => undefined, 1000);",

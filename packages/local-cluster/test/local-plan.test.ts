@@ -8,7 +8,7 @@ import { planWith } from "./sample-plan.ts";
 
 const flagOf = (words: readonly string[], flag: string) => words[words.indexOf(flag) + 1];
 
-test("nodes are dealt over three zones, and more of them leave the first where they were", () => {
+test("nodes are spread over three zones, and adding nodes does not move the first ones", () => {
   const small = planWith({});
   const large = planWith({ nodesPerZone: 2 });
   assert.deepEqual(small.nodes.map(({ zone }) => zone), ["az-1", "az-2", "az-3"]);
@@ -16,7 +16,7 @@ test("nodes are dealt over three zones, and more of them leave the first where t
   assert.deepEqual(large.nodes.map(({ zone }) => zone).toSorted(), ["az-1", "az-1", "az-2", "az-2", "az-3", "az-3"]);
 });
 
-test("every process is told the same members, and a node its own name, address and directory", () => {
+test("every process gets the same members, and a node its own name, address and directory", () => {
   const { processes } = planWith({});
   const notified = processes.filter(({ kind }) => kind !== "console").map((process) => flagOf(process.arguments, "--members"));
   assert.equal(new Set(notified).size, 1);
@@ -27,7 +27,7 @@ test("every process is told the same members, and a node its own name, address a
   assert.equal(second?.zone, "az-2");
 });
 
-test("the only router belongs to no zone, so that no zone takes it along", () => {
+test("the only router belongs to no zone, so that it survives the loss of any", () => {
   const { processes } = planWith({});
   assert.deepEqual(processes.filter(({ zone }) => zone === null).map(({ name }) => name), ["router-1", "console"]);
 });
@@ -52,7 +52,7 @@ test("authentication is off only when that was asked for", () => {
   assert.ok(!router(true)?.arguments.includes("--no-auth"));
 });
 
-test("how often nodes look for expired items is told to nodes when it was asked for", () => {
+test("nodes get --ttl-sweep-ms only if the start has it", () => {
   const [node] = planWith({ ttlSweepMs: 1000 }).processes;
   assert.equal(flagOf(node?.arguments ?? [], "--ttl-sweep-ms"), "1000");
   assert.ok(!planWith({}).processes[0]?.arguments.includes("--ttl-sweep-ms"));
@@ -72,7 +72,7 @@ test("ports are all different, and a taken one is replaced unless it was asked f
   await assert.rejects(choosePorts({ endpoint: port, console: undefined, nodes: 0, last: undefined, anyFree: true }), PortTakenError);
 });
 
-test("two choices at the same moment have no port in common", async () => {
+test("concurrent choices have no port in common", async () => {
   const requested = { endpoint: undefined, console: undefined, nodes: 3, last: undefined, anyFree: true };
   const first = await choosePorts(requested);
   const others = await Promise.all([1, 2, 3].map(() => choosePorts({ ...requested, last: first.ports })));
@@ -92,7 +92,7 @@ test("a start reports which of its options the running cluster does not have", (
   ]);
 });
 
-test("nodes and routers are told the buckets, and a running cluster says which it lacks", () => {
+test("nodes and routers get the buckets, and a running cluster reports which it lacks", () => {
   const buckets = { exports: "/srv/out", imports: "/srv/in" };
   const cluster = planWith({ buckets, s3Endpoint: "http://127.0.0.1:9000" });
   const words = ["--bucket", "exports=/srv/out", "--bucket", "imports=/srv/in", "--s3-endpoint", "http://127.0.0.1:9000"];

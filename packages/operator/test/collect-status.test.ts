@@ -17,7 +17,7 @@ const group = (role: string, term: number, applied: number) =>
 const node = (number: number, ...groups: unknown[]) => ({ node: number, revision: 3, groups, log: { bytes: 2048 } });
 const running = (name: string, state = "running") => ({ name, zone: null, kind: "x", state, since: 5, pid: 9 });
 
-/** A door that answers from a table of URLs; everything else is unreachable. */
+/** Returns a fake that responds from a table of URLs. All other URLs are unreachable. */
 function answering(replies: Record<string, unknown>): FetchJson {
   return async (url) => url in replies
     ? { kind: "reply", status: 200, body: replies[url] }
@@ -49,7 +49,7 @@ test("a whole cluster shows its leader, applied indexes, tables and endpoint", a
   assert.deepEqual(status.problems, []);
 });
 
-test("a node whose disk is nearly full is a problem, and one with room is none", async () => {
+test("a node whose disk is nearly full is a problem, and one with enough space is not", async () => {
   const withDisk = (number: number, room: string) => ({ ...node(number), disk: { room, freeBytes: 30.5 * 2 ** 20 } });
   const replies = { ...whole, "http://n1:1/status": withDisk(1, "enough"), "http://n2:1/status": withDisk(2, "short") };
   const { problems } = await collectStatus(answering(replies), sources, 1);
@@ -66,7 +66,7 @@ test("a killed node makes its zone down and leaves the quorum", async () => {
   assert.equal(status.partitions[0]?.quorum, true);
 });
 
-test("with two nodes silent there is no quorum, and a leader of an older term does not count", async () => {
+test("with two nodes unresponsive there is no quorum, and a leader of an older term does not count", async () => {
   const replies = {
     "http://n1:1/status": node(1, group("follower", 6, 20)),
     "http://n3:1/status": node(3, group("leader", 5, 19)),
@@ -79,20 +79,20 @@ test("with two nodes silent there is no quorum, and a leader of an older term do
   assert.equal(one.partitions[0]?.leader, null);
 });
 
-test("a leader whose followers are both gone leads nothing, whatever it says", async () => {
+test("a leader whose followers are both gone is not shown as leader, whatever it reports", async () => {
   const status = await collectStatus(answering({ "http://n3:1/status": node(3, group("leader", 5, 19)) }), sources, 1);
   assert.deepEqual(status.partitions.map(({ leader, quorum }) => ({ leader, quorum })), [{ leader: null, quorum: false }]);
   assert.equal(status.nodes[2]?.leading, 0);
 });
 
-test("of two that say they lead the one with the higher term does", async () => {
+test("of two replicas that claim leadership, the one with the higher term leads", async () => {
   const replies = { ...whole, "http://n3:1/status": node(3, group("leader", 5, 30)) };
   const status = await collectStatus(answering(replies), sources, 1);
   assert.equal(status.partitions[0]?.leader, "node-3");
   assert.equal(status.partitions[0]?.term, 5);
 });
 
-test("the leader's range and figures count, and a split under way is what the newest map says", async () => {
+test("the leader's range and figures count, and a split in progress comes from the newest map", async () => {
   const before = { ...group("follower", 4, 19), items: 9, bytes: 900, splitting: { child: 8, at: "8".padEnd(16, "0") } };
   const done = { ...group("leader", 4, 21), lastToken: "7".padEnd(16, "f"), items: 4, bytes: 400 };
   const replies = {
@@ -107,7 +107,7 @@ test("the leader's range and figures count, and a split under way is what the ne
   assert.deepEqual(underWay?.splitting, before.splitting);
 });
 
-test("the partitions of a table stand in the order of their ranges, behind the control plane", async () => {
+test("the partitions of a table are sorted by their ranges, after the control plane", async () => {
   const part = (number: number, table: string | undefined, firstToken: string | undefined) =>
     ({ ...group("leader", 4, 1), group: number, table, firstToken });
   const body = node(1, part(4, "b", "0"), part(2, "a", "8"), part(5, "a", "4"), part(0, undefined, undefined), part(1, "a", "0"));
@@ -116,7 +116,7 @@ test("the partitions of a table stand in the order of their ranges, behind the c
   assert.deepEqual(status.partitions.map((partition) => partition.group), [0, 1, 5, 2, 4]);
 });
 
-test("a process that runs but does not answer is silent; without an agent it is unreachable", async () => {
+test("a process that runs but does not respond is silent; without an agent it is unreachable", async () => {
   const { "http://n3:1/status": _silent, ...silent } = whole;
   assert.equal((await collectStatus(answering(silent), sources, 1)).nodes[2]?.state, "silent");
   const { "http://agent:1/processes": _agent, ...alone } = silent;
@@ -162,7 +162,7 @@ test("a zone whose nodes run and reach nobody is cut off, and the others are not
   assert.equal(partitions[0]?.quorum, true);
 });
 
-test("a leader that is cut off from the majority leads nobody, whether there is a new one or not", async () => {
+test("a leader that is cut off from its quorum is not shown as leader, whether there is a new one or not", async () => {
   const cut = between(["node-2", "node-5"], others);
   const leadersIn = async (lost: readonly string[], leaders: Readonly<Record<string, number>>) => {
     const { nodes, partitions } = await collectCut(lost, undefined, leaders);
@@ -173,7 +173,7 @@ test("a leader that is cut off from the majority leads nobody, whether there is 
   assert.deepEqual(await leadersIn(between(["node-2"], ["node-1"]), { "node-2": 4 }), ["node-2", "node-2"]);
 });
 
-test("two zones that lost each other are both cut off from the other; with two alone there is no majority", async () => {
+test("two zones that lost each other are both cut off from the other; with two isolated zones there is no quorum", async () => {
   const two = await collectCut(between(["node-2", "node-5"], ["node-1", "node-4"]));
   assert.deepEqual(two.zones.map(({ cutOffFrom }) => cutOffFrom), [["az-2"], ["az-1"], []]);
   assert.equal(two.partitions[0]?.quorum, true);
@@ -183,7 +183,7 @@ test("two zones that lost each other are both cut off from the other; with two a
   assert.equal(all.partitions[0]?.quorum, false);
 });
 
-test("while nodes have not noticed all that is cut, the zone that routers cannot reach is the one that is cut off", async () => {
+test("until nodes have detected all broken links, the zone that routers cannot reach is the one that is cut off", async () => {
   // Between the nodes themselves only one connection has been found broken.
   const fresh = await collectCut(between(["node-2", "node-5"], ["router-1", "node-1"]), undefined, {}, 4000);
   assert.deepEqual(fresh.zones.map(({ state }) => state), ["up", "cut off", "up"]);
@@ -199,12 +199,12 @@ test("a node that is cut off from its own zone too leaves the zone degraded", as
   assert.deepEqual(nodes[1]?.cutOffFrom, ["az-1", "az-3", "node-5", "router-1"]);
 });
 
-test("a process that has just been started is not taken for cut off", async () => {
+test("a process that has just been started is not shown as cut off", async () => {
   const { zones } = await collectCut(between(["node-2", "node-5"], others), -1000);
   assert.deepEqual(zones.map(({ state }) => state), ["up", "up", "up"]);
 });
 
-test("a process that exited unexpectedly is shown with what it said", async () => {
+test("a process that exited unexpectedly is shown with its last error line", async () => {
   const ended = { ...running("node-1", "exited"), lastExit: "code 64", lastWords: "storage-node: --zone is missing" };
   const status = await collectStatus(answering({ "http://agent:1/processes": { processes: [ended] } }), sources, 1);
   assert.equal(status.nodes[0]?.problem, "exited unexpectedly (code 64): storage-node: --zone is missing");

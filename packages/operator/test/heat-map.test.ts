@@ -1,5 +1,5 @@
-// Tests the picture of what partitions served over time: which nodes are believed, where a partition from before a split
-// is drawn, and what is said of it.
+// Tests the heat map of a table's partitions: which node's data is used, where a partition from before a split is
+// drawn, and the notes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { HeatCell, HeatSpan } from "@azimuth/capacity/heat-history.ts";
@@ -39,14 +39,14 @@ test("a partition from before a split spans the rows of both halves, up to the s
     [[at(65), 1, 4, 0, 2]]);
 });
 
-test("what is known by the minute is spread over shorter steps", () => {
+test("data with a resolution of one minute is spread over shorter steps", () => {
   const spans: readonly HeatSpan[] = [{ ...whole, until: null, cells: [[at(60), 60_000, 0, 300, 0, 0]] }];
   const [block] = heatMap({ ...report, spans }, { now: at(300), rowsMax: 9, minutes: 30 }).blocks;
   assert.deepEqual(block?.fields.map(({ from, to, writeUnits }) => [from, to, writeUnits]),
     [[at(60), at(90), 5], [at(90), at(120), 5]]);
 });
 
-test("it says where it is hot, since when, and what a split brought", () => {
+test("the notes say which partition is hot, since when, and what a split changed", () => {
   const { hot, notes } = heatMap(report, { now: at(90), rowsMax: 9 });
   assert.deepEqual([...hot, ...notes].map(({ at: when, sentence }) => [((when ?? 0) - begun) / 1000, sentence]), [
     [40, "Partition 4 is at its limit: 95% utilisation, and 2 requests/s are throttled"],
@@ -57,16 +57,16 @@ test("it says where it is hot, since when, and what a split brought", () => {
     [{ at: null, sentence: "No partition is near its limit now", tone: "good" }]);
 });
 
-test("the busiest partitions are shown where there is no room for all", () => {
+test("the busiest partitions are shown when there are too few rows for all", () => {
   const { rows, leftOut, blocks } = heatMap(report, { now: at(90), rowsMax: 1 });
   assert.deepEqual(rows.map(({ partition }) => partition), [4]);
   assert.equal(leftOut, 1);
   assert.deepEqual(blocks.map(({ partition, epoch }) => [partition, epoch]), [[1, 1], [4, 2]]);
 });
 
-test("of each minute the node is believed that knows most, and of a split the one that saw it first", async () => {
+test("each minute comes from the node with the most data, and a split's time from the node that saw it first", async () => {
   const bodies: Readonly<Record<string, unknown>> = {
-    // It was away in the first minute, and heard of the split when it came back.
+    // It was down in the first minute, and learned of the split when it came back.
     one: { tables: ["Orders"], ceiling: report.ceiling, spans: [{ ...whole, until: at(80), cells: [cell(60, 50, 150)] }] },
     two: { tables: ["$metrics", "Orders"], ceiling: report.ceiling, spans: [{ ...whole, cells: whole.cells.slice(0, 3) }] },
   };

@@ -8,7 +8,7 @@ import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts"
 const unexpected = (error: unknown): never => assert.fail(String(error));
 const json = { "content-type": "application/json" };
 
-test("a web page of another site cannot press the buttons", () => {
+test("a web page of another site cannot send commands", () => {
   for (const port of ["agent", "console"] as const) {
     const allowed = (method: string, headers: Record<string, string>) => rejectCrossSite(port, { method, headers }) === undefined;
     const own = { host: "127.0.0.1:8080", origin: "http://127.0.0.1:8080", ...json };
@@ -23,13 +23,13 @@ test("a web page of another site cannot press the buttons", () => {
   }
 });
 
-test("an address is split at its last colon and refused when it has no port", () => {
+test("an address is split at its last colon and rejected when it has no port", () => {
   assert.deepEqual(splitAddress("127.0.0.1:80"), { host: "127.0.0.1", port: 80 });
   assert.deepEqual(splitAddress("[::1]:80"), { host: "::1", port: 80 });
   for (const bad of ["127.0.0.1", ":80", "host:99999", "host:x"]) assert.throws(() => splitAddress(bad), RangeError);
 });
 
-test("bodies that are too long or not JSON are refused, and a failing handler answers 500", async (context) => {
+test("bodies that are too long or not JSON are rejected, and a failing handler causes a 500", async (context) => {
   const failures: unknown[] = [];
   const server = await startHttpServer({
     listen: "127.0.0.1:0", port: "agent",
@@ -64,7 +64,7 @@ test("random bytes close the connection and leave the server serving", async (co
   assert.deepEqual(result, { kind: "reply", status: 200, body: "fine" });
 });
 
-test("a fetch from nobody, and from somebody who says nothing, is unreachable", async () => {
+test("a closed port and a server that never responds are both unreachable", async () => {
   const fetchJson = createFetchJson();
   const server = await startHttpServer({
     listen: "127.0.0.1:0", port: "agent", failed: unexpected, handler: () => new Promise(() => undefined),

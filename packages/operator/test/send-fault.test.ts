@@ -1,4 +1,4 @@
-// Tests that a wish for a fault reaches the agents with the names of the processes that it means.
+// Tests that a fault request reaches the agents with the names of the affected processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterStatus } from "../src/cluster-status.ts";
@@ -25,16 +25,16 @@ function setUp(answer: (url: string) => FetchResult = () => ({ kind: "reply", st
     return answer(url);
   };
   const status = async () => ({ partitions }) as unknown as ClusterStatus;
-  const send = async (wish: unknown) => {
+  const send = async (spec: unknown) => {
     sent.length = 0;
-    const reply = await sendFault({ fetchJson, status }, sources, wish);
+    const reply = await sendFault({ fetchJson, status }, sources, spec);
     const { processes, peers } = (sent[0]?.body ?? {}) as Readonly<Record<string, readonly string[]>>;
     return { reply, processes, peers, asked: sent.length };
   };
   return { fetchJson, send, sent };
 }
 
-test("a fault names those that it strikes, and those on the other side of a broken network", async () => {
+test("a fault names the affected processes, and those on the other side of a network fault", async () => {
   const { send } = setUp();
   const delay = await send({ kind: "delay", target: "az-2", ms: 50 });
   assert.deepEqual([delay.processes, delay.peers], [["node-2"], ["node-1", "node-3", "router-1"]]);
@@ -56,14 +56,14 @@ test("the leader of a table is the node that leads most of its partitions", asyn
   }
 });
 
-test("a wish that can strike nothing is refused with one sentence, and no agent is asked", async () => {
+test("a fault that would affect no process is rejected with one sentence, and no agent is asked", async () => {
   const { send } = setUp();
-  for (const [wish, status] of [
+  for (const [spec, status] of [
     [undefined, 400], [{ kind: "delay", target: "az-1" }, 400], [{ kind: "delay", target: "az-9", ms: 1 }, 404],
     [{ kind: "slow-disk", target: "router-1", ms: 1 }, 404], [{ kind: "cut", target: "az-1", from: "node-1" }, 404],
   ] as const) {
-    const { reply, asked } = await send(wish);
-    assert.deepEqual([reply.status, asked], [status, 0], JSON.stringify(wish));
+    const { reply, asked } = await send(spec);
+    assert.deepEqual([reply.status, asked], [status, 0], JSON.stringify(spec));
     assert.match((reply.body as { readonly error: string }).error, /^[^\n]+\.$/);
   }
 });

@@ -1,5 +1,5 @@
 // What a second attempt of an SDK does when the first one was carried out and its answer was lost: by default what it
-// does on DynamoDB, with the router's flag --recognise-retries nothing.
+// does on DynamoDB, with the router's flag --deduplicate-retries nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { within } from "../src/judges/within.ts";

@@ -13,7 +13,7 @@ test("what follows -- is the one process the agent owns", () => {
   }]);
 });
 
-test("mistakes are told in one sentence", () => {
+test("invalid arguments are reported in one sentence", () => {
   for (const words of [
     "", "--name a", "--name a --listen b:1", "--name a --listen b:1 --kind k", "--name a --listen b:1 --what",
     "--name a --listen b:1 --manifest m -- node", "--name a --listen b:1 --kind k --restart maybe -- node",

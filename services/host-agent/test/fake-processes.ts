@@ -1,11 +1,11 @@
-// A process door without processes: records the signals, and ends a process when the test (or SIGKILL) says so.
+// A fake of the Processes interface. It records signals, and a process exits on SIGKILL or when the test ends it.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ProcessExit, Processes, ProcessSpec, Signal } from "../src/processes.ts";
 
 export interface FakeProcesses extends Processes {
   readonly signals: readonly { readonly name: string; readonly signal: Signal }[];
   readonly started: readonly string[];
-  /** Of the last start of each. */
+  /** The environment of each process's last start. */
   readonly environments: ReadonlyMap<string, Readonly<Record<string, string>>>;
   end(name: string, exit: ProcessExit): void;
   /** Names of processes that ignore SIGTERM. */
@@ -52,7 +52,7 @@ export function specOf(name: string, zone: string | null, more: Partial<ProcessS
 export interface ManualClock extends Clock {
   fire(): void;
   readonly waiting: number;
-  /** Of each timer so far. */
+  /** The delay of each timer so far. */
   readonly delays: readonly number[];
   pass(delayMs: number): void;
 }

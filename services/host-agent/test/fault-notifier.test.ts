@@ -1,4 +1,4 @@
-// Tests that a process ends up with the newest list of its faults, however slowly it answers.
+// Tests that a process ends up with the newest list of its faults, however slowly it responds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";

@@ -14,7 +14,7 @@ function setUp({ canPause = true, readManifest }: Partial<Pick<HostAgentDeps, "r
   const processes = { ...createFakeProcesses(), canPause };
   const clock = createManualClock();
   let ended = false;
-  /** What the pages of processes were asked, and what they answer if not "200". */
+  /** The requests to the processes' admin APIs, and their responses other than 200. */
   const asked: string[] = [];
   const answers = new Map<string, () => FetchResult>();
   const fetchJson: FetchJson = async (url, { body }) => {
@@ -48,13 +48,13 @@ test("killing a zone kills its processes and nothing else", async () => {
   ]);
 });
 
-test("GET /processes tells the run, so that a caller knows which cluster it reached", async () => {
+test("GET /processes returns the run, so that a caller knows which cluster it reached", async () => {
   const { agent } = setUp();
   const reply = await agent.handler({ method: "GET", path: "/processes", headers: {}, body: undefined });
   assert.equal((reply.body as ProcessesReply).run, "run-1");
 });
 
-test("where no process can be paused that is said, and none is told that it was", async () => {
+test("a system that cannot pause processes rejects the command and changes no state", async () => {
   const { agent, post } = setUp({ canPause: false });
   await agent.startAll();
   const reply = await post("/pause", { target: "node-1" });
@@ -63,7 +63,7 @@ test("where no process can be paused that is said, and none is told that it was"
   assert.ok(agent.list().every(({ state }) => state === "running"));
 });
 
-test("bad commands get a status and a sentence", async () => {
+test("bad commands get a status and a message", async () => {
   const { agent, post } = setUp();
   await agent.startAll();
   for (const [path, body, status] of [
@@ -90,7 +90,7 @@ test("a shutdown stops routers before nodes and then ends the agent", async () =
 const cutFromOf = (reply: { readonly body: unknown }) =>
   Object.fromEntries((reply.body as ProcessesReply).processes.map(({ name, cutFrom }) => [name, cutFrom]));
 
-test("a cut is told to the processes that run, given to those that are started later, and ends with a heal", async () => {
+test("a cut is delivered to running processes, passed to those that are started later, and ends with a heal", async () => {
   const { agent, post, processes, asked } = setUp();
   await agent.startAll();
   const cut = await post("/cut", { target: "az-1", from: ["node-2", "router-1"] });
@@ -110,7 +110,7 @@ test("a cut is told to the processes that run, given to those that are started l
   assert.equal((await post("/cut", { target: "console", from: ["node-1"] })).status, 404);
 });
 
-test("a command tells which processes it left as they were", async () => {
+test("a command reports which processes it left as they were", async () => {
   const { agent, post } = setUp();
   await agent.startAll();
   const changedBy = async (action: string, target: string, from?: readonly string[]) => {
@@ -129,7 +129,7 @@ test("a command tells which processes it left as they were", async () => {
   assert.deepEqual(await changedBy("restart", "node-2"), ["node-2"]);
 });
 
-test("a process that hangs is told of a cut when it answers again, and only of the last one", async () => {
+test("a hung process receives only the latest cut when it responds again", async () => {
   const { agent, post, clock, asked, answers } = setUp();
   await agent.startAll();
   answers.set("one:1", () => ({ kind: "unreachable", reason: "no answer" }));
@@ -143,7 +143,7 @@ test("a process that hangs is told of a cut when it answers again, and only of t
   assert.equal(clock.waiting, 0);
 });
 
-test("a cut from nobody in particular, and one from something else than names, are refused", async () => {
+test("a cut without a list of peer names is rejected", async () => {
   const { agent, post } = setUp();
   await agent.startAll();
   for (const body of [{ target: "node-1" }, { target: "node-1", from: "node-2" }, { target: "node-1", from: [7] }]) {
@@ -152,7 +152,7 @@ test("a cut from nobody in particular, and one from something else than names, a
   assert.equal((await post("/heal", { target: "node-9" })).status, 404);
 });
 
-test("a restart is answered when the process answers, or has ended, with what it said", async () => {
+test("a restart returns when the process responds, or has exited, with its last error line", async () => {
   const { agent, post, processes, clock, asked, answers } = setUp();
   await agent.startAll();
   answers.set("one:1", () => ({ kind: "reply", status: 404, body: "another program has the port" }));
@@ -168,7 +168,7 @@ test("a restart is answered when the process answers, or has ended, with what it
 const faultsOf = ({ body }: { readonly body: unknown }) =>
   (body as { readonly faults: readonly CurrentFault[] }).faults.map(({ id, processes }) => `${id}: ${processes.join(" ")}`);
 
-test("a fault is listed while it lasts and ends at its time: what was killed runs again", async () => {
+test("a fault is listed while it lasts and ends at its time: the killed process runs again", async () => {
   const { agent, post, clock, asked } = setUp();
   await agent.startAll();
   const get = () => agent.handler({ method: "GET", path: "/faults", headers: {}, body: undefined });
@@ -195,7 +195,7 @@ test("a command that starts a process again ends the fault that had killed it, a
   assert.equal(agent.list().find(({ name }) => name === "node-1")?.state, "killed");
 });
 
-test("a heal without a target ends every fault and starts what does not run; with an id it ends one", async () => {
+test("a heal without a target ends every fault and starts all processes; with an id it ends one", async () => {
   const { agent, post, asked } = setUp();
   await agent.startAll();
   await post("/kill", { target: "node-1" });
@@ -209,7 +209,7 @@ test("a heal without a target ends every fault and starts what does not run; wit
   assert.equal(asked.filter((line) => line.startsWith("two:1")).at(-1), "two:1/faults");
 });
 
-test("a wrong wish is answered with one sentence", async () => {
+test("an invalid fault is rejected with one sentence", async () => {
   const { post } = setUp();
   for (const [body, status] of [
     [{ kind: "earthquake", target: "az-1" }, 400], [undefined, 400], [{ kind: "kill", target: "node-9" }, 404],
@@ -222,7 +222,7 @@ test("a wrong wish is answered with one sentence", async () => {
   }
 });
 
-test("a changed manifest starts what is new and stops what is gone, also what a fault strikes; the others run on", async () => {
+test("a changed manifest starts added processes and stops removed ones, even faulty ones; the others keep running", async () => {
   let run = "run-2";
   const specs = [
     specOf("node-1", "az-1", { admin: "one:1" }), specOf("node-7", "az-2", { admin: "seven:1" }),

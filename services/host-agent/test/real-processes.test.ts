@@ -20,7 +20,7 @@ const program = `
   setInterval(() => undefined, 1000);
 `;
 
-/** Ends as Node does over an error that nobody caught. */
+/** A program that exits with an uncaught exception. */
 const failing = `
   console.error(JSON.stringify({ level: "error", message: "a log line" }));
   throw new Error("the disk is on fire");
@@ -75,7 +75,7 @@ function stateLetter(pid: number): string {
   return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.[0] ?? "";
 }
 
-/** Signals take effect a moment after they were sent. Ends by the test's own limit. */
+/** Polls, because signals take effect with a delay. The test's own timeout limits the wait. */
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise<void>((resolve) => setImmediate(resolve));
 }
@@ -144,7 +144,7 @@ test("a process whose files cannot be written is reported as exited with the rea
   }
 });
 
-test("a process that ended by itself is reported with the error that ended it", async (context) => {
+test("a process that exited unexpectedly is reported with the error that ended it", async (context) => {
   const { supervisor } = await setUp(context);
   const { mock: passedOn } = context.mock.method(process.stderr, "write", () => true);
   for (const name of ["logged", "bare"]) {

@@ -50,7 +50,7 @@ test("pause and resume change the state once and do nothing to a dead process", 
   assert.deepEqual(processes.signals.map(({ signal }) => signal), ["SIGSTOP", "SIGCONT", "SIGKILL"]);
 });
 
-test("stopping a paused process lets it run so that it can end politely", async () => {
+test("stopping a paused process lets it run so that it can shut down gracefully", async () => {
   const { supervisor, processes, stateOf } = setUp();
   await supervisor.start("node-1");
   await supervisor.pause("node-1");
@@ -95,7 +95,7 @@ test("restart starts a killed process again and replaces a running one", async (
   assert.deepEqual(processes.started, ["node-1", "node-1", "node-1"]);
 });
 
-test("two restarts at once start one process at a time", async () => {
+test("two concurrent restarts start one process at a time", async () => {
   const { supervisor, processes } = setUp();
   await supervisor.start("node-1");
   await Promise.all([supervisor.restart("node-1"), supervisor.restart("node-1")]);
@@ -103,7 +103,7 @@ test("two restarts at once start one process at a time", async () => {
   assert.equal(supervisor.list()[0]?.state, "running");
 });
 
-test("a process that ends by itself is reported and stays down", async () => {
+test("a process that exits unexpectedly is reported and stays down", async () => {
   const { supervisor, processes, clock } = setUp();
   await supervisor.start("node-1");
   processes.end("node-1", { code: 7, signal: null });
@@ -112,7 +112,7 @@ test("a process that ends by itself is reported and stays down", async () => {
   assert.equal(clock.waiting, 0);
 });
 
-test("on-crash starts a process again after it ended by itself, not after a kill", async () => {
+test("on-crash starts a process again after an unexpected exit, not after a kill", async () => {
   const { supervisor, processes, clock } = setUp([specOf("console", null, { restart: "on-crash" })]);
   await supervisor.start("console");
   processes.end("console", { code: 1, signal: null });
@@ -124,7 +124,7 @@ test("on-crash starts a process again after it ended by itself, not after a kill
   assert.equal(clock.waiting, 0);
 });
 
-test("a process that soon ends again is started after longer and longer pauses, until it has lasted", async () => {
+test("a process that keeps crashing is restarted with exponential backoff, which resets once it stays up", async () => {
   const { supervisor, processes, clock } = setUp([specOf("node-1", null, { restart: "on-crash" })]);
   await supervisor.start("node-1");
   const endAgain = async (): Promise<void> => {

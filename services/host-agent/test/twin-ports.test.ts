@@ -1,4 +1,4 @@
-// Tests how a port is kept for a process that does not listen at the moment.
+// Tests how a port is reserved for a process that is not listening.
 import assert from "node:assert/strict";
 import type { Socket } from "node:dgram";
 import { once } from "node:events";
@@ -8,7 +8,7 @@ import { createManualClock } from "./fake-processes.ts";
 
 const host = "127.0.0.1";
 
-test("a twin is one process's at a time, and whoever waits for it gets it when it is let go", async () => {
+test("a twin has one holder at a time, and a waiting process gets it when it is released", async () => {
   const first = await bindTwin(host, 0);
   assert.ok(first !== undefined);
   const { port } = first.address();

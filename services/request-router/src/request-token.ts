@@ -3,7 +3,7 @@
 // retries it.
 //
 // In two cases the token is derived from the SDK's invocation ID, which is the same for all attempts of a call:
-// transactions with a ClientRequestToken, and all requests if the router was started with --recognise-retries. The
+// transactions with a ClientRequestToken, and all requests if the router runs with --deduplicate-retries. The
 // caller and the payload are part of the token, so that no client can get the response to another's write.
 //
 // SDKs differ in their header names and in how they count attempts (test/sdk-requests.ts has samples). An attempt that

@@ -1,5 +1,5 @@
 // Waits until the global indexes have applied a partition's writes so far. A router requests this before it reads an
-// index for a client that must see its own writes (`--reads kind`). The wait lasts at most a second, and is skipped
+// index for a client that must see its own writes (`--reads latest`). The wait lasts at most a second, and is skipped
 // while deliveries to an index are failing.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { PartitionReply } from "../requests.ts";

@@ -4,7 +4,7 @@
 //
 // Where a second attempt could be carried out as well, the client makes none: each attempt is then a call of its own in
 // the history, with an unknown outcome, and the workloads count it as one. That is so for all writes but transactions
-// with a ClientRequestToken, as on DynamoDB. With the router's flag --recognise-retries it is so for none.
+// with a ClientRequestToken, as on DynamoDB. With the router's flag --deduplicate-retries it is so for none.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import { conditionErrors, type CallResult, type Client, type Dialect } from "@azimuth/workloads/client.ts";

@@ -28,7 +28,7 @@ try {
   page.setDefaultTimeout(patienceMs);
   await page.goto(cluster.console);
   await page.click("#drill button[type=submit]");
-  await page.waitForSelector("text=Heal and judge");
+  await page.waitForSelector("text=Heal and check");
   await page.waitForTimeout(watchMs);
   await page.click('[aria-label="Kill az-2"]');
   await page.waitForSelector("#events >> text=/leaders? moved in .* calls/");

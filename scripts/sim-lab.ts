@@ -7,8 +7,8 @@ import { parseLesson } from "@azimuth/lab/lessons/lesson.ts";
 import type { Session } from "@azimuth/lab/player/session.ts";
 import { ExperimentError } from "@azimuth/lab/run/experiment.ts";
 import { differentRun, parseLink } from "@azimuth/lab/run/link.ts";
-import { judge } from "@azimuth/lab/verdict/judge.ts";
-import { answerLabel, messageLabel, requestLabel, seconds } from "@azimuth/lab/view/words.ts";
+import { checkRun } from "@azimuth/lab/verdict/check-run.ts";
+import { responseLabel, messageLabel, requestLabel, seconds } from "@azimuth/lab/view/words.ts";
 
 const [source, given = "", trace] = process.argv.slice(2);
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
@@ -18,15 +18,15 @@ process.stdout.on("error", () => process.exit(1));
 try {
   const session = source === "link" ? await runLink(given) : await runLesson(given);
   const { recording, at, settings } = session;
-  print(`seed ${settings.seed}, ${settings.nodes} nodes${settings.bug === undefined ? "" : ", broken on purpose"}`);
+  print(`seed ${settings.seed}, ${settings.nodes} nodes${settings.bug === undefined ? "" : ", with a planted bug"}`);
   printEvents(session);
-  const { verdict, sentences, proof } = judge(recording, at);
+  const { verdict, sentences, proof } = checkRun(recording, at);
   print(proof?.text ?? sentences.join("\n"));
   print(`${verdict} at ${seconds(at)}, fingerprint ${recording.fingerprintAt(at)}`);
-  const isAstray = source === "lesson" && recording.stops.at(-1)?.kind !== "end";
-  const cause = recording.stops.find(({ kind }) => kind === "astray")?.text ?? session.ending;
-  if (isAstray) print(`The lesson fails. ${cause}`);
-  process.exitCode = verdict === "violated" || isAstray ? 1 : 0;
+  const hasDiverged = source === "lesson" && recording.stops.at(-1)?.kind !== "end";
+  const cause = recording.stops.find(({ kind }) => kind === "diverged")?.text ?? session.ending;
+  if (hasDiverged) print(`The lesson fails. ${cause}`);
+  process.exitCode = verdict === "violated" || hasDiverged ? 1 : 0;
 } catch (error) {
   if (!(error instanceof ExperimentError)) throw error;
   process.stderr.write(`npm run sim: ${error.message}\n`);
@@ -57,7 +57,7 @@ function printEvents({ recording, at: until }: Session): void {
   const calls = (trace === "true" ? recording.calls : recording.ownCalls).flatMap(({ at, client, request, end }) => {
     const text = `${client}: ${requestLabel(request)}`;
     return [{ at, text },
-      ...(end === undefined ? [] : [{ at: end.at, text: `${text} → ${answerLabel(request, end)}` }])];
+      ...(end === undefined ? [] : [{ at: end.at, text: `${text} → ${responseLabel(request, end)}` }])];
   });
   const messages = (trace === "true" ? recording.messages : []).map((message) =>
     ({ at: message.at, text: `${message.from} → ${message.to}: ${message.kind}, ${messageLabel(message)}` }));

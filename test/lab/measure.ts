@@ -1,7 +1,7 @@
 // Measures the lab in Chromium for docs/guides/lab.md: a first visit, a run with 200 requests a second, and going back in it.
 //   node scripts/run.cjs test/lab/measure.ts          150 s in real time
 //   node scripts/run.cjs test/lab/measure.ts --fast   120 s as fast as possible, then 60 s in real time
-//   node scripts/run.cjs test/lab/measure.ts --link   the link of a run of 180 s, at once and after a while
+//   node scripts/run.cjs test/lab/measure.ts --link   the link of a run of 180 s, immediately and after a while
 //   node scripts/run.cjs test/lab/measure.ts --first  only first visits, each to a new console
 import { defaultSettings as settings } from "@azimuth/lab/run/experiment.ts";
 import { formatLink } from "@azimuth/lab/run/link.ts";
@@ -16,10 +16,10 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return Math.round(performance.now() - began);
 }
 
-/** Code for the page: the milliseconds from `deed` until the worker's answer is drawn. */
-const untilDrawn = (deed: string): string => `(async () => {
+/** Code for the page: the milliseconds from `action` until the worker's response is drawn. */
+const untilDrawn = (action: string): string => `(async () => {
   const began = performance.now();
-  ${deed};
+  ${action};
   do await new Promise(requestAnimationFrame); while (document.querySelector("main").ariaBusy === "true");
   await new Promise(requestAnimationFrame);
   return Math.round(performance.now() - began);
@@ -96,7 +96,7 @@ async function measureLink(): Promise<void> {
   }
 }
 
-/** Acts as soon as each moment is shown, which leaves the spares less time than a person would. */
+/** Acts as soon as each point in time is shown, which leaves the spares less time than a person would. */
 async function goOtherWays({ page }: Visitor, seconds = [175, 150, 125, 100, 75, 50, 20]): Promise<void> {
   for (const second of seconds) {
     await page.evaluate(seek(second));

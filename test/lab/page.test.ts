@@ -34,15 +34,16 @@ async function copyLink(visitor: Visitor): Promise<string> {
 
 async function assertSameOnNode(visitor: Visitor, verdict: "ok" | "violated"): Promise<void> {
   assert.doesNotMatch(await visitor.page.getByRole("alert").innerText(), /lacks|stopped|is not/);
-  await visitor.press("Verdict", "Judge up to this moment");
-  assert.match(await visitor.page.locator("div.verdict").innerText(), verdict === "ok" ? /^Promises kept/ : /^A promise was broken/);
+  await visitor.press("Verdict", "Check the history so far");
+  assert.match(await visitor.page.locator("div.verdict").innerText(),
+    verdict === "ok" ? /^Guarantees held/ : /^A guarantee was violated/);
   const words = [join(root, "scripts/sim.ts"), "--link", await copyLink(visitor)];
   const { stdout, stderr, status } = spawnSync(process.execPath, words, { encoding: "utf8" });
   assert.match(stdout + stderr, new RegExp(`^${verdict} at .*, fingerprint ${await visitor.fingerprint()}$`, "m"));
   assert.equal(status, verdict === "ok" ? 0 : 1);
 }
 
-test("a troubled run has the same events and verdict in Chromium and on Node", needsBrowser, async (context) => {
+test("a run with faults has the same events and verdict in Chromium and on Node", needsBrowser, async (context) => {
   const send = (operation: string, input: Record<string, unknown>): Action => ({ kind: "request", zone: "az-2", operation, input });
   const TableName = "Others";
   const actions: Action[] = [
@@ -75,7 +76,7 @@ test("a leader dies during a write, another node five seconds earlier, and the l
   await visitor.picture("first-visit");
   await visitor.choose("Speed", "3× faster");
   await visitor.playTo(7);
-  // At a fixed moment, so that the run does not depend on how quick this machine is.
+  // At a fixed time, so that the run does not depend on how quick this machine is.
   await visitor.page.getByRole("slider").fill("6000");
   await visitor.settled();
   await visitor.press("Send", "Send request");
@@ -115,12 +116,12 @@ test("a lesson is taken with the keyboard alone, at the width of a phone", needs
   const visitor = await visit(context, "#lesson=deposed-leader", { viewport: { width: 375, height: 740 } });
   const lesson = visitor.page.getByRole("region", { name: "Lesson", exact: true });
   await lesson.and(visitor.page.locator(":focus")).waitFor();
-  while (!(await lesson.innerText()).includes("Once more")) {
+  while (!(await lesson.innerText()).includes("Repeat")) {
     for (const key of ["Tab", "Tab", "Enter", "+", "+", "+"]) await visitor.key(key);
     await lesson.getByText("Watch the cluster").waitFor({ state: "detached" });
-    if ((await lesson.innerText()).includes("What becomes")) await visitor.picture("phone");
+    if ((await lesson.innerText()).includes("What happens")) await visitor.picture("phone");
   }
-  assert.match(await lesson.innerText(), /You guessed "It overwrites Bob's write". The answer: It is thrown away/);
+  assert.match(await lesson.innerText(), /You guessed "It overwrites Bob's write". The answer: It is discarded/);
   assert.equal(await visitor.page.evaluate("document.documentElement.scrollWidth"), 375);
   assert.doesNotMatch(await visitor.page.locator("body").ariaSnapshot(), /- (button|combobox|textbox|slider|checkbox)(:| \[|$)/m);
 });
@@ -140,34 +141,41 @@ test("a node is killed and healed with a few keys, and a link is cut with keys o
   assert.equal(await page.locator(":focus").innerText(), "node-2");
   // While time runs no message is a button that could cover the link.
   await visitor.press("Play");
-  const { x = 0, y = 0, width = 0, height = 0 } = await page.getByRole("group", { name: "Messages under way" }).boundingBox() ?? {};
+  const { x = 0, y = 0, width = 0, height = 0 } = await page.getByRole("group", { name: "Messages in flight" }).boundingBox() ?? {};
   await page.mouse.click(x + width / 6, y + height / 2);
   await visitor.press("Cut it");
   assert.match(await visitor.read("Explanation"), /within a zone[^]*router-1 is cut off from node-1/);
   await visitor.picture("link");
 });
 
-test("a secret bug is guessed and convicted with a proof, on Node too", needsBrowser, async (context) => {
+test("a secret bug is guessed and exposed with a counterexample, on Node too", needsBrowser, async (context) => {
   const settings = { ...defaultSettings, bug: "unconfirmed-read", isSecret: true };
   const visitor = await visit(context, formatLink({ settings, actions: [], at: 0 }));
   await visitor.press("Verdict");
   await visitor.page.getByText("without confirming").first().click();
-  await visitor.press("It is this one", "Show a run that convicts it", "Go on");
-  await visitor.page.getByText("Once more").waitFor();
+  await visitor.press("It is this one", "Show a run that exposes it", "Continue");
+  await visitor.page.getByText("Repeat").waitFor();
   await assertSameOnNode(visitor, "violated");
-  await visitor.press("Show the proof");
+  await visitor.press("Show the counterexample");
   await visitor.page.getByRole("img", { name: /No order explains read → 1 by Ann/ }).waitFor();
   await visitor.picture("proof");
 });
 
-test("every fault begins as its form stands, and strikes the leader or all", needsBrowser, async (context) => {
+test("every fault can be injected with its form's defaults, into the leader or all processes", needsBrowser, async (context) => {
   const visitor = await visit(context, formatLink({ settings: defaultSettings, actions: [], at: 0 }));
-  await visitor.press("Break");
+  await visitor.press("Faults");
   for (const { name: kind, parameters } of catalogEntries.toReversed()) {
     await visitor.choose("Fault", kind);
     assert.equal(await visitor.page.getByLabel("Target").inputValue(), parameters["target"]?.required ? "leader of Things" : "", kind);
     await visitor.press("Inject fault");
     assert.equal(await visitor.page.getByRole("alert").innerText(), "", kind);
+  }
+});
+
+test("links to lessons under their former names open them", needsBrowser, async (context) => {
+  for (const [name, title] of [["lost-answers", /Lost responses/], ["clocks-that-lie", /Clock drift/]] as const) {
+    const { page } = await visit(context, `#lesson=${name}`);
+    assert.match(await page.getByRole("region", { name: "Lesson", exact: true }).innerText(), title);
   }
 });
 
@@ -180,7 +188,7 @@ test("the page says that it needs a web server when it is opened as a file, and 
   assert.match(String(await stranger?.page.locator("body").innerText()), /needs a web server/);
 });
 
-test("mistakes get a sentence, and what a person types stays text", needsBrowser, async (context) => {
+test("invalid input gets a message, and typed text never becomes markup", needsBrowser, async (context) => {
   const visitor = await visit(context, "#run=cutoff");
   const alert = (): Promise<string> => visitor.page.getByRole("alert").innerText();
   assert.match(await alert(), /This link cannot be read/);
@@ -192,7 +200,7 @@ test("mistakes get a sentence, and what a person types stays text", needsBrowser
   await visitor.page.getByLabel("Input").fill("{");
   await visitor.press("Send request");
   assert.match(await alert(), /The request is not JSON/);
-  await visitor.press("Break");
+  await visitor.press("Faults");
   await visitor.choose("Fault", "loss");
   await visitor.press("Inject fault");
   assert.match(await visitor.read("Events"), /10 % of the packets are lost/);

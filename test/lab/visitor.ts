@@ -11,7 +11,7 @@ export const browserPath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/
 
 export async function serveLab() {
   const browser = await chromium.launch({ executablePath: browserPath });
-  // The lab asks none of these.
+  // The lab contacts none of these.
   const nobody = ["--members", "node-1=az-1=127.0.0.1:1", "--routers", "router-1=az-1=127.0.0.1:1", "--agents", "127.0.0.1:1"];
   const words = [join(root, "services/console/src/main.ts"), "--listen", "127.0.0.1:0", ...nobody];
   const server = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
@@ -20,7 +20,7 @@ export async function serveLab() {
   const address = `http://${/127\.0\.0\.1:\d+/.exec(String(ready))?.[0]}/lab`;
   return {
     address,
-    /** In a new profile. */
+    /** Creates a visitor with a new browser profile. */
     async visitor(options: BrowserContextOptions = {}): Promise<Visitor> {
       const permissions = ["clipboard-read", "clipboard-write"];
       return new Visitor(await browser.newPage({ viewport: { width: 1440, height: 900 }, permissions, ...options }), address);
@@ -34,7 +34,7 @@ export async function serveLab() {
 
 export class Visitor {
   readonly page: Page;
-  /** Errors of the page, and requests to anywhere else. */
+  /** The page's errors, and its requests to any other origin. */
   readonly problems: string[] = [];
   readonly #address: string;
 
@@ -95,7 +95,7 @@ export class Visitor {
     return this.page.locator("#fingerprint").textContent();
   }
 
-  /** Kept in the folder AZIMUTH_PICTURES, if that is set. */
+  /** Saves a screenshot in the folder AZIMUTH_PICTURES, if that is set. */
   async picture(name: string): Promise<void> {
     const folder = process.env["AZIMUTH_PICTURES"];
     if (folder !== undefined) await this.page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });

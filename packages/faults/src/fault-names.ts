@@ -4,8 +4,8 @@ import { findCatalogEntry } from "./catalog.ts";
 import type { FaultDefinition } from "./fault-definition.ts";
 import type { CurrentFault, Fault, FaultKind } from "./fault.ts";
 
-export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
-  return findCatalogEntry(kind) as FaultDefinition<Fault>;
+export function definitionOf(kind: FaultKind): FaultDefinition<Fault> & { readonly name: string } {
+  return findCatalogEntry(kind) as ReturnType<typeof definitionOf>;
 }
 
 /** Returns whether the fault can be injected into a process of this kind, such as "storage-node". */
@@ -23,6 +23,15 @@ export function isNetworkFault(kind: FaultKind): boolean {
 export function nameOf(fault: Fault): string {
   const words = [fault.kind, fault.target ?? "all", ...definitionOf(fault.kind).identify?.(fault) ?? []];
   return words.filter((word) => word !== undefined).join(" ");
+}
+
+/** Returns the fault's id with standard names, for display. */
+export function standardNameOf(fault: Fault): string {
+  const { name, parameters, identify } = definitionOf(fault.kind);
+  const choices = Object.values(parameters).flatMap((one) => (one.type === "choice" ? one.choices : []));
+  const words = (identify?.(fault) ?? []).filter((word) => word !== undefined)
+    .map((word) => choices.find(({ legacyName }) => legacyName === word)?.name ?? word);
+  return [name, fault.target ?? "all", ...words].join(" ");
 }
 
 /** Returns one sentence without its full stop, such as "az-2 is cut off from az-1". */

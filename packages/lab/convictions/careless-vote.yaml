@@ -1,7 +1,7 @@
 title: A leader that missed a write
 settings: { bug: careless-vote }
 steps:
-  - say: $C is off while Ann writes. Then the leader dies and $C returns. $B restarts with a slow clock, so $C stands for election first.
+  - say: $C is off while Ann writes. Then the leader crashes and $C returns. $B restarts with a slow clock, so $C starts an election first.
   - fault: { kind: kill, target: $C }
   - { send: put cart = 1, by: Ann, in: $A.zone }
   - until: Ann succeeds

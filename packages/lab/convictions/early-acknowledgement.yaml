@@ -1,7 +1,7 @@
 title: Acknowledged, and on one disk only
 settings: { bug: early-acknowledgement }
 steps:
-  - say: Both followers get slow disks. Ann writes, and as soon as she has her answer all nodes lose power.
+  - say: Both followers get slow disks. Ann writes, and as soon as she has her response all nodes lose power.
     speed: 0.03
   - fault: { kind: slow-disk, target: $B, ms: 400 }
   - fault: { kind: slow-disk, target: $C, ms: 400 }
@@ -10,7 +10,7 @@ steps:
   - wait: 30
   - { send: put cart = 1, by: Ann, in: $A.zone }
   - until: Ann succeeds
-  - say: Ann has her "ok". Look whose disks have her entry. Only the followers will come back.
+  - say: Ann's write is acknowledged. See whose disks have her entry. Only the followers will come back.
   - fault: { kind: kill, target: $A }
   - fault: { kind: restart, target: $B }
   - fault: { kind: restart, target: $C }

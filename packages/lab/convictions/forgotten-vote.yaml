@@ -1,7 +1,7 @@
 title: Two votes in one term
 settings: { bug: forgotten-vote }
 steps:
-  - say: $B and $C cannot hear each other, so $A decides every election. It restarts with a slow clock, so that it will not stand itself. $B becomes a candidate and freezes before it can ask for votes.
+  - say: $B and $C cannot reach each other, so $A decides every election. It restarts with a slow clock, so that it will not become a candidate. $B becomes a candidate and pauses before it can ask for votes.
   - fault: { kind: cut, target: $B, from: $C }
   - fault: { kind: pause, target: $C }
   - fault: { kind: kill, target: $A }
@@ -13,7 +13,7 @@ steps:
   - until: $C leads
   - fault: { kind: pause, target: $C }
   - fault: { kind: kill, target: $A }
-  - say: $C has won the same term, with the vote of $A. Now $A restarts, and $B wakes up and asks for that vote too.
+  - say: $C has won the same term, with the vote of $A. Now $A restarts, and $B resumes and asks for that vote too.
     speed: 0.1
   - heal: kill $A
   - wait: 50

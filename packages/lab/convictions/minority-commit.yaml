@@ -9,4 +9,4 @@ steps:
   - until: $A has a successor
   - { send: get cart strongly, by: Bob, in: $B.zone }
   - until: Bob is done
-  - say: If Ann heard "ok", Bob must see her write. Ask for the verdict.
+  - say: If Ann's write was acknowledged, Bob must see it. Ask for the verdict.

@@ -6,7 +6,7 @@ steps:
   - { load: reads and writes, perSecond: 50 }
   - { send: put cart = 1, by: Ann }
   - wait: 3000
-  - ask: The partition will now be split in two, while the load goes on. How many of its items must cross the network for that?
+  - ask: The partition will now be split in two, while the load continues. How many of its items must cross the network for that?
     speed: 0.3
   - split: $partition
   - until: the table has 2 partitions
@@ -15,4 +15,4 @@ steps:
   - { send: get cart strongly, by: Ann }
   - until: Ann gets 1
   - expect: no replica was copied
-  - say: Items are stored in the order of their hashes, so a split only draws a line. Each half now has its own log, leader and capacity, and can move to other nodes later. Ask for the verdict to see that no write was lost.
+  - say: Items are stored in the order of their hashes, so a split only moves a boundary. Each half now has its own log, leader and capacity, and can move to other nodes later. Open the verdict to confirm that no write was lost.

@@ -1,13 +1,13 @@
-// What the clients saw, as bars from a call's beginning to its end, and what has happened, in sentences. The load's
-// calls are too many for elements, so a canvas has them.
+// Shows the clients' calls as bars from start to end, and the list of events. The load's calls are too many for DOM
+// elements, so they are drawn on a canvas.
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
 import { loadWindowMs, type Bar } from "../src/view/picture.ts";
 import { seconds } from "../src/view/words.ts";
 import { surfaceOf } from "./canvas.ts";
-import { select, tell } from "./store.ts";
+import { select, sendCommand } from "./store.ts";
 
-const outcomes = ["ok", "refused", "failed", "unknown", "waiting"] as const;
+const outcomes = ["ok", "rejected", "failed", "unknown", "waiting"] as const;
 const spanMsMin = 50;
 
 export function Calls({ view }: { view: View }) {
@@ -18,13 +18,13 @@ export function Calls({ view }: { view: View }) {
     <h2>Calls <small>what the clients saw</small></h2>
     {ownCalls.length + loadCalls.length === 0 && <p class="quiet">None yet. Take a lesson, or send a request.</p>}
     {loadCalls.length > 0 && <LoadBars view={view} />}
-    {ownCalls.map(({ id, client, label, answer, outcome, from, to }) =>
+    {ownCalls.map(({ id, client, label, response, outcome, from, to }) =>
       <button key={id} class={`call ${outcome}`} onClick={() => select({ kind: "call", id })}>
         <span><b>{client}</b> {label}</span>
         <span class="track">
           <i style={{ marginLeft: `${96 * (from - start) / span}%`, width: `${96 * (to - from) / span}%` }} />
         </span>
-        <span title={answer}><small>{Math.round(to - from)} ms</small> <em>{answer}</em></span>
+        <span title={response}><small>{Math.round(to - from)} ms</small> <em>{response}</em></span>
       </button>)}
   </section>;
 }
@@ -65,14 +65,14 @@ function LoadBars({ view: { loadCalls, at } }: { view: View }) {
 export function Notes({ view }: { view: View }) {
   return <section class="card notes" aria-label="Events">
     <h2>Events</h2>
-    <Moments lines={[...view.notes.toReversed(), { at: 0, text: "The cluster is ready" }]} />
+    <EventList lines={[...view.notes.toReversed(), { at: 0, text: "The cluster is ready" }]} />
   </section>;
 }
 
-/** Each line leads to its moment. */
-export function Moments({ lines }: { lines: readonly { readonly at: number; readonly text: string }[] }) {
+/** A list of events. Clicking one seeks to its time. */
+export function EventList({ lines }: { lines: readonly { readonly at: number; readonly text: string }[] }) {
   return <ol class="moments">
     {lines.map(({ at, text }) =>
-      <li><button onClick={() => tell({ kind: "seek", at })}><small>{seconds(at)}</small> {text}</button></li>)}
+      <li><button onClick={() => sendCommand({ kind: "seek", at })}><small>{seconds(at)}</small> {text}</button></li>)}
   </ol>;
 }

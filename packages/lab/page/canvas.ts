@@ -1,12 +1,12 @@
-// Prepares a canvas for a frame: empty, as sharp as the screen, with the style sheet's colours. Size and colours are
-// remembered, because asking for them in every frame would make the browser lay the page out anew.
+// Prepares a canvas for a frame: cleared, at the screen's resolution, with the style sheet's colours. Size and colours
+// are cached, because reading them in every frame would force a layout.
 
 interface Surface {
   readonly pen: CanvasRenderingContext2D;
   readonly width: number;
   readonly height: number;
   readonly em: number;
-  /** The colour that page.css gives an `i` of that class. */
+  /** Returns the colour that page.css gives an `i` element of that class. */
   readonly colour: (name: string) => string;
 }
 

@@ -1,5 +1,6 @@
 // The picture of the cluster: three zones, each with its router above and its nodes below, and the network between
 // them.
+import { withStandardNames } from "@azimuth/faults/parse-fault.ts";
 import type { ReplicaState } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
@@ -33,12 +34,12 @@ export function Cluster({ view, group }: { view: View; group: number }) {
 
 function Process({ view, process: { kind, name }, group }: { view: View; process: LabProcess; group: number }) {
   const power = view.power[name];
-  const struck = view.faults.filter(({ names }) => names.includes(name))
-    .map(({ fault }) => fault.kind.replace("-", " "));
-  const trouble = power === "off" ? "no power" : [...new Set(struck)].join(", ");
+  const active = view.faults.filter(({ names }) => names.includes(name))
+    .map(({ fault }) => withStandardNames(fault).kind.replace("-", " "));
+  const faultLabel = power === "off" ? "no power" : [...new Set(active)].join(", ");
   return <div class={`process ${kind} ${power}`}>
     <button class="name" onClick={() => select({ kind, name })}>{name}</button>
-    {trouble && <span class="trouble">{trouble}</span>}
+    {faultLabel && <span class="fault-label">{faultLabel}</span>}
     {kind === "node" && <div class="replicas">
       {view.replicas.filter(({ node }) => node === name).map((replica) =>
         <Replica key={replica.group} replica={replica} isOff={power === "off"} isShown={replica.group === group} />)}

@@ -1,8 +1,8 @@
-// The parts of the page's forms. The browser keeps what is typed; a form hands it over when it is submitted.
+// Form components. The inputs are uncontrolled; a form reads their values when it is submitted.
 import type { ComponentChildren } from "preact";
 import { change } from "./store.ts";
 
-/** A field's text by its name, without spaces around it; empty when there is no such field. */
+/** Returns a field's trimmed value by its name, or an empty string if there is no such field. */
 export type Typed = (name: string) => string;
 
 export function Form(parts: { verb: string; submit: (typed: Typed) => void; children: ComponentChildren }) {
@@ -25,7 +25,7 @@ export function Field({ label, name, initial = "" }: { label: string; name: stri
 export function Choice(parts: {
   label: string;
   name: string;
-  /** Values, or pairs of a value and its words; the first is chosen at first. */
+  /** The values, or pairs of a value and its label. The first is selected initially. */
   options: readonly (string | readonly [string, string])[];
   isWide?: boolean;
   changed?: (value: string) => void;

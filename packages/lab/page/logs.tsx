@@ -1,4 +1,4 @@
-// The ends of one partition's logs, one row for each replica, with the same index in the same column.
+// The tails of one partition's logs: one row for each replica, with the same index in the same column.
 import { tailEntries, type ReplicaState } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
 import { groupName } from "../src/view/words.ts";

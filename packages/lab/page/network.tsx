@@ -1,6 +1,5 @@
-// The wires between processes and the messages on them. While time runs, a canvas draws the messages in every frame,
-// moving them on from the last view. When it stands still they are buttons, which a keyboard and a screen reader
-// reach.
+// The links between processes and the messages on them. During playback, a canvas draws the messages in every frame,
+// extrapolating from the last view. While paused, they are buttons that a keyboard and a screen reader can reach.
 import { useEffect, useRef } from "preact/hooks";
 import type { Message, MessageKind } from "../src/recording/recording.ts";
 import type { View } from "../src/player/player.ts";
@@ -8,18 +7,18 @@ import { linksOf, type LabProcess } from "../src/run/processes.ts";
 import { faultsOnLink } from "../src/view/picture.ts";
 import { messageLabel } from "../src/view/words.ts";
 import { surfaceOf } from "./canvas.ts";
-import { change, select, state, tell } from "./store.ts";
+import { change, select, state, sendCommand } from "./store.ts";
 
-/** In percent of the network's area. */
+/** A position, in percent of the network's area. */
 type Point = readonly [x: number, y: number];
 
 const legend: Readonly<Record<Exclude<MessageKind, "routine">, string>> = {
-  request: "request", answer: "answer", append: "log entry", stored: "stored", vote: "election",
+  request: "request", response: "response", append: "log entry", stored: "stored", vote: "election",
   confirm: "still leader?", copy: "index, copy",
 };
-/** More messages than these get no labels, which would cover each other. */
+/** The most messages that get labels. More labels would overlap. */
 const labelledMax = 10;
-/** Real time for which messages move on when no new view comes. */
+/** The real time for which message positions are extrapolated when no new view arrives. */
 const aheadMsMax = 200;
 
 export function Network({ view }: { view: View }) {
@@ -33,14 +32,14 @@ export function Network({ view }: { view: View }) {
     return () => cancelAnimationFrame(frame);
   }, [view.isPlaying]);
   const standing = view.isPlaying ? [] : shownOf(view);
-  return <div class="network" role="group" aria-label="Messages under way">
+  return <div class="network" role="group" aria-label="Messages in flight">
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"
-      onClick={() => view.isPlaying && tell({ kind: "pause" })}>
+      onClick={() => view.isPlaying && sendCommand({ kind: "pause" })}>
       {linksOf(view.settings.nodes).map((ends) => {
         const [from, bend, to] = wireOf(view, ends[0].name, ends[1].name);
         const curve = `M${from} Q${bend} ${to}`;
         return <>
-          <path class={troubleOn(view, ends)} d={curve} />
+          <path class={linkClassOf(view, ends)} d={curve} />
           <path class="grip" d={curve} onClick={() => select({ kind: "link", ends })} />
         </>;
       })}
@@ -104,7 +103,7 @@ function shareOf({ trailMs }: View, message: Message, at: number): number {
   return (at - message.at) / Math.max(message.arrivesAt - message.at, trailMs);
 }
 
-/** With an arrow for its direction, or a cross when it is lost. */
+/** Returns a message's label, with an arrow for its direction or a cross if it is lost. */
 function labelOf(view: View, message: Message): string {
   const [from, , to] = wireOf(view, message.from, message.to);
   const arrow = from[1] === to[1] ? (from[0] < to[0] ? "→" : "←") : from[1] < to[1] ? "↓" : "↑";
@@ -118,7 +117,7 @@ function placeOf(view: View, message: Message, share: number): Point {
   return [along(0), along(1)];
 }
 
-/** A quadratic curve: straight from a router, an arch between two nodes. */
+/** Returns a link as a quadratic curve: straight from a router, arched between two nodes. */
 function wireOf({ settings }: View, one: string, other: string): readonly [Point, Point, Point] {
   const portOf = (name: string): Point => {
     const number = Number(name.at(-1)) - 1;
@@ -130,7 +129,7 @@ function wireOf({ settings }: View, one: string, other: string): readonly [Point
   return [from, [(from[0] + to[0]) / 2, from[1] === to[1] ? 100 - 1.9 * Math.abs(from[0] - to[0]) : 50], to];
 }
 
-function troubleOn(view: View, ends: readonly LabProcess[]): string {
+function linkClassOf(view: View, ends: readonly LabProcess[]): string {
   if (ends.some(({ name }) => view.power[name] === "off")) return "dead";
   const kinds = faultsOnLink(view, ends).map(({ fault }) => fault.kind);
   return kinds.includes("cut") ? "cut" : kinds.length > 0 ? "slow" : "";

@@ -1,7 +1,7 @@
-// The lab's page: lays out its parts, draws them anew when the state changes, and opens what the address names.
+// The lab's page: lays out its components, renders them when the state changes, and opens the lesson or run in the URL.
 import { render } from "preact";
 import type { View } from "../src/player/player.ts";
-import { BreakPanel } from "./break-panel.tsx";
+import { FaultsPanel } from "./faults-panel.tsx";
 import { Calls, Notes } from "./calls.tsx";
 import { Cluster } from "./cluster.tsx";
 import { Inspector } from "./inspector.tsx";
@@ -10,12 +10,16 @@ import { Logs } from "./logs.tsx";
 import { Ring } from "./ring.tsx";
 import { SendPanel } from "./send-panel.tsx";
 import { SetUpPanel } from "./set-up-panel.tsx";
-import { change, onChange, shelf, state, tabs, tell } from "./store.ts";
-import { obeyKey, TimeBar } from "./time-bar.tsx";
+import { change, onChange, bundled, state, tabs, sendCommand } from "./store.ts";
+import { handleKey, TimeBar } from "./time-bar.tsx";
 import { VerdictPanel } from "./verdict-panel.tsx";
 
 const panels =
-  { Lessons: LessonsPanel, Send: SendPanel, Break: BreakPanel, Verdict: VerdictPanel, "Set up": SetUpPanel };
+  { Lessons: LessonsPanel, Send: SendPanel, Faults: FaultsPanel, Verdict: VerdictPanel, "Set up": SetUpPanel };
+
+/** Links to lessons under their former names keep working. */
+const renamedLessons =
+  new Map([["#lesson=lost-answers", "#lesson=lost-responses"], ["#lesson=clocks-that-lie", "#lesson=clock-drift"]]);
 
 function Page() {
   const { view, commandsSent, commandsDone } = state;
@@ -30,13 +34,13 @@ function Page() {
     <div role="alert">{notice && <p class="notice">{notice}</p>}</div>
     {state.progress && <p class="notice">{state.progress}</p>}
     <main aria-busy={isBusy}>
-      {view ? <Desk view={view} /> : isBusy ? <p>Starting the cluster…</p>
-        : <p><button onClick={() => tell({ kind: "start", settings: {} })}>Start a new cluster</button></p>}
+      {view ? <Workspace view={view} /> : isBusy ? <p>Starting the cluster…</p>
+        : <p><button onClick={() => sendCommand({ kind: "start", settings: {} })}>Start a new cluster</button></p>}
     </main>
   </>;
 }
 
-function Desk({ view }: { view: View }) {
+function Workspace({ view }: { view: View }) {
   const exists = view.replicas.some((replica) => replica.group === state.group);
   const group = (exists ? state.group : view.partitions.find(({ table }) => !/[$/]/.test(table))?.group) ?? 0;
   return <>
@@ -55,7 +59,7 @@ function Desk({ view }: { view: View }) {
         </nav>
         {tabs.map((tab) => {
           const Panel = panels[tab];
-          // All stay in the page, so that a form keeps what was typed.
+          // All panels stay mounted, so that a form keeps what was typed.
           return <div class="panel" key={`${tab} ${view.run}`} hidden={tab !== state.tab}><Panel view={view} /></div>;
         })}
       </section>
@@ -66,16 +70,16 @@ function Desk({ view }: { view: View }) {
 
 function openAddress(): void {
   const { hash } = location;
-  const lesson = shelf.lessons.find(({ name }) => hash === `#lesson=${name}`);
-  if (lesson !== undefined) return tell({ kind: "open-lesson", text: lesson.text });
-  if (hash.startsWith("#run=")) return tell({ kind: "open-link", text: hash });
-  tell({ kind: "start", settings: {} });
-  if (hash.startsWith("#lesson=")) change({ notice: "The address names a lesson that is not here." });
+  const lesson = bundled.lessons.find(({ name }) => (renamedLessons.get(hash) ?? hash) === `#lesson=${name}`);
+  if (lesson !== undefined) return sendCommand({ kind: "open-lesson", text: lesson.text });
+  if (hash.startsWith("#run=")) return sendCommand({ kind: "open-link", text: hash });
+  sendCommand({ kind: "start", settings: {} });
+  if (hash.startsWith("#lesson=")) change({ notice: "The URL names a lesson that does not exist." });
 }
 
 const container = document.getElementById("lab") as HTMLElement;
 container.replaceChildren();
 onChange(() => render(<Page />, container));
 addEventListener("hashchange", openAddress);
-addEventListener("keydown", obeyKey);
+addEventListener("keydown", handleKey);
 openAddress();

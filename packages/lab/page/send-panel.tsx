@@ -17,7 +17,7 @@ const forms = {
   Write: {
     fields: [
       key, amount, <Field key="colour" label="Colour (optional)" name="colour" />,
-      <Field key="expected" label="Only if it is (optional)" name="expected" />,
+      <Field key="expected" label="Expected number (optional)" name="expected" />,
     ],
     make: (typed) => put(typed("id"), typed("v"), { colour: typed("colour"), expected: typed("expected") }),
   },
@@ -25,7 +25,7 @@ const forms = {
   "Eventual read": { fields: [key], make: (typed) => get(typed("id"), "eventually") },
   Add: { fields: [key, amount], make: (typed) => add(typed("id"), typed("v")) },
   Delete: { fields: [key], make: (typed) => remove(typed("id")) },
-  "Ask the index": {
+  "Query the index": {
     fields: [<Field key="sought" label="Colour" name="colour" initial="red" />],
     make: (typed) => findByColour(typed("colour")),
   },
@@ -56,8 +56,8 @@ export function SendPanel() {
     <h3>Many clients</h3>
     <Form verb="Start load" submit={startLoad}>
       <Choice label="Load" name="load" options={loadNames} />
-      <Field label="Requests a second" name="rate" initial={50} />
-      <button type="button" onClick={() => act({ kind: "load", load: loadNames[0], perSecond: 0 })}>End load</button>
+      <Field label="Requests/s" name="rate" initial={50} />
+      <button type="button" onClick={() => act({ kind: "load", load: loadNames[0], perSecond: 0 })}>Stop load</button>
     </Form>
   </>;
 }

@@ -3,36 +3,36 @@ import { bugs } from "../src/bugs/bugs.ts";
 import type { View } from "../src/player/player.ts";
 import type { Settings } from "../src/run/experiment.ts";
 import { Choice, Field, Form, type Typed } from "./form.tsx";
-import { change, tell } from "./store.ts";
+import { change, sendCommand } from "./store.ts";
 
 const bugOptions = bugs.map(({ name, title }) => [name, title] as const);
 
-/** `bug` is a name, "secret" for one drawn by chance, or empty. */
-export function startAnew(settings: Partial<Settings>, bug = ""): void {
+/** Starts a new cluster. `bug` is a bug's name, "secret" for a random one, or empty for none. */
+export function startNewRun(settings: Partial<Settings>, bug = ""): void {
   const isSecret = bug === "secret";
   const name = isSecret ? bugs[Math.floor(Math.random() * bugs.length)]?.name : bug || undefined;
   history.replaceState(null, "", location.pathname);
-  tell({ kind: "start", settings: { ...settings, bug: name, isSecret } });
+  sendCommand({ kind: "start", settings: { ...settings, bug: name, isSecret } });
   if (name !== undefined) change({ tab: "Verdict" });
 }
 
 export function SetUpPanel({ view: { settings, fingerprint } }: { view: View }) {
-  const start = (typed: Typed): void => startAnew({
+  const start = (typed: Typed): void => startNewRun({
     seed: typed("seed"), nodes: Number(typed("nodes")), partitions: Number(typed("partitions")),
     writeUnits: Number(typed("units")),
   }, typed("bug"));
   return <>
-    <Form verb="Start anew" submit={start}>
+    <Form verb="Start a new run" submit={start}>
       <Field label="Seed" name="seed" initial={settings.seed} />
       <Choice label="Nodes" name="nodes" options={settings.nodes === 3 ? ["3", "6"] : ["6", "3"]} />
       <Field label="Partitions" name="partitions" initial={settings.partitions} />
-      <Field label="A partition's writes a second" name="units" initial={settings.writeUnits} />
-      <Choice label="Broken on purpose" name="bug" isWide
+      <Field label="Writes/s per partition" name="units" initial={settings.writeUnits} />
+      <Choice label="Planted bug" name="bug" isWide
         options={[["", "No bug"], ["secret", "A secret bug"], ...bugOptions]} />
     </Form>
     <p class="quiet">
-      The seed decides every delay and every election, so the same actions give the same run. Its fingerprint at this
-      moment is <code id="fingerprint">{fingerprint}</code>.
+      The seed decides every delay and every election, so the same actions give the same run. Its current
+      fingerprint is <code id="fingerprint">{fingerprint}</code>.
     </p>
     <h3>Keys</h3>
     <p class="quiet">

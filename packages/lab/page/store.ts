@@ -1,34 +1,34 @@
-// The page's state, and its line to the worker. The worker owns the run; the page keeps its latest view and what the
-// reader has opened.
+// The page's state, and its channel to the worker. The worker owns the run; the page keeps the latest view and what the
+// user has opened.
 import type { Command, Report, View } from "../src/player/player.ts";
 import type { Action } from "../src/run/experiment.ts";
 import type { Thing } from "../src/view/explain.ts";
 
-interface ShelvedLesson {
+interface BundledLesson {
   readonly name: string;
   readonly title: string;
   readonly text: string;
 }
 
-/** The lesson files, put in by the build. */
-declare const builtShelf: Readonly<Record<"lessons" | "convictions", readonly ShelvedLesson[]>>;
-export const shelf = builtShelf;
+/** The lesson files, inserted by the build. */
+declare const bundledLessons: Readonly<Record<"lessons" | "convictions", readonly BundledLesson[]>>;
+export const bundled = bundledLessons;
 
-export const tabs = ["Lessons", "Send", "Break", "Verdict", "Set up"] as const;
+export const tabs = ["Lessons", "Send", "Faults", "Verdict", "Set up"] as const;
 
 export const state = {
   view: undefined as View | undefined,
-  /** Real time at which the view came. */
+  /** The real time at which the view arrived. */
   viewAt: 0,
   commandsSent: 0,
   commandsDone: 0,
   tab: "Lessons" as (typeof tabs)[number],
-  /** The partition whose logs are shown; undefined: the table's first. */
+  /** The partition whose logs are shown, or undefined for the table's first. */
   group: undefined as number | undefined,
-  /** The reader's answer to a lesson's question, or to which bug it is. */
+  /** The user's choice for a lesson's question or for the secret bug. */
   guess: undefined as string | undefined,
   notice: "",
-  /** Of a command that takes long. */
+  /** The progress message of a slow command. */
   progress: "",
   showsRoutine: true,
 };
@@ -45,18 +45,18 @@ export function change(changes: Partial<typeof state>): void {
   listener();
 }
 
-export function tell(command: Command): void {
+export function sendCommand(command: Command): void {
   worker.postMessage(command);
   change({ commandsSent: state.commandsSent + 1, notice: "" });
 }
 
 export function act(action: Action): void {
-  tell({ kind: "act", action });
+  sendCommand({ kind: "act", action });
 }
 
 export function select(thing: Thing | undefined): void {
   if (thing !== undefined && "group" in thing) state.group = thing.group;
-  tell({ kind: "select", thing });
+  sendCommand({ kind: "select", thing });
 }
 
 worker.addEventListener("error", ({ message = "worker.js was not loaded" }) => {
@@ -68,7 +68,7 @@ worker.addEventListener("message", ({ data: report }: MessageEvent<Report>) => {
   if (report.kind !== "view") return report.kind === "link" ? void share(report.text) : change({ notice: report.text });
   const { view, commandsDone } = report;
   if (view?.run !== state.view?.run) state.group = state.guess = undefined;
-  // A call that is followed brings the logs of its partition into view.
+  // Following a call shows the logs of its partition.
   const followed = view?.explanation?.story?.group;
   if (followed !== undefined && followed !== state.view?.explanation?.story?.group) state.group = followed;
   change({ view, commandsDone, progress: "", viewAt: performance.now() });
@@ -78,8 +78,8 @@ async function share(hash: string): Promise<void> {
   history.replaceState(null, "", hash);
   try {
     await navigator.clipboard.writeText(location.href);
-    change({ notice: "The link is copied. It shows this moment of this run, on any machine." });
+    change({ notice: "The link is copied. It shows this point in this run, on any machine." });
   } catch {
-    change({ notice: "The link to this moment is in the address bar; copy it from there." });
+    change({ notice: "The link is in the address bar; copy it from there." });
   }
 }

@@ -1,7 +1,7 @@
-// The controls of time: play, step, speed, the time line, and the keys for them.
+// The playback controls: play, step, speed, the timeline, and their keyboard shortcuts.
 import type { Command, View } from "../src/player/player.ts";
 import { seconds, speeds } from "../src/view/words.ts";
-import { state, tell } from "./store.ts";
+import { state, sendCommand } from "./store.ts";
 
 const icons = {
   play: "M4 2l10 6-10 6z", pause: "M3 2h4v12H3zM9 2h4v12H9z", back: "M3 3h2v10H3zM13 3v10L6 8z",
@@ -11,7 +11,7 @@ const icons = {
 const Icon = ({ name }: { name: keyof typeof icons }) =>
   <svg viewBox="0 0 16 16" aria-hidden="true"><path d={icons[name]} /></svg>;
 
-/** Where the reader has put the slider, until the worker has caught up. */
+/** The slider position that the user chose, shown until the worker has caught up. */
 let sought = { at: 0, command: 0 };
 
 export function TimeBar({ view }: { view: View }) {
@@ -20,19 +20,19 @@ export function TimeBar({ view }: { view: View }) {
   const length = Math.max(1, headingFor ?? newest);
   const seek = (to: number): void => {
     sought = { at: to, command: state.commandsSent + 1 };
-    tell({ kind: "seek", at: to });
+    sendCommand({ kind: "seek", at: to });
   };
   const stepper = (direction: "back" | "forward", key: string) =>
     <button aria-label={`One event ${direction}`} title={`One event ${direction} (${key})`}
-      onClick={() => tell({ kind: "step", direction })}><Icon name={direction} /></button>;
+      onClick={() => sendCommand({ kind: "step", direction })}><Icon name={direction} /></button>;
   return <>
     <div class="transport" role="group" aria-label="Time">
-      <button title="Back five seconds (J)" onClick={() => tell({ kind: "skip", ms: -5000 })}>−5 s</button>
+      <button title="Back five seconds (J)" onClick={() => sendCommand({ kind: "skip", ms: -5000 })}>−5 s</button>
       {stepper("back", ",")}
       <button class="primary" aria-label={view.isPlaying ? "Pause" : "Play"} title="Play or pause (K)"
-        onClick={() => tell({ kind: toggle })}><Icon name={toggle} /></button>
+        onClick={() => sendCommand({ kind: toggle })}><Icon name={toggle} /></button>
       {stepper("forward", ".")}
-      <select aria-label="Speed" onChange={({ currentTarget }) => tell({ kind: "speed", speed: +currentTarget.value })}>
+      <select aria-label="Speed" onChange={({ currentTarget }) => sendCommand({ kind: "speed", speed: +currentTarget.value })}>
         {speeds.map((speed) => <option value={speed} selected={speed === view.speed}>{speedName(speed)}</option>)}
       </select>
     </div>
@@ -40,7 +40,7 @@ export function TimeBar({ view }: { view: View }) {
       <svg aria-hidden="true">
         {view.marks.map((mark) => <rect class={mark.kind} x={`${(100 * mark.at / length).toFixed(1)}%`} />)}
       </svg>
-      <input type="range" aria-label="Time line" aria-valuetext={seconds(at)} min={0} max={length} step="any"
+      <input type="range" aria-label="Timeline" aria-valuetext={seconds(at)} min={0} max={length} step="any"
         value={state.commandsDone < sought.command ? sought.at : at}
         onInput={({ currentTarget }) => seek(currentTarget.valueAsNumber)} />
     </div>
@@ -48,7 +48,7 @@ export function TimeBar({ view }: { view: View }) {
       <b role="timer">{seconds(at)}</b>
       <small>{headingFor !== undefined ? "replaying…" : at < newest ? `of ${seconds(newest)}` : "now"}</small>
     </p>
-    <button class="share" onClick={() => tell({ kind: "link" })}>Copy link</button>
+    <button class="share" onClick={() => sendCommand({ kind: "link" })}>Copy link</button>
   </>;
 }
 
@@ -57,17 +57,17 @@ function speedName(speed: number): string {
   return speed === 1 ? "real time" : speed < 1 ? `${Math.round(1 / speed)}× slower` : `${speed}× faster`;
 }
 
-export function obeyKey(event: KeyboardEvent): void {
+export function handleKey(event: KeyboardEvent): void {
   const { view } = state;
   const isTyping = (event.target as Element).matches("input:not([type]), textarea, select");
   if (view === undefined || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
-  const geared = (by: number): Command =>
+  const changeSpeed = (by: number): Command =>
     ({ kind: "speed", speed: speeds[speeds.indexOf(view.speed) + by] ?? view.speed });
   const commands: Record<string, Command> = {
     k: { kind: view.isPlaying ? "pause" : "play" }, j: { kind: "skip", ms: -5000 }, l: { kind: "skip", ms: 5000 },
     ",": { kind: "step", direction: "back" }, ".": { kind: "step", direction: "forward" },
-    "-": geared(-1), "+": geared(1), escape: { kind: "select", thing: undefined },
+    "-": changeSpeed(-1), "+": changeSpeed(1), escape: { kind: "select", thing: undefined },
   };
   const command = commands[event.key.toLowerCase()];
-  if (command !== undefined) tell(command);
+  if (command !== undefined) sendCommand(command);
 }

@@ -1,35 +1,35 @@
-// The checkers' verdict with its proof, and the riddle of a cluster that is broken on purpose.
+// The checkers' verdict with its counterexample, and the quiz on a cluster with a secret bug.
 import { useRef } from "preact/hooks";
 import { bugs, type Bug } from "../src/bugs/bugs.ts";
 import type { View } from "../src/player/player.ts";
-import type { Judgement } from "../src/verdict/judge.ts";
+import type { RunVerdict } from "../src/verdict/check-run.ts";
 import { seconds } from "../src/view/words.ts";
-import { change, shelf, state, tell } from "./store.ts";
+import { change, bundled, state, sendCommand } from "./store.ts";
 
-const headlines = { ok: "Promises kept", violated: "A promise was broken", unknown: "Too tangled to decide" };
+const headlines = { ok: "Guarantees held", violated: "A guarantee was violated", unknown: "Inconclusive" };
 
-export function VerdictPanel({ view: { judgement, settings, lesson } }: { view: View }) {
+export function VerdictPanel({ view: { runVerdict, settings, lesson } }: { view: View }) {
   const bug = bugs.find(({ name }) => name === settings.bug);
   return <>
-    <p>Could one machine, serving one call at a time, have given the answers that the clients got?</p>
-    <p><button class="primary" onClick={() => tell({ kind: "judge" })}>Judge up to this moment</button></p>
-    <div role="status">{judgement && <Verdict judgement={judgement} />}</div>
-    {bug && (settings.isSecret === true && state.guess !== bug.name ? <Riddle /> : <>
+    <p>Is the history linearizable? Could one machine, serving one call at a time, have given these responses?</p>
+    <p><button class="primary" onClick={() => sendCommand({ kind: "check" })}>Check the history so far</button></p>
+    <div role="status">{runVerdict && <Verdict runVerdict={runVerdict} />}</div>
+    {bug && (settings.isSecret === true && state.guess !== bug.name ? <SecretBugQuiz /> : <>
       <h3>{settings.isSecret === true ? "You found it" : "The bug in this cluster"}</h3>
-      <Culprit bug={bug} isShown={lesson !== undefined} />
+      <BugDetails bug={bug} isShown={lesson !== undefined} />
     </>)}
   </>;
 }
 
-function Verdict({ judgement: { verdict, at, sentences, proof } }: { judgement: Judgement }) {
+function Verdict({ runVerdict: { verdict, at, sentences, proof } }: { runVerdict: RunVerdict }) {
   const dialog = useRef<HTMLDialogElement>(null);
   return <div class={`verdict ${verdict}`}>
     <b>{headlines[verdict]} <small>by {seconds(at)}</small></b>
     {sentences.map((sentence) => <p>{sentence}</p>)}
     {proof && <div class="buttons">
-      <button onClick={() => dialog.current?.showModal()}>Show the proof</button>
-      <button onClick={() => tell({ kind: "seek", at: proof.at })}>Go to that moment</button>
-      <dialog ref={dialog} aria-label="The smallest proof">
+      <button onClick={() => dialog.current?.showModal()}>Show the counterexample</button>
+      <button onClick={() => sendCommand({ kind: "seek", at: proof.at })}>Go to that time</button>
+      <dialog ref={dialog} aria-label="The smallest counterexample">
         <img src={`data:image/svg+xml,${encodeURIComponent(proof.svg)}`} alt={proof.text} />
         <button onClick={() => dialog.current?.close()}>Close</button>
       </dialog>
@@ -37,10 +37,10 @@ function Verdict({ judgement: { verdict, at, sentences, proof } }: { judgement: 
   </div>;
 }
 
-function Riddle() {
+function SecretBugQuiz() {
   return <>
     <h3>This cluster has one of these bugs</h3>
-    <p>It hides while all goes well. Find it with requests, faults and verdicts.</p>
+    <p>It has no effect without faults. Find it with requests, faults and verdicts.</p>
     {bugs.map(({ name, title, hint }) => <details>
       <summary>{title}</summary>
       <p class="quiet">{hint}</p>
@@ -52,11 +52,11 @@ function Riddle() {
   </>;
 }
 
-function Culprit({ bug, isShown }: { bug: Bug; isShown: boolean }) {
-  const text = shelf.convictions.find(({ name }) => name === bug.name)?.text ?? "";
+function BugDetails({ bug, isShown }: { bug: Bug; isShown: boolean }) {
+  const text = bundled.convictions.find(({ name }) => name === bug.name)?.text ?? "";
   return <>
     <p>{bug.title}.</p>
     <pre>{bug.file}{"\n"}<del>− {bug.right}</del>{"\n"}<ins>+ {bug.wrong}</ins></pre>
-    {isShown || <p><button onClick={() => tell({ kind: "open-lesson", text })}>Show a run that convicts it</button></p>}
+    {isShown || <p><button onClick={() => sendCommand({ kind: "open-lesson", text })}>Show a run that exposes it</button></p>}
   </>;
 }

@@ -2,12 +2,12 @@
 import { nextTask } from "../src/browser/drain-microtasks.ts";
 import { Player, type Command, type Report } from "../src/player/player.ts";
 
-/** The page moves the messages between two views by itself. */
+/** The interval between views. The page animates the messages in between. */
 const viewEveryMs = 100;
 const restMs = 25;
 
 const report = (message: Report): void => postMessage(message);
-const complain = (error: unknown): void => report({ kind: "problem", text: (error as Error).message });
+const reportError = (error: unknown): void => report({ kind: "problem", text: (error as Error).message });
 const player = new Player(() => performance.now(), report);
 const commands: Command[] = [];
 let commandsDone = 0;
@@ -18,13 +18,13 @@ addEventListener("message", ({ data }: MessageEvent<Command>) => {
   commands.push(data);
   wake();
 });
-addEventListener("unhandledrejection", ({ reason }) => complain(reason));
+addEventListener("unhandledrejection", ({ reason }) => reportError(reason));
 void work();
 
 async function work(): Promise<never> {
   for (;;) {
     const taken = commands.splice(0);
-    for (const command of taken) await player.obey(command).catch(complain);
+    for (const command of taken) await player.execute(command).catch(reportError);
     commandsDone += taken.length;
     if (taken.length > 0) show();
     const wasMoving = player.isMoving;

@@ -1,4 +1,4 @@
-// What takes the place of Node's modules in a browser gives what they give.
+// The browser's replacements for Node's modules give the same results as Node.
 import assert from "node:assert/strict";
 import * as nodeBuffer from "node:buffer";
 import * as nodeCrypto from "node:crypto";

@@ -1,4 +1,4 @@
-// Every lesson does what its text says, and every planted bug is convicted. AZIMUTH_SEEDS=30 tries more seeds.
+// Every lesson does what its text says, and every planted bug is exposed. AZIMUTH_SEEDS=30 tries more seeds.
 import "../src/bugs/load-planted.ts";
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -12,7 +12,7 @@ import { defaultSettings, type Settings, type TimedAction } from "../src/run/exp
 
 const { playLesson } = await import("../src/player/play-lesson.ts");
 const { Session } = await import("../src/player/session.ts");
-const { judge } = await import("../src/verdict/judge.ts");
+const { checkRun } = await import("../src/verdict/check-run.ts");
 
 const seeds = Array.from({ length: Number(process.env["AZIMUTH_SEEDS"] ?? 2) }, (_, seed) => String(seed + 1));
 const folder = join(import.meta.dirname, "..");
@@ -20,10 +20,10 @@ const settingsOf = (...path: string[]): Settings => parseLesson(readFileSync(joi
 
 async function play(settings: Settings) {
   const { recording, at } = await playLesson(settings);
-  return { stop: recording.stops.at(-1), ...judge(recording, at) };
+  return { stop: recording.stops.at(-1), ...checkRun(recording, at) };
 }
 
-async function assertEndsWell(settings: Settings): Promise<void> {
+async function assertPasses(settings: Settings): Promise<void> {
   const { stop, verdict, sentences } = await play(settings);
   assert.equal(verdict, "ok", `seed ${settings.seed}: ${sentences.join(" ")}`);
   assert.equal(stop?.kind, "end", `seed ${settings.seed}: ${stop?.text}`);
@@ -31,29 +31,29 @@ async function assertEndsWell(settings: Settings): Promise<void> {
 
 for (const file of readdirSync(join(folder, "lessons"))) {
   test(`the cluster does what the lesson ${file} says`, async () => {
-    for (const seed of seeds) await assertEndsWell({ ...settingsOf("lessons", file), seed });
+    for (const seed of seeds) await assertPasses({ ...settingsOf("lessons", file), seed });
   });
 }
 
 for (const { name } of bugs) {
-  test(`the bug ${name} is convicted by a run that a sound cluster passes`, async (context) => {
+  test(`the bug ${name} is exposed by a run that a correct cluster passes`, async (context) => {
     for (const seed of seeds) {
       const settings = { ...settingsOf("convictions", `${name}.yaml`), seed };
       assert.equal(settings.bug, name);
       const { verdict, stop, sentences, at } = await play(settings);
       assert.equal(verdict, "violated", `seed ${seed}: ${stop?.text}`);
       if (seed === "1") context.diagnostic(`after ${Math.round(at)} ms: ${sentences[0]}`);
-      await assertEndsWell({ ...settings, bug: undefined });
+      await assertPasses({ ...settings, bug: undefined });
     }
   });
 }
 
-test("a lesson goes astray when the cluster does something else", async () => {
-  const { stop } = await play({ ...settingsOf("lessons", "12-clocks-that-lie.yaml"), bug: "unconfirmed-read" });
-  assert.equal(stop?.kind, "astray");
+test("a lesson diverges when the cluster does something else", async () => {
+  const { stop } = await play({ ...settingsOf("lessons", "12-clock-drift.yaml"), bug: "unconfirmed-read" });
+  assert.equal(stop?.kind, "diverged");
 });
 
-test("the command line ends with what a failing lesson found instead, and tells of a fault that was not there", (context) => {
+test("the command line ends with what a failing lesson found instead, and reports a fault that was not active", (context) => {
   const scratch = mkdtempSync(join(tmpdir(), "azimuth-lesson-"));
   context.after(() => rmSync(scratch, { recursive: true }));
   const file = join(scratch, "lesson.yaml");
@@ -64,7 +64,7 @@ test("the command line ends with what a failing lesson found instead, and tells 
   assert.equal(status, 1);
 });
 
-/** A load under the faults that a reader tries one after the other. */
+/** Runs a load under the faults that a user would try one after the other. */
 async function hunt(bug: string, seed: string) {
   const faults = [
     [200, { kind: "slow-disk", target: "az-2", ms: 300, forMs: 1500 }],
@@ -85,11 +85,11 @@ async function hunt(bug: string, seed: string) {
   return session;
 }
 
-test("a leader that does not recognise retries goes on when a first attempt arrives after its retry", async () => {
+test("a leader that does not recognise retries keeps running when a first attempt arrives after its retry", async () => {
   for (const seed of seeds) assert.equal((await hunt("repeated-write", seed)).ending, undefined);
 });
 
-test("a broken invariant is told with the page's names for nodes and partitions", async () => {
+test("a violated invariant is reported with the page's names for nodes and partitions", async () => {
   const { sentences } = await play(settingsOf("convictions", "forgotten-vote.yaml"));
   assert.match(String(sentences[0]), /node-\d and node-\d both led P1 in term \d+\. A term must never/);
   const { ending } = await hunt("minority-commit", "1");

@@ -10,7 +10,7 @@ import { defaultSettings as settings, loadNames, ExperimentError, parseAction, t
 import { LabRun } from "../src/run/lab-run.ts";
 import { formatLink, parseLink } from "../src/run/link.ts";
 import { get, put } from "../src/run/requests.ts";
-import { judge } from "../src/verdict/judge.ts";
+import { checkRun } from "../src/verdict/check-run.ts";
 import { explain, type Thing } from "../src/view/explain.ts";
 import { pictureAt } from "../src/view/picture.ts";
 
@@ -23,7 +23,7 @@ async function send(session: Session, ...requests: readonly Request[]): Promise<
   }
 }
 
-test("a run that went back and on by a spare is the run of its link, at every moment", async () => {
+test("a run that went back and continued on a spare equals the run of its link at all times", async () => {
   const session = await open();
   await session.act({ kind: "load", load: "counters", perSecond: 600 });
   const seen = [];
@@ -44,11 +44,11 @@ test("a run that went back and on by a spare is the run of its link, at every mo
   const again = await Session.open(link);
   await again.goTo(link.at);
   for (let at = 0; at <= link.at; at += 47) assert.deepEqual(pictureAt(again.recording, at), pictureAt(session.recording, at));
-  assert.deepEqual(judge(again.recording, link.at), judge(session.recording, link.at));
+  assert.deepEqual(checkRun(again.recording, link.at), checkRun(session.recording, link.at));
   assert.notEqual(session.recording.fingerprintAt(6 * 333.25), seen[5]?.fingerprint);
 });
 
-test("a spare first comes near the moment shown, and in the end one is near every moment", async () => {
+test("a spare first approaches the time shown, and eventually one is near every point in time", async () => {
   const session = await open();
   const eventsAt = (at: number): number => latest(session.recording.moments, at)?.events ?? 0;
   const eventsToAct = async (): Promise<number> => {
@@ -66,7 +66,7 @@ test("a spare first comes near the moment shown, and in the end one is near ever
 });
 
 for (const load of loadNames) {
-  test(`under every fault the load "${load}" finds no broken promise, and all that is shown has an explanation`, async () => {
+  test(`under every fault the load "${load}" violates no guarantee, and all that is shown has an explanation`, async () => {
     const session = await open();
     await session.act({ kind: "load", load, perSecond: 40 });
     for (const [position, { name: kind, legacyName = kind, parameters }] of catalogEntries.entries()) {
@@ -85,7 +85,7 @@ for (const load of loadNames) {
       ];
       for (const thing of things) assert.doesNotMatch(String(explain(session.recording, picture, thing)?.sentences), /undefined|NaN/);
     }
-    const { verdict, sentences } = judge(session.recording, session.at);
+    const { verdict, sentences } = checkRun(session.recording, session.at);
     assert.notEqual(verdict, "violated", sentences.join(" "));
     assert.match(sentences.join(" "), /Checked: \d\d+ /);
   });
@@ -104,18 +104,18 @@ test("a write is followed to its entry, its commit and the index, and a strong r
   assert.ok(recording.messages.some(({ kind }) => kind === "copy"));
 });
 
-test("a refused call says why, and so does a new leader that cannot serve yet", async () => {
+test("a rejected call says why, and so does a new leader that cannot serve yet", async () => {
   const session = await open();
-  const told = (id: number) => JSON.stringify(explain(session.recording, pictureAt(session.recording, session.at), { kind: "call", id }));
+  const explained = (id: number) => JSON.stringify(explain(session.recording, pictureAt(session.recording, session.at), { kind: "call", id }));
   await send(session, put("cart", "abc"));
-  assert.match(told(0), /The answer says: [^"]*abc/);
+  assert.match(explained(0), /The error message: [^"]*abc/);
   await session.act({ kind: "load", load: "one hot item", perSecond: 300 });
   await session.goTo(session.at + 50);
   await session.act({ kind: "fault", fault: { kind: "slow-disk", target: "az-2", ms: 100 } });
   await session.act({ kind: "fault", fault: { kind: "slow-disk", target: "az-3", ms: 100 } });
   await session.act({ kind: "fault", fault: { kind: "kill", target: "node-1" } });
   await session.goTo(session.at + 2000);
-  assert.match(session.recording.calls.slice(0, 100).map(({ id }) => told(id)).join(), /not-leader \(it is elected, but serves only/);
+  assert.match(session.recording.calls.slice(0, 100).map(({ id }) => explained(id)).join(), /not-leader \(it is elected, but serves only/);
 });
 
 test("killing the leader twice kills two nodes, and says which", async () => {
@@ -130,22 +130,35 @@ test("killing the leader twice kills two nodes, and says which", async () => {
   assert.equal(targets(), "");
 });
 
-test("an error of the simulator itself ends the run and is kept in its film", async () => {
+test("a response fault is injected and healed by its standard or its legacy name", async () => {
+  const session = await open();
+  const faults = [{ kind: "responses", effect: "partial" }, { kind: "answers", disturbance: "partly" }];
+  for (const fault of faults) {
+    for (const name of ["responses all partial", "answers all partly"]) {
+      await session.act(parseAction({ kind: "fault", fault }));
+      assert.equal(pictureAt(session.recording, session.at).faults.length, 1);
+      await session.act({ kind: "heal", name });
+      assert.equal(pictureAt(session.recording, session.at).faults.length, 0);
+    }
+  }
+});
+
+test("an error of the simulator itself ends the run and is kept in its recording", async () => {
   const recording = new Recording();
   const run = await LabRun.start({ settings, actions: [] }, recording);
   run.world.wake(10, () => assert.fail("the world spins"));
   await run.advance(100);
-  assert.match(String(judge(recording, run.now).sentences), /At 0.010 s an invariant broke: the world spins/);
+  assert.match(String(checkRun(recording, run.now).sentences), /At 0.010 s an invariant was violated: the world spins/);
 });
 
 test("the cluster's own sources have no switch for a bug", async () => {
   await assert.rejects(Session.open({ settings: { ...settings, bug: "minority-commit" }, actions: [] }), /without the lab's bugs/);
 });
 
-test("a link or a lesson that makes no sense is refused in one sentence", () => {
+test("a link or a lesson that is invalid is rejected in one sentence", () => {
   const link = (changes: object) => () => parseLink(formatLink({ settings, actions: [], at: 0, ...changes }));
   const lesson = (steps: string) => () => parseLesson(`title: T\nsteps: [${steps}, say: End]`);
-  const mistakes: readonly (readonly [() => unknown, RegExp])[] = [
+  const cases: readonly (readonly [() => unknown, RegExp])[] = [
     [() => parseLink("https://example.org/"), /no "#run="/],
     [() => parseLink(formatLink({ settings, actions: [], at: 0 }).slice(0, -9)), /cut off/],
     [link({ settings: { nodes: 4000 } }), /one of: 3, 6/],
@@ -160,5 +173,5 @@ test("a link or a lesson that makes no sense is refused in one sentence", () => 
     [lesson("send: get a strongly, until: Anne succeeds"), /^Step 2: No step before it is sent by Anne/],
     [lesson("ask: Well?"), /"choices"/],
   ];
-  for (const [make, sentence] of mistakes) assert.throws(make, (error) => error instanceof ExperimentError && sentence.test(error.message));
+  for (const [make, sentence] of cases) assert.throws(make, (error) => error instanceof ExperimentError && sentence.test(error.message));
 });

@@ -1,4 +1,4 @@
-// The verdict accepts what a sound cluster answers to every kind of request, and notices each answer when it is forged.
+// The verdict accepts a correct cluster's response to every kind of request, and detects each forged response.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -6,7 +6,7 @@ import { Session } from "../src/player/session.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import { defaultSettings as settings, parseAction, type Request } from "../src/run/experiment.ts";
 import { add, findByColour, get, put, putTogether, remove } from "../src/run/requests.ts";
-import { judge } from "../src/verdict/judge.ts";
+import { checkRun } from "../src/verdict/check-run.ts";
 
 const [TableName, ConsistentRead] = ["Things", true];
 const call = (operation: string, input: Request["input"]): Request => ({ operation, input });
@@ -37,10 +37,10 @@ const strongReadsOf = (id: string): readonly Request[] => [
 async function bench() {
   const session = await Session.open({ settings, actions: [] });
   const verdict = (): string => {
-    const judgement = judge(session.recording, session.at);
-    return [judgement.verdict, ...judgement.sentences].join(" ");
+    const runVerdict = checkRun(session.recording, session.at);
+    return [runVerdict.verdict, ...runVerdict.sentences].join(" ");
   };
-  /** Returns the answer's body. */
+  /** Returns the response body. */
   const send = async (request: Request, outcome = "ok"): Promise<string> => {
     await session.act({ kind: "request", zone: "az-2", ...request });
     await session.goTo(Infinity, () => session.recording.calls.at(-1)?.end !== undefined);
@@ -49,7 +49,7 @@ async function bench() {
     assert.equal(end?.outcome, outcome, end?.body);
     return end?.body ?? "";
   };
-  /** The verdict if the last call had ended otherwise. */
+  /** Returns the verdict as if the last call had ended differently. */
   const verdictWith = (forged: object): string => {
     const end = session.recording.calls.at(-1)?.end ?? {};
     const real = { ...end };
@@ -85,10 +85,10 @@ test("a strong read of any kind that shows an old item, or none, is noticed", as
   }
 });
 
-test("an eventual read may show an old item, but not one whose write was refused", async () => {
+test("an eventual read may show an old item, but not one whose write was rejected", async () => {
   const { send, verdictWith } = await bench();
   for (const v of [1, 2]) await send(put("cart", v, { colour: "red" }));
-  await send(put("cart", 3, { colour: "red", expected: "1" }), "refused");
+  await send(put("cart", 3, { colour: "red", expected: "1" }), "rejected");
   for (const read of [get("cart", "eventually"), findByColour("red"), call("Scan", { TableName })]) {
     const body = await send(read);
     assert.match(verdictWith({ body: body.replace('"2"', '"1"') }), /^ok .*Checked: \d eventual read/);
@@ -96,7 +96,7 @@ test("an eventual read may show an old item, but not one whose write was refused
   }
 });
 
-test("conditions and returned values are judged in any table, until its items may change by themselves", async () => {
+test("conditions and returned values are checked in any table, until its items may change by themselves", async () => {
   const { send, verdict, verdictWith } = await bench();
   await send(call("CreateTable", {
     TableName: "Orders", BillingMode: "PAY_PER_REQUEST",
@@ -105,8 +105,8 @@ test("conditions and returned values are judged in any table, until its items ma
   }));
   const insert = statement("INSERT INTO Orders VALUE {'who': 'ann', 'n': 7, 'paid': 10}");
   await send(insert);
-  assert.match(verdictWith({ outcome: "refused", error: "DuplicateItemException" }), /^violated .* on ann, 7 in Orders/);
-  await send(insert, "refused");
+  assert.match(verdictWith({ outcome: "rejected", error: "DuplicateItemException" }), /^violated .* on ann, 7 in Orders/);
+  await send(insert, "rejected");
   assert.match(verdictWith({ outcome: "ok", error: "", body: "{}" }), /^violated/);
   const body = await send(statement("UPDATE Orders SET paid = paid + 1 WHERE who = 'ann' AND n = 7 RETURNING ALL NEW *"));
   assert.match(verdictWith({ body: body.replace("11", "12") }), /^violated/);
@@ -114,7 +114,7 @@ test("conditions and returned values are judged in any table, until its items ma
   assert.match(verdict(), /^ok Checked: 0 calls.* Left out: the table Orders, because it has a time to live/);
 });
 
-test("a sound cluster is not accused, whatever is sent at once and under faults", async () => {
+test("a correct cluster passes under concurrent requests and faults", async () => {
   for (let seed = 1; seed <= Number(process.env["AZIMUTH_SEEDS"] ?? 2); seed++) {
     const random = createSeededRandom(String(seed));
     const session = await Session.open({ settings: { ...settings, seed: String(seed) }, actions: [] });
@@ -131,20 +131,20 @@ test("a sound cluster is not accused, whatever is sent at once and under faults"
       await session.act({ kind: "request", zone: random.pick(zones), ...request });
       const fault = random.pick([
         ...["kill", "cut", "stale-reads"].map((kind) => ({ kind })),
-        ...["lost", "partly"].map((disturbance) => ({ kind: "answers", disturbance })),
+        ...["lost", "partial"].map((effect) => ({ kind: "responses", effect })),
       ]);
       if (turn % 50 === 0) await session.act(parseAction({ kind: "fault", fault: { ...fault, target: random.pick(zones), forMs: 700 } }));
       await session.goTo(session.at + random.integer(60));
     }
     for (const at of [session.at / 2, session.at]) {
-      const { verdict, sentences } = judge(session.recording, at);
+      const { verdict, sentences } = checkRun(session.recording, at);
       assert.notEqual(verdict, "violated", `seed ${seed}: ${sentences.join(" ")}`);
       assert.match(sentences.join(" "), /Checked: \d\d+ calls/);
     }
   }
 });
 
-test("writes that pile up on one item are judged while nobody reads it, and the item is named when that is too hard", async () => {
+test("writes that pile up on one item are checked while nobody reads it, and the item is named when that is too hard", async () => {
   const session = await Session.open({ settings, actions: [] });
   await session.act({ kind: "load", load: "one hot item", perSecond: 100 });
   for (const target of zones) {
@@ -152,10 +152,10 @@ test("writes that pile up on one item are judged while nobody reads it, and the 
     await session.act({ kind: "fault", fault: { kind: "cut", target, forMs: 1500 } });
     await session.goTo(session.at + 2000);
   }
-  assert.equal(judge(session.recording, session.at).verdict, "ok");
+  assert.equal(checkRun(session.recording, session.at).verdict, "ok");
   await session.act({ kind: "request", zone: "az-1", ...get("hot", "strongly") });
   await session.goTo(session.at + 2000);
-  const { verdict, sentences } = judge(session.recording, session.at);
+  const { verdict, sentences } = checkRun(session.recording, session.at);
   assert.equal(verdict, "unknown");
   assert.match(sentences.join(" "), /Not decided: hot, because/);
 });

@@ -1,5 +1,5 @@
-// The page on access: a form that asks what a request of a user or role would get, and the latest denials. Both show
-// which statement decided, and why each other one does not apply.
+// The access page: a form that simulates a request by a user or role, and the latest denials. Both show which policy
+// statement decided, and why each other one does not apply.
 import { byId, element, patch } from "./dom.js";
 import { post } from "./server.js";
 

@@ -1,26 +1,26 @@
-// What a press on a button does: one request, then a look at what has become of it.
-import { post, tell } from "./server.js";
+// Runs a button's action: sends one request, then refreshes the page.
+import { post, showMessage } from "./server.js";
 
-/** Set by page.js, which owns the rounds of questions. @type {() => void} */
-let lookAgain = () => {};
+/** Refreshes the page. It is set by page.js, which does the polling. @type {() => void} */
+let pollAgain = () => {};
 
-/** @param {() => void} look */
-export function afterEachAction(look) {
-  lookAgain = look;
+/** @param {() => void} refresh */
+export function afterEachAction(refresh) {
+  pollAgain = refresh;
 }
 
 /**
- * The button that takes the place of a pressed one, and what had the focus then.
+ * The button that replaces a pressed one, and the element that had the focus then.
  * @type {{ selector: string, pressed: Element | null } | null}
  */
 let successor = null;
 
-/** Moves the focus on when the pressed button is gone or disabled. Called after each drawing. */
+/** Moves the focus when the pressed button is removed or disabled. Called after each render. */
 export function keepFocus() {
   if (successor === null) return;
   const { selector, pressed } = successor;
   const active = document.activeElement;
-  // Somebody has gone elsewhere meanwhile.
+  // The user has moved the focus since.
   if (active !== document.body && active !== pressed) successor = null;
   else if (active === document.body || active?.matches(":disabled")) {
     /** @type {HTMLElement | null} */
@@ -33,20 +33,20 @@ export function keepFocus() {
 
 /**
  * @param {string} path
- * @param {unknown} wish
- * @param {string} what names the action where it fails
+ * @param {unknown} body
+ * @param {string} what names the action in an error message
  * @param {string} [next] selects the button that gets the focus when the pressed one goes away
- * @returns {Promise<any>} the answer; undefined when it failed, which has been told
+ * @returns {Promise<any>} the response, or undefined after a failure, which is shown to the user
  */
-export async function act(path, wish, what, next) {
-  tell("");
+export async function act(path, body, what, next) {
+  showMessage("");
   successor = next === undefined ? null : { selector: next, pressed: document.activeElement };
   try {
-    return await post(path, wish);
+    return await post(path, body);
   } catch (error) {
-    tell(`${what}: ${error.message}`);
+    showMessage(`${what}: ${error.message}`);
   } finally {
-    // A split may be over within a second.
-    lookAgain();
+    // Refresh immediately, because a split can finish within a second.
+    pollAgain();
   }
 }

@@ -1,7 +1,7 @@
-// The backups of an opened table, with forms that make and restore one, and its exports and imports.
+// The backups of an opened table, with forms that create and restore one, and its exports and imports.
 import { element } from "./dom.js";
 import { listing } from "./listing.js";
-import { tell } from "./server.js";
+import { showMessage } from "./server.js";
 import { bytesText, constantText, dateText } from "./words.js";
 
 /** @typedef {import("./recovery.js").Call} Call */
@@ -22,7 +22,7 @@ export async function readBackups(call, TableName) {
   };
 }
 
-/** The newest first. @param {Call} call @param {string} TableName */
+/** Lists the table's backups, newest first. @param {Call} call @param {string} TableName */
 async function listBackups(call, TableName) {
   const backups = [];
   let last;
@@ -34,10 +34,13 @@ async function listBackups(call, TableName) {
   return backups.reverse();
 }
 
-/** @param {Copies} copies @param {import("./recovery.js").Desk} desk */
+/** @param {Copies} copies @param {import("./recovery.js").Actions} actions */
 export function backupsParts(copies, { call, attempt }) {
   const { TableName, backups } = copies;
-  /** Fields are members of the request. @param {string} label @param {(input: any) => Promise<void>} send */
+  /**
+   * Builds a form whose fields are the members of a request.
+   * @param {string} label @param {(input: any) => Promise<void>} send
+   */
   const form = (label, send, ...fields) => element("form", {
     key: label, class: "fields", onsubmit: (/** @type {any} */ event) => {
       event.preventDefault();
@@ -47,19 +50,19 @@ export function backupsParts(copies, { call, attempt }) {
   const field = (label, input) => element("label", {}, element("span", {}, label), input);
   const create = async (input) => {
     const { BackupDetails: { BackupArn } } = await call("CreateBackup", { TableName, ...input });
-    // DescribeBackup waits a moment for a backup that is being made.
+    // DescribeBackup waits briefly for a backup that is being created.
     await call("DescribeBackup", { BackupArn });
     copies.backups = await listBackups(call, TableName);
   };
   const restore = async (input) => {
     await call("RestoreTableFromBackup", input);
-    tell(`${input.TargetTableName} is being restored.`);
+    showMessage(`${input.TargetTableName} is being restored.`);
   };
   const choices = backups.map(({ BackupArn, BackupName, BackupCreationDateTime }) =>
     element("option", { key: BackupArn, value: BackupArn }, `${BackupName}, ${dateText(BackupCreationDateTime)}`));
   return [
     form("Back up now", create, field("Name", element("input", { name: "BackupName", value: `${TableName}-backup` }))),
-    listing("Backups", ["Name", "Made", "Size", "State"], backups.map((backup) => [
+    listing("Backups", ["Name", "Created", "Size", "State"], backups.map((backup) => [
       backup.BackupName, dateText(backup.BackupCreationDateTime), bytesText(backup.BackupSizeBytes),
       constantText(backup.BackupStatus),
     ])),
@@ -74,7 +77,7 @@ export function backupsParts(copies, { call, attempt }) {
 function transferList({ exports, imports }) {
   const row = (what, status, items, { StartTime, FailureMessage = "–" }) =>
     [what, dateText(StartTime), constantText(status), items?.toLocaleString("en") ?? "–", FailureMessage];
-  return listing("Latest exports and imports", ["What", "Begun", "State", "Items", "Problem"], [
+  return listing("Latest exports and imports", ["Job", "Started", "State", "Items", "Problem"], [
     ...exports.map(({ ExportDescription: job }) =>
       row(`export to ${job.S3Bucket}/${job.S3Prefix ?? ""}`, job.ExportStatus, job.ItemCount, job)),
     ...imports.map(({ ImportTableDescription: job }) => {

@@ -1,12 +1,12 @@
-// What tables use of their capacity, and what was throttled or would have been. It is asked for less often than the
-// rest of the page, since the routers look through their requests for it.
+// Shows the capacity that tables consume, and what was or would have been throttled. It is polled less often than the
+// rest of the page, because the routers scan their request records to compute it.
 import { byId, element, patch } from "./dom.js";
 import { get } from "./server.js";
 
 const refreshMs = 10_000;
 const keysShown = 5;
 
-/** Shows it now and, while the overview is looked at, again and again. */
+/** Renders the capacity section, and refreshes it periodically while the overview is visible. */
 export async function showCapacity() {
   if (!document.hidden && !byId("overview").hidden) {
     const report = await get("capacity").catch(() => undefined);
@@ -25,10 +25,10 @@ function capacityPart({ tables, keys, sentences }) {
   return [
     element("ul", { key: "sentences" }, ...sentences.map((sentence) => element("li", {}, sentence))),
     rows.length === 0 ? null : element("div", { key: "units", class: "scroll" }, element("table", {},
-      element("thead", {}, element("tr", {}, element("th", {}, "Units a second"),
+      element("thead", {}, element("tr", {}, element("th", {}, "Units/s"),
         element("th", { class: "number" }, "read"), element("th", { class: "number" }, "written"))),
       element("tbody", {}, ...rows))),
-    hot.length === 0 ? null : element("h3", { key: "hot-title" }, "Keys asked for most"),
+    hot.length === 0 ? null : element("h3", { key: "hot-title" }, "Hottest keys"),
     hot.length === 0 ? null : element("ul", { key: "hot" }, ...hot),
   ];
 }

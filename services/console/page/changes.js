@@ -9,7 +9,7 @@ import { ageText, constantText, dateText } from "./words.js";
 /** @typedef {import("./recovery.js").Call} Call */
 /**
  * @typedef {object} Changes
- * @property {any} stream as DescribeStream has it; null: the table has none
+ * @property {any} stream the result of DescribeStream, or null if the table has no stream
  * @property {any[]} mappings
  * @property {any[]} destinations
  * @property {{ shard: string, records: any[], next: string | undefined } | null} page
@@ -32,7 +32,7 @@ export async function readChanges(call, TableName) {
   return { stream, mappings, destinations, page: null };
 }
 
-/** @param {Changes} changes @param {import("./recovery.js").Desk} desk */
+/** @param {Changes} changes @param {import("./recovery.js").Actions} actions */
 export function changesParts(changes, { call, attempt }) {
   const { stream, page } = changes;
   if (stream === null) return [element("p", { class: "quiet" }, "The table has no stream."), readerList(changes)];
@@ -63,7 +63,7 @@ export function changesParts(changes, { call, attempt }) {
 
 /** @param {Changes} changes */
 function readerList({ mappings, destinations }) {
-  return listing("Readers", ["Reader", "State", "Behind", "Last result"], [
+  return listing("Readers", ["Reader", "State", "Lag", "Last result"], [
     ...mappings.map(({ FunctionArn, State, IteratorAge, LastProcessingResult }) => [
       `function ${FunctionArn.split(":").at(-1)}`, constantText(State),
       State === "Enabled" ? ageText(IteratorAge) : "–", LastProcessingResult,

@@ -1,16 +1,16 @@
-// Builds what the page shows and brings it up to date. Each refresh describes a part of the page anew, and `patch`
-// changes only what differs, so that the focus, a selection, an open group and what somebody types stay, and a screen
-// reader hears of changes only. All text enters as text nodes, so nothing that a process reports can become markup.
+// Builds and updates the DOM. Each refresh rebuilds a part of the page, and `patch` applies only the differences. This
+// preserves the focus, selections, open groups and typed text, and screen readers announce only changes. All text is
+// inserted as text nodes, so nothing that a process reports can become markup.
 
 const svgTags = new Set(["svg", "g", "path", "rect", "circle", "line", "text", "title"]);
 const handlers = /** @type {const} */ (["onclick", "onsubmit", "oninput", "onchange", "onkeydown", "onpointermove"]);
 
-/** What belongs to the person in front of the page once it is there. */
-const personal = { DETAILS: ["open"], INPUT: ["value", "checked"], OPTION: ["selected"], DIALOG: ["open"] };
+/** The attributes that the user controls once an element exists. */
+const userControlled = { DETAILS: ["open"], INPUT: ["value", "checked"], OPTION: ["selected"], DIALOG: ["open"] };
 
 /**
  * Builds an element. `key` names it among its siblings, `accent` is its colour, `on…` are handlers; false and null
- * leave an attribute out. Children that are not elements become text; null is none.
+ * leave an attribute out. Children that are not elements become text; null is skipped.
  * @param {string} tag
  * @param {Record<string, any>} attributes
  * @param {(Node | string | null)[]} children
@@ -30,8 +30,8 @@ export function element(tag, attributes, ...children) {
 }
 
 /**
- * Makes the children of `parent` the wanted ones. An element that is there already stays and is changed: the one with
- * the same key, or the one in the same place.
+ * Updates the children of `parent` to match `wanted`. An existing element with the same key, or in the same position,
+ * is updated in place.
  * @param {any} parent
  * @param {(Node | string | null)[]} wanted
  */
@@ -78,14 +78,14 @@ function update(old, node) {
     if (old.data !== node.data) old.data = node.data;
     return;
   }
-  const kept = personal[old.nodeName] ?? [];
+  const kept = userControlled[old.nodeName] ?? [];
   for (const { name } of [...old.attributes]) {
     if (!node.hasAttribute(name) && name !== "style" && !kept.includes(name)) old.removeAttribute(name);
   }
   for (const { name, value } of node.attributes) {
     if (name !== "style" && !kept.includes(name) && old.getAttribute(name) !== value) old.setAttribute(name, value);
   }
-  // As a property, because the page's policy refuses style attributes.
+  // Set it as a property, because the content security policy forbids style attributes.
   if (old.style.cssText !== node.style.cssText) old.style.cssText = node.style.cssText;
   for (const name of handlers) if (old[name] !== node[name]) old[name] = node[name];
   patch(old, ...node.childNodes);

@@ -1,5 +1,5 @@
-// Starts a drill, shows how far it is, and tells its verdict. By hand, the person at the page starts a load, breaks
-// something with any button of the page, and asks for the verdict.
+// Starts a drill and shows its progress and verdict. In a manual drill, the user starts a load, injects faults with any
+// button on the page, and asks for the verdict.
 import { act } from "./actions.js";
 import { element } from "./dom.js";
 import { durationText } from "./words.js";
@@ -8,12 +8,12 @@ import { durationText } from "./words.js";
 /** @typedef {{ drills: { name: string, description: string }[], loads: string[] }} Offer */
 
 const outcomes = {
-  passed: ["good", "All was as it should be"],
-  failed: ["bad", "Not all was as it should be"],
-  none: ["warn", "There is no verdict"],
+  passed: ["good", "Passed"],
+  failed: ["bad", "Failed"],
+  none: ["warn", "No verdict"],
 };
 const startButton = "#drill .start button";
-const customers = { shop: "a shop with 20 customers a second", counter: "a counter", bank: "a bank" };
+const customers = { shop: "a shop with 20 customers/s", counter: "a counter", bank: "a bank" };
 
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {Offer} offer */
 export function drillPart({ drill, faults, at }, offer) {
@@ -25,7 +25,7 @@ export function drillPart({ drill, faults, at }, offer) {
       element("h3", {}, `${drill.name}: ${words.toLowerCase()}`),
       element("ul", {}, ...drill.findings.map((finding) =>
         element("li", { class: finding.tone }, finding.sentence))),
-      element("p", {}, element("a", { href: "api/drills/report", target: "_blank" }, "Open the whole report"))),
+      element("p", {}, element("a", { href: "api/drills/report", target: "_blank" }, "Open the full report"))),
     startForm(offer),
   ];
 }
@@ -37,9 +37,9 @@ function startForm({ drills, loads }) {
     element("option", { key: "own", value: "own" }, "my own application"),
   ];
   return element("form", { key: "start", class: "fields start", onsubmit: start },
-    element("label", {}, element("span", {}, "Traffic, while you break things"),
+    element("label", {}, element("span", {}, "Workload for a manual drill"),
       element("select", { name: "what" }, ...options,
-        drills.length === 0 ? null : element("optgroup", { label: "Or a drill that does it all" },
+        drills.length === 0 ? null : element("optgroup", { label: "Or run a built-in drill" },
           ...drills.map(({ name, description }) =>
             element("option", { key: name, value: `drill ${name}`, title: description }, name))))),
     element("button", { type: "submit", class: "primary" }, "Start"));
@@ -50,7 +50,7 @@ function start(event) {
   event.preventDefault();
   const [kind, name] = String(new FormData(event.target).get("what")).split(" ");
   const isReady = kind === "drill";
-  const next = `#drill [data-key=${isReady ? "stop" : "judge"}]`;
+  const next = `#drill [data-key=${isReady ? "stop" : "check"}]`;
   void act("drills", isReady ? { name } : { load: name ?? null }, "Start", next);
 }
 
@@ -58,9 +58,9 @@ function start(event) {
 function running(drill, now, isBroken) {
   const { isByHand, phase, load, until, began } = drill;
   const mayBreak = isByHand && (phase === "steady" || phase === "faults");
-  const traffic = load === null ? "Your application is watched." : `The load "${load}" runs.`;
-  const advice = isBroken ? "Look at what it sees now. When you have seen enough, ask for the verdict."
-    : "Now break something: press Kill beside a zone.";
+  const traffic = load === null ? "Your application's requests are being recorded." : `The load "${load}" is running.`;
+  const advice = isBroken ? "Watch the effect, then heal the faults to get the verdict."
+    : "Now inject a fault: press Kill beside a zone.";
   const sentence = mayBreak ? `${traffic} ${advice}` : drill.sentence;
   const rest = until === null || until < now ? null
     : element("span", { class: "quiet" }, `${durationText(until - now)} left`);
@@ -72,9 +72,9 @@ function running(drill, now, isBroken) {
     rest,
     element("div", { class: "buttons" },
       mayBreak ? element("button", {
-        key: "judge", type: "button", class: "primary",
-        onclick: () => act("drills/judge", {}, "The verdict", startButton),
-      }, "Heal and judge") : null,
+        key: "check", type: "button", class: "primary",
+        onclick: () => act("drills/check", {}, "Heal and check", startButton),
+      }, "Heal and check") : null,
       element("button", {
         key: "stop", type: "button", onclick: () => act("drills/stop", {}, "Stop", startButton),
       }, "Stop")));

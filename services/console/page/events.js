@@ -1,4 +1,4 @@
-// The log of what happened, in the console's own sentences, the newest first.
+// The event log, newest first.
 import { element } from "./dom.js";
 import { clockText } from "./words.js";
 
@@ -6,7 +6,7 @@ const shownMax = 60;
 
 /** @param {readonly import("../src/event-log.ts").LoggedEvent[]} events */
 export function eventList(events) {
-  if (events.length === 0) return [element("li", { class: "quiet" }, "Nothing yet. Cut the power of a zone below.")];
+  if (events.length === 0) return [element("li", { class: "quiet" }, "No events yet. Try killing a zone below.")];
   return events.slice(0, shownMax).map(({ id, at, sentence, tone }) =>
     element("li", { key: String(id), class: tone },
       element("time", { datetime: new Date(at).toISOString() }, clockText(at)),

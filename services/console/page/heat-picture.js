@@ -1,12 +1,12 @@
-// The picture of a table's partitions over time: keys from top to bottom in the order of their hashes, a row for each
-// partition that there is, time from left to right. A partition from before a split is as high as all that came from
-// it. Lengths are in the units of a page whose letters have 16 pixels. Nothing here touches the page.
+// Draws the heat map of a table's partitions: one row for each current partition, in hash order, and time from left to
+// right. A partition from before a split spans the rows of all its descendants. Lengths assume a font size of 16
+// pixels. Nothing here changes the page.
 import { element } from "./dom.js";
 import { clockText, plural } from "./words.js";
 
 /** @typedef {import("@azimuth/operator/heat/heat-map.ts").HeatMap} HeatMap */
 /** @typedef {import("@azimuth/operator/heat/heat-fields.ts").HeatBlock} HeatBlock */
-/** A step of time, and the row of a partition; both from 0. @typedef {{ step: number, row: number }} Place */
+/** A cell: a time step and a partition's row, both counted from 0. @typedef {{ step: number, row: number }} Place */
 
 const top = 8;
 const bottom = 22;
@@ -41,7 +41,7 @@ export function heatShapes(map, layout, place) {
   ];
 }
 
-/** A path for all fields that are as busy. @param {HeatMap} map @param {ReturnType<typeof layoutOf>} layout */
+/** Builds one path for each load level. @param {HeatMap} map @param {ReturnType<typeof layoutOf>} layout */
 function fieldShapes({ blocks }, { x, y }) {
   const paths = ["", "", "", "", "", ""];
   let strokes = "";
@@ -50,7 +50,7 @@ function fieldShapes({ blocks }, { x, y }) {
     for (const { from, to, level } of fields) {
       const [start, end] = [x(from), Math.max(x(from) + 1, x(to) - 0.7)];
       paths[level] += `M${start} ${above}H${round(end)}V${below}H${start}Z`;
-      // Not by its colour alone.
+      // Mark overload with a stroke as well, not by colour alone.
       if (level < 5) continue;
       for (let at = row; at < row + rows; at++) strokes += `M${start} ${y(at + 1)}L${round(end)} ${y(at)}`;
     }
@@ -73,7 +73,7 @@ function rowShapes({ rows }, { left, rowHeight, y }) {
   });
 }
 
-/** A line through what was divided, and an arrow where the new partition begins. */
+/** Draws each split as a line through the parent, with an arrow where the child begins. */
 function splitShapes(/** @type {HeatMap} */ { splits, rows }, /** @type {ReturnType<typeof layoutOf>} */ { x, y }) {
   return splits.flatMap(({ at, child, childFrom, top: row, rows: height }) => {
     const second = rows.findIndex(({ firstToken }, place) => place >= row && firstToken >= childFrom);
@@ -111,7 +111,7 @@ function cursorShape(map, { x, y }, place) {
   });
 }
 
-/** The partition that had these keys then, for the longest part of the step. @returns {HeatBlock | undefined} */
+/** Returns the partition that owned the cell's keys for most of its time step. @returns {HeatBlock | undefined} */
 function blockAt(/** @type {HeatMap} */ { blocks, from, stepMs }, /** @type {Place} */ { step, row }) {
   const [begin, end] = [from + step * stepMs, from + (step + 1) * stepMs];
   const had = (/** @type {HeatBlock} */ { since, until }) =>
@@ -120,7 +120,7 @@ function blockAt(/** @type {HeatMap} */ { blocks, from, stepMs }, /** @type {Pla
     .toSorted((one, other) => had(other) - had(one))[0];
 }
 
-/** What is in one place, in words. @param {HeatMap} map @param {Place} place */
+/** Describes a cell in words. @param {HeatMap} map @param {Place} place */
 export function placeText(map, place) {
   const begin = map.from + place.step * map.stepMs;
   const time = `${clockText(begin)} to ${clockText(begin + map.stepMs)}`;
@@ -131,8 +131,8 @@ export function placeText(map, place) {
   const field = fields.find(({ from, to }) => from >= begin && to <= begin + map.stepMs);
   if (field === undefined) return `${which}: no traffic.`;
   const { load, readUnits, writeUnits } = field;
-  return `${which}: ${rateText(readUnits)} units read and ${rateText(writeUnits)} written a second, ` +
-    `${Math.round(load * 100)}% of what it may serve; ${throttledText(field)}.`;
+  return `${which}: ${rateText(readUnits)} units read and ${rateText(writeUnits)} written per second, ` +
+    `${Math.round(load * 100)}% of its limit; ${throttledText(field)}.`;
 }
 
 /** @param {{ tooMany: number, refused: number }} field */
@@ -140,7 +140,7 @@ export function throttledText({ tooMany, refused }) {
   if (tooMany === 0) return "nothing throttled";
   if (refused === 0) return `${plural(tooMany, "request")} would have been throttled`;
   return refused === tooMany ? `${plural(refused, "request")} throttled`
-    : `${plural(tooMany, "request")} too many, ${refused.toLocaleString("en")} throttled`;
+    : `${plural(tooMany, "request")} over the limit, ${refused.toLocaleString("en")} throttled`;
 }
 
 export function rateText(/** @type {number} */ perSecond) {

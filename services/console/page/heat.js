@@ -1,5 +1,5 @@
-// The part of the page that shows how busy the partitions of a table were: the picture, what it says in sentences, and
-// the same as a table. Whoever points at the picture, or moves over it with the arrow keys, reads what is there.
+// The heat map section: the load on a table's partitions as a picture, as sentences and as a table. Pointing at the
+// picture, or moving over it with the arrow keys, shows the values of a cell.
 import { byId, element, patch } from "./dom.js";
 import { heatShapes, layoutOf, placeText, rateText, throttledText } from "./heat-picture.js";
 import { post } from "./server.js";
@@ -9,32 +9,32 @@ import { clockText } from "./words.js";
 
 const refreshMs = 5000;
 const times = { 10: "10 minutes", 30: "30 minutes", 60: "hour", 180: "3 hours" };
-const levels = ["under 25%", "under 50%", "under 80%", "more", "too much"];
+const levels = ["under 25%", "under 50%", "under 80%", "up to 100%", "over the limit"];
 const headings = [
-  ["Partition", ""], ["Hashes", ""], ["Load now", "number"], ["Busiest", "number"], ["Throttled", ""], ["Made", ""],
+  ["Partition", ""], ["Hashes", ""], ["Load now", "number"], ["Peak", "number"], ["Throttled", ""], ["Created", ""],
 ];
-const hint = "Point at the picture, or go over it with the arrow keys, to read what is there.";
+const hint = "Point at the heat map, or use the arrow keys, to read a cell's values.";
 
 const state = {
   /** @type {HeatMap | undefined} */
   map: undefined,
-  /** What somebody chose. @type {{ table?: string, minutes?: number }} */
-  wish: {},
+  /** The user's selection. @type {{ table?: string, minutes?: number }} */
+  selection: {},
   /** @type {import("./heat-picture.js").Place | undefined} */
   place: undefined,
 };
 let nextRefresh;
 
-/** Shows it now and, while the overview is looked at, again and again. */
+/** Renders the heat map, and refreshes it periodically while the overview is visible. */
 export async function showHeat() {
   clearTimeout(nextRefresh);
   if (!document.hidden && !byId("overview").hidden) {
-    const asked = state.wish;
+    const asked = state.selection;
     const map = await post("heat", asked).catch(() => undefined);
-    if (map !== undefined && asked === state.wish) {
+    if (map !== undefined && asked === state.selection) {
       state.map = map;
-      // The busiest table, and then no other until somebody chooses one.
-      state.wish = { ...asked, table: map.table ?? undefined };
+      // Start with the busiest table, and keep it until the user selects another.
+      state.selection = { ...asked, table: map.table ?? undefined };
       drawHeat();
     }
   }
@@ -76,17 +76,17 @@ function drawPicture(/** @type {HeatMap} */ map) {
   const layout = layoutOf(map, Math.round(svg.parentNode.clientWidth / letter));
   svg.setAttribute("viewBox", `0 0 ${layout.width} ${layout.height}`);
   patch(svg, ...heatShapes(map, layout, state.place));
-  patch(byId("heat-told"), state.place === undefined ? hint : placeText(map, state.place));
+  patch(byId("heat-reading"), state.place === undefined ? hint : placeText(map, state.place));
   const { readUnits, writeUnits } = map.ceiling;
   patch(byId("heat-legend"),
     ...levels.map((text, at) => element("span", { class: `level-${at + 1}` }, text)),
     element("span", { class: "split" }, "split"),
     element("span", { class: "plain" }, "Each row is a partition, with the first of its keys' hashes."),
     element("span", { class: "plain" },
-      `100% is ${rateText(readUnits)} units read or ${rateText(writeUnits)} written a second.`));
+      `100% is ${rateText(readUnits)} units read or ${rateText(writeUnits)} written per second.`));
 }
 
-/** Of each partition what somebody asks for who does not see the picture. @param {HeatMap} map */
+/** Builds the table that is the accessible alternative to the picture. @param {HeatMap} map */
 function tableOf({ rows, blocks, splits, now, stepMs }) {
   return [
     element("thead", {}, element("tr", {}, ...headings.map(([text, kind]) =>
@@ -148,9 +148,9 @@ function stepsOf(/** @type {HeatMap} */ { from, to, stepMs }) {
   return Math.round((to - from) / stepMs);
 }
 
-/** @param {typeof state.wish} wish */
-function choose(wish) {
-  state.wish = { ...state.wish, ...wish };
+/** @param {typeof state.selection} selection */
+function choose(selection) {
+  state.selection = { ...state.selection, ...selection };
   state.place = undefined;
   void showHeat();
 }
@@ -159,6 +159,6 @@ byId("heat-of").addEventListener("change", () => choose({ table: byId("heat-of")
 byId("heat-minutes").addEventListener("change", () => choose({ minutes: Number(byId("heat-minutes").value) }));
 byId("heat-map").addEventListener("pointermove", pointAt);
 byId("heat-map").addEventListener("pointerdown", pointAt);
-// A finger leaves it at once.
+// A touch pointer leaves immediately, so only a mouse clears the selection.
 byId("heat-map").addEventListener("pointerleave", ({ pointerType }) => pointerType === "mouse" && goTo(undefined));
 byId("heat-map").addEventListener("keydown", moveBy);

@@ -24,7 +24,7 @@ export function openEditor(table, item, call, changed) {
       changed();
     } catch (error) {
       problem.textContent = error.message.startsWith("ConditionalCheckFailedException")
-        ? "Not saved: somebody has changed this item, or there is one with this key. Open it again." : error.message;
+        ? "Not saved: the item has changed, or one with this key already exists. Open it again." : error.message;
     }
   };
   const save = () => attempt(async () => {

@@ -2,7 +2,7 @@
 import { element } from "./dom.js";
 
 /**
- * Null when there are no rows.
+ * Builds the table, or returns null if there are no rows.
  * @param {string} caption @param {string[]} heads @param {(Node | string)[][]} rows
  */
 export function listing(caption, heads, rows) {

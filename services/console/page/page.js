@@ -1,5 +1,5 @@
-// The console's page: asks the console's process again and again, keeps the last answers as its one state, and draws
-// every part of the page from that. A click on a button sends one request (actions.js).
+// The console's page: polls the console's API, keeps the latest responses as its only state, and renders every section
+// from that. A button sends one request (actions.js).
 import { explainAccess, showAccess } from "./access.js";
 import { afterEachAction, keepFocus } from "./actions.js";
 import { showCapacity } from "./capacity.js";
@@ -21,14 +21,14 @@ const refreshMs = 1000;
 const state = {
   /** @type {ReturnType<typeof pictureOf> | undefined} */
   picture: undefined,
-  /** Why the console does not answer; empty while it does. */
-  silence: "",
+  /** The error of the last poll, or empty if it succeeded. */
+  pollError: "",
   filter: "",
   /** The kind of fault that the form is for. */
   fault: "kill",
   /** The fault catalog. @type {import("./faults.js").Kind[]} */
   faultKinds: [],
-  /** What can be started. @type {import("./drill.js").Offer} */
+  /** The drills and loads that can be started. @type {import("./drill.js").Offer} */
   offer: { drills: [], loads: [] },
 };
 let nextRefresh;
@@ -37,9 +37,9 @@ async function refresh() {
   try {
     if (state.faultKinds.length === 0) state.faultKinds = (await get("fault-kinds")).kinds;
     state.picture = pictureOf(await get("now"));
-    state.silence = "";
+    state.pollError = "";
   } catch (error) {
-    state.silence = error.message;
+    state.pollError = error.message;
   } finally {
     clearTimeout(nextRefresh);
     nextRefresh = setTimeout(refresh, document.hidden ? refreshMs * 5 : refreshMs);
@@ -49,12 +49,12 @@ async function refresh() {
 }
 
 function draw() {
-  const { picture, silence } = state;
-  const summary = silence !== "" || picture === undefined
-    ? { text: `The console does not answer (${silence}); what is below is old.`, trouble: "bad" }
+  const { picture, pollError } = state;
+  const summary = pollError !== "" || picture === undefined
+    ? { text: `The console does not respond (${pollError}); the data below is stale.`, severity: "bad" }
     : picture.summary;
   patch(byId("summary"), summary.text);
-  byId("summary").className = `summary ${summary.trouble}`;
+  byId("summary").className = `summary ${summary.severity}`;
   if (picture === undefined) return;
   patch(byId("cluster"), picture.cluster);
   patch(byId("endpoint"), picture.endpoint === null ? "" : `Endpoint ${picture.endpoint}`);
@@ -89,7 +89,7 @@ function drawTraffic({ traffic, seenFaults }) {
   patch(byId("numbers"), ...trafficNumbers(traffic));
 }
 
-/** The address names the page that is shown, and the table that is open: #tables/Orders. */
+/** Shows the view and the table that the URL fragment names, such as #tables/Orders. */
 function showView() {
   const [view, table = ""] = location.hash.slice(1).split("/");
   const views = ["overview", "tables", "access"];

@@ -1,4 +1,4 @@
-// The partitions, grouped by table. A group is folded until it is opened; it says what there is to know without that.
+// The partitions, grouped by table. A group is collapsed at first, and its heading summarizes it.
 import { act } from "./actions.js";
 import { element } from "./dom.js";
 import { bytesText, plural } from "./words.js";
@@ -27,7 +27,7 @@ export function partitionGroups(tables, accentOf) {
         element("span", { class: "quiet" }, plural(partitions.length, "partition")),
         element("span", { class: "quiet" }, size),
         element("span", { class: `state ${leaderless > 0 ? "bad" : "good"}` },
-          leaderless > 0 ? `${leaderless} without a leader` : "all led"),
+          leaderless > 0 ? `${leaderless} without a leader` : "all have a leader"),
         leaderBar(partitions)),
       element("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": `Partitions of ${name}` },
         isControl || name.startsWith("$") ? null
@@ -39,7 +39,7 @@ export function partitionGroups(tables, accentOf) {
   });
 }
 
-/** A stripe for each partition in its leader's colour: the group's ring, unrolled. */
+/** Builds a bar with one stripe for each partition, in its leader's colour. */
 function leaderBar(/** @type {ShownPartition[]} */ partitions) {
   return element("span", { class: "leader-bar", "aria-hidden": "true" },
     ...partitions.slice(0, 64).map(({ accent, leader }) =>
@@ -72,7 +72,7 @@ function partitionRow(partition, accentOf) {
     element("td", {}, ...replicas));
 }
 
-/** A button, or how far the split is that was asked for; nothing for the control plane. */
+/** Builds the split button, or the progress of a split. The control plane has neither. */
 function splitPart(/** @type {ShownPartition} */ { group, splitting, leader }) {
   if (group === 0) return null;
   if (splitting !== null) {

@@ -1,12 +1,12 @@
-// The picture of the cluster: everything that the page says about its state, derived in one place from one answer of
-// /api/now, so that header, zones, ring and partitions cannot contradict each other. Nothing here touches the page.
+// The view model: all that the page shows about the cluster, derived in one place from one response of /api/now, so
+// that header, zones, ring and partitions cannot contradict each other. Nothing here changes the page.
 import { plural } from "./words.js";
 
 /** @typedef {import("../src/cluster-watch.ts").ClusterNow} ClusterNow */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").NodeView} NodeView */
-/** @typedef {"good" | "warn" | "bad"} Trouble */
+/** @typedef {"good" | "warn" | "bad"} Severity */
 /** @typedef {PartitionView & { index: string | null, accent: string }} ShownPartition */
 /**
  * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own.
@@ -15,7 +15,7 @@ import { plural } from "./words.js";
  */
 
 const noAccent = "var(--zone-none)";
-/** Reading a long log takes a while. */
+/** How long a process counts as starting. Replaying a long log takes a while. */
 const startMsMax = 60_000;
 const controlName = "control plane";
 
@@ -48,7 +48,7 @@ export function pictureOf({ status, faults, seenFaults, events, traffic, drill }
 }
 
 /**
- * A process that has just been started runs before it listens.
+ * Adds `isStarting`: a process that was just started runs before it listens.
  * @template {import("@azimuth/operator/cluster-status.ts").ProcessView} Process
  * @param {Process} one @param {number} at
  */
@@ -58,30 +58,30 @@ function withStart(one, at) {
 }
 
 /**
- * One sentence, and how bad it is.
+ * Returns a one-sentence summary of the cluster and its severity.
  * @param {ClusterStatus} status
- * @returns {{ text: string, trouble: Trouble }}
+ * @returns {{ text: string, severity: Severity }}
  */
 function summaryOf({ nodes, zones, routers, partitions }) {
   const down = nodes.filter((node) => node.state !== "running");
   const cut = zones.filter((zone) => zone.state === "cut off").map((zone) => zone.name);
   const apart = cut.length === 0 ? "" : `, ${cut.join(" and ")} ${cut.length === 1 ? "is" : "are"} cut off`;
-  const running = `${nodes.length - down.length} of ${nodes.length} nodes run${apart}`;
+  const running = `${nodes.length - down.length} of ${nodes.length} nodes are running${apart}`;
   const leaderless = partitions.filter((partition) => partition.leader === null).length;
   const { length } = partitions;
   if (!routers.some((router) => router.state === "running")) {
-    return { text: `${running}; no router does, so no request gets in.`, trouble: "bad" };
+    return { text: `${running}; no router is, so all requests fail.`, severity: "bad" };
   }
-  if (length === 0) return { text: `${running}; no partition is known yet.`, trouble: "warn" };
+  if (length === 0) return { text: `${running}; no partition is known yet.`, severity: "warn" };
   if (leaderless > 0) {
-    return { text: `${running}; ${leaderless} of ${plural(length, "partition")} have no leader.`, trouble: "bad" };
+    return { text: `${running}; ${leaderless} of ${plural(length, "partition")} have no leader.`, severity: "bad" };
   }
   const all = length === 1 ? "the one partition has" : `all ${length} partitions have`;
-  return { text: `${running}; ${all} a leader.`, trouble: down.length + cut.length > 0 ? "warn" : "good" };
+  return { text: `${running}; ${all} a leader.`, severity: down.length + cut.length > 0 ? "warn" : "good" };
 }
 
 /**
- * In the order of the status, the control plane first.
+ * Groups the partitions by table, in the order of the status, with the control plane first.
  * @param {readonly PartitionView[]} partitions
  * @param {(node: string | null) => string} accentOf
  * @returns {ShownTable[]}
@@ -102,8 +102,8 @@ function tablesOf(partitions, accentOf) {
 }
 
 /**
- * The tables whose name contains the text, whole; of the others the partitions with an index, a leader or a number of
- * that name, or "none" for those without a leader.
+ * Returns the tables whose name contains the text. From other tables, it returns the partitions whose index, leader or
+ * number matches; "none" matches those without a leader.
  * @param {ShownTable[]} tables
  * @param {string} text
  * @returns {(ShownTable & { isPart: boolean })[]}

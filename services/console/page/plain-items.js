@@ -1,11 +1,11 @@
 // Shows items as plain JSON, and reads them back: {"id": "a", "total": 12} for {"id": {"S": "a"}, "total": {"N": "12"}}
-// What plain JSON cannot say stays in DynamoDB's form: sets, binary values, and numbers with more digits than
+// What plain JSON cannot express stays in DynamoDB's form: sets, binary values, and numbers with more digits than
 // JavaScript has. So an object with one member that is named like a type is taken to be in that form.
 
 /** @typedef {Record<string, any>} Attribute one value in DynamoDB's JSON */
 /** @typedef {Record<string, Attribute>} Item */
 
-/** What the value of each type looks like in DynamoDB's form. */
+/** A check for each type's value in DynamoDB's JSON. */
 const shapes = {
   S: isText, N: isText, B: isText, BOOL: (/** @type {unknown} */ value) => typeof value === "boolean",
   NULL: (/** @type {unknown} */ value) => value === true,
@@ -42,13 +42,10 @@ export function plainValue(attribute) {
   }
 }
 
-/**
- * Throws an Error of one sentence for what is no item.
- * @param {string} text @returns {Item}
- */
+/** Parses an item. Throws an Error of one sentence if the text is not an item. @param {string} text @returns {Item} */
 export function parseItem(text) {
   const plain = JSON.parse(text);
-  if (!shapes.M(plain)) throw new Error("An item is an object: { … }.");
+  if (!shapes.M(plain)) throw new Error("An item must be an object: { … }.");
   return Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, attributeOf(value)]));
 }
 
@@ -69,7 +66,7 @@ function isTyped(value) {
   return more.length === 0 && Object.hasOwn(shapes, type) && shapes[type](content);
 }
 
-/** One cell of a table: short, and as it is typed. */
+/** Returns a short text for a value in a table cell. */
 export function cellText(/** @type {Attribute | undefined} */ attribute) {
   if (attribute === undefined) return "";
   const [[type, value]] = Object.entries(attribute);

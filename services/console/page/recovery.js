@@ -1,19 +1,18 @@
-// Point-in-time recovery of an opened table: from when on it can be restored, and a form that restores it to a time, as
-// a new table.
+// Point-in-time recovery of an opened table: the earliest restorable time, and a form that restores it as a new table.
 import { element } from "./dom.js";
 import { dateText } from "./words.js";
 
 /** @typedef {{ PointInTimeRecoveryStatus: string, EarliestRestorableDateTime?: number }} Recovery */
 /** @typedef {(operation: string, input: object) => Promise<any>} Call */
-/** @typedef {{ call: Call, attempt: (what: string, action: () => Promise<void>) => Promise<void> }} Desk */
+/** @typedef {{ call: Call, attempt: (what: string, action: () => Promise<void>) => Promise<void> }} Actions */
 
 /**
- * Null when the cluster does not say.
+ * Returns the table's recovery settings, or null if they are unavailable.
  * @param {Call} call @param {string} TableName @returns {Promise<Recovery | null>}
  */
 export async function readRecovery(call, TableName) {
-  const answer = await call("DescribeContinuousBackups", { TableName }).catch(() => ({}));
-  return answer.ContinuousBackupsDescription?.PointInTimeRecoveryDescription ?? null;
+  const response = await call("DescribeContinuousBackups", { TableName }).catch(() => ({}));
+  return response.ContinuousBackupsDescription?.PointInTimeRecoveryDescription ?? null;
 }
 
 /** @param {Call} call @param {string} TableName */
@@ -23,7 +22,10 @@ export function enableRecovery(call, TableName) {
   });
 }
 
-/** An empty time is the latest there is. @param {string} source @param {string} target @param {string} time */
+/**
+ * Builds the restore request. An empty time means the latest restorable time.
+ * @param {string} source @param {string} target @param {string} time
+ */
 export function restoreRequest(source, target, time) {
   return {
     SourceTableName: source, TargetTableName: target,
@@ -39,10 +41,10 @@ export function recoveryPart(name, recovery, { enable, restore }) {
   const { PointInTimeRecoveryStatus: status, EarliestRestorableDateTime: earliest } = recovery;
   if (status !== "ENABLED") {
     return element("p", { key: `${name} recovery`, class: "buttons" },
-      element("button", { type: "button", onclick: enable }, "Keep every second"));
+      element("button", { type: "button", onclick: enable }, "Enable point-in-time recovery"));
   }
   if (earliest === undefined) {
-    return element("p", { key: `${name} recovery`, class: "quiet" }, "It can be restored in a moment.");
+    return element("p", { key: `${name} recovery`, class: "quiet" }, "The first restore point is being created.");
   }
   const since = dateText(earliest);
   return element("form", {
@@ -52,7 +54,7 @@ export function recoveryPart(name, recovery, { enable, restore }) {
       restore(String(fields.get("target")), String(fields.get("time")));
     },
   },
-    element("label", {}, element("span", {}, `As it was (since ${since})`),
+    element("label", {}, element("span", {}, `Restore time (from ${since})`),
       element("input", { name: "time", type: "datetime-local", step: "1" })),
     element("label", {}, element("span", {}, "New table"),
       element("input", { name: "target", value: `${name}-restored` })),

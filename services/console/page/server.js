@@ -1,33 +1,30 @@
-// The page's way to the console's process. What fails is told in the line above the content.
+// The page's client for the console's API. Errors are shown in the line above the content.
 import { byId } from "./dom.js";
 
-/** Says a sentence where screen readers hear it at once; an empty one takes it away. */
-export function tell(/** @type {string} */ sentence) {
-  byId("message").textContent = sentence;
-  byId("message").hidden = sentence === "";
+/** Shows a message, which screen readers announce immediately. An empty message hides the line. */
+export function showMessage(/** @type {string} */ message) {
+  byId("message").textContent = message;
+  byId("message").hidden = message === "";
 }
 
-/**
- * Throws an Error of one sentence when the console does not answer with success.
- * @param {string} path
- */
+/** Sends a GET request. Throws an Error of one sentence if it does not succeed. @param {string} path */
 export async function get(path) {
-  return answerOf(await fetch(`/api/${path}`));
+  return bodyOf(await fetch(`/api/${path}`));
 }
 
 /**
- * Like `get`, for whatever changes something.
+ * Like `get`, for POST requests.
  * @param {string} path
- * @param {unknown} wish
+ * @param {unknown} body
  */
-export async function post(path, wish) {
+export async function post(path, body) {
   const headers = { "content-type": "application/json" };
-  return answerOf(await fetch(`/api/${path}`, { method: "POST", headers, body: JSON.stringify(wish) }));
+  return bodyOf(await fetch(`/api/${path}`, { method: "POST", headers, body: JSON.stringify(body) }));
 }
 
 /** @param {Response} reply */
-async function answerOf(reply) {
+async function bodyOf(reply) {
   const body = await reply.json().catch(() => ({}));
   if (reply.ok) return body;
-  throw new Error(body.error ?? body.problems?.join(" ") ?? `the console answered ${reply.status}`);
+  throw new Error(body.error ?? body.problems?.join(" ") ?? `the console returned ${reply.status}`);
 }

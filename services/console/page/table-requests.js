@@ -1,5 +1,4 @@
-// The requests of an opened table, in DynamoDB's own words, from what the person at the page has chosen. Nothing here
-// touches the page.
+// Builds the DynamoDB requests for an opened table from the user's selection. Nothing here changes the page.
 
 /** @typedef {import("./plain-items.js").Item} Item */
 /** @typedef {{ AttributeName: string, KeyType: "HASH" | "RANGE" }[]} KeySchema */
@@ -17,7 +16,10 @@ export const operators = {
   "=": "is", begins_with: "begins with", "<": "is before", ">": "is after", BETWEEN: "is from … to …",
 };
 
-/** Of the table, or of one of its indexes. @param {Table} table @param {string} index @returns {KeySchema} */
+/**
+ * Returns the key schema of the table or of one of its indexes.
+ * @param {Table} table @param {string} index @returns {KeySchema}
+ */
 export function keysOf(table, index) {
   return indexesOf(table).find(({ IndexName }) => IndexName === index)?.KeySchema ?? table.KeySchema;
 }
@@ -30,7 +32,7 @@ export function indexesOf({ GlobalSecondaryIndexes: global = [], LocalSecondaryI
 }
 
 /**
- * A page of the table: all of it, or what has a key.
+ * Builds the request for one page: a Scan, or a Query if a key is given.
  * @param {Table} table @param {Choice} choice @param {Item | null} after
  * @returns {{ operation: string, input: Record<string, any> }}
  */
@@ -81,8 +83,8 @@ export function keyOf({ KeySchema }, item) {
 }
 
 /**
- * Saves an item in the place of `before` if nobody has changed that since; a new one, or one whose key was edited, if
- * there is none of its key.
+ * Builds a conditional PutItem. It replaces `before` only if that is unchanged, and creates an item with a new key only
+ * if none exists.
  * @param {Table} table @param {Item} item @param {Item | null} before
  */
 export function saveRequest(table, item, before) {
@@ -99,5 +101,5 @@ export function saveRequest(table, item, before) {
   return { operation: "PutItem", isNew, input: { TableName: table.TableName, Item: item, ...condition } };
 }
 
-/** An expression has 4 KB. */
+/** The number of attributes compared in a condition, because an expression is limited to 4 KB. */
 const comparedMax = 100;

@@ -1,12 +1,12 @@
-// Opens tables: their items by page, by key and by PartiQL, with an editor for each item, and their indexes. What is
-// shown here is asked for by a press, and does not change by itself. The console signs the requests.
+// The table browser: items by page, by key and by PartiQL, an item editor, and indexes. Its data is fetched on demand
+// and is not polled. The console signs the requests.
 import { backupsParts, readBackups } from "./backups.js";
 import { changesParts, readChanges } from "./changes.js";
 import { byId, element, patch } from "./dom.js";
 import { openEditor } from "./item-editor.js";
 import { cellText } from "./plain-items.js";
 import { enableRecovery, readRecovery, recoveryPart, restoreRequest } from "./recovery.js";
-import { post, tell } from "./server.js";
+import { post, showMessage } from "./server.js";
 import { indexesOf, keyOf, keysOf, operators, pageItems, readRequest } from "./table-requests.js";
 import { plural } from "./words.js";
 
@@ -14,7 +14,7 @@ import { plural } from "./words.js";
 /** @typedef {import("./table-requests.js").Choice} Choice */
 /** @typedef {import("./plain-items.js").Item} Item */
 
-/** What a button below the items shows. Each press reads it anew. */
+/** The sections below the items. Each press of a section's button reloads it. */
 const sections = [
   { label: "Stream and readers", read: readChanges, parts: changesParts },
   { label: "Backups and exports", read: readBackups, parts: backupsParts },
@@ -38,11 +38,11 @@ const state = {
   statement: null,
   /** @type {Item[]} */
   items: [],
-  /** Where each page began that was looked at; the last one is shown. @type {any[]} */
+  /** The start key of each visited page. The last page is the one shown. @type {any[]} */
   starts: [null],
   next: null,
-  /** Whether `items` are the answer to what was asked last; not when that failed. */
-  isAnswered: false,
+  /** Whether `items` are the result of the last request; false if it failed. */
+  isLoaded: false,
   isBusy: false,
 };
 
@@ -51,7 +51,7 @@ export function call(operation, input) {
   return post("requests", { operation, input });
 }
 
-/** Shows the tables of this status, and the one that the address names. @param {readonly string[]} names */
+/** Renders the list of tables if it has changed. @param {readonly string[]} names */
 export function showTables(names) {
   if (names.join("\n") === state.names.join("\n")) return;
   state.names = [...names];
@@ -71,33 +71,33 @@ export async function openTable(name) {
 
 async function readPage() {
   const start = state.starts.at(-1);
-  Object.assign(state, { items: [], next: null, isAnswered: false });
+  Object.assign(state, { items: [], next: null, isLoaded: false });
   if (state.statement !== null) {
     const token = start === null ? {} : { NextToken: start };
     const { Items = [], NextToken = null } = await call("ExecuteStatement", {
       Statement: state.statement, ...(isReading(state.statement) ? { Limit: pageItems } : {}), ...token,
     });
-    Object.assign(state, { items: Items, next: NextToken, isAnswered: true });
+    Object.assign(state, { items: Items, next: NextToken, isLoaded: true });
     return;
   }
   const { operation, input } = readRequest(state.table, state.choice, start);
   const { Items, LastEvaluatedKey = null } = await call(operation, input);
-  Object.assign(state, { items: Items, next: LastEvaluatedKey, isAnswered: true });
+  Object.assign(state, { items: Items, next: LastEvaluatedKey, isLoaded: true });
 }
 
 function isReading(/** @type {string} */ statement) {
   return /^\s*select\b/i.test(statement);
 }
 
-/** Tells what fails. @param {string} what @param {() => Promise<void>} action */
+/** Runs an action and shows its error, if any. @param {string} what @param {() => Promise<void>} action */
 async function attempt(what, action) {
-  tell("");
+  showMessage("");
   state.isBusy = true;
   draw();
   try {
     await action();
   } catch (error) {
-    tell(`${what}: ${error.message}`);
+    showMessage(`${what}: ${error.message}`);
   }
   state.isBusy = false;
   draw();
@@ -135,13 +135,13 @@ function tableParts(table) {
     itemTable(table),
     pageButtons(),
     state.recovery === null ? null : recoveryPart(table.TableName, state.recovery, {
-      enable: () => attempt("Keep every second", async () => {
+      enable: () => attempt("Enable point-in-time recovery", async () => {
         await enableRecovery(call, table.TableName);
         state.recovery = await readRecovery(call, table.TableName);
       }),
       restore: (target, time) => attempt("Restore", async () => {
         await call("RestoreTableToPointInTime", restoreRequest(table.TableName, target, time));
-        tell(`${target} is being restored.`);
+        showMessage(`${target} is being restored.`);
       }),
     }),
     ...sectionParts(table),
@@ -224,8 +224,8 @@ function statementForm({ TableName }) {
 
 /** @param {Table} table */
 function itemTable(table) {
-  const { items, starts, statement, isAnswered } = state;
-  if (!isAnswered) return null;
+  const { items, starts, statement, isLoaded } = state;
+  if (!isLoaded) return null;
   const keys = table.KeySchema.map(({ AttributeName }) => AttributeName);
   const others = [...new Set(items.flatMap((item) => Object.keys(item)))].filter((name) => !keys.includes(name)).sort();
   const columns = [...keys.filter((key) => items.some((item) => key in item)), ...others].slice(0, columnsMax);
@@ -257,13 +257,16 @@ function pageButtons() {
       "Next page"));
 }
 
-/** An index may have only parts of an item, so that it is read first. @param {Item | null} shown */
+/**
+ * Opens the editor. It reads the item first, because an index may project only some attributes.
+ * @param {Item | null} shown
+ */
 async function edit(shown) {
   const { table } = state;
   await attempt("Open the item", async () => {
     const { Item = null } = shown === null ? {}
       : await call("GetItem", { TableName: table.TableName, Key: keyOf(table, shown), ConsistentRead: true });
-    if (shown !== null && Item === null) throw new Error("it is not there any more.");
+    if (shown !== null && Item === null) throw new Error("it no longer exists.");
     openEditor(table, Item, call, () => turn(state.starts));
   });
 }

@@ -1,9 +1,9 @@
-// The time line of the application's traffic: calls for each second, their latency, and the faults behind them. Lengths
-// are in the units of a page whose letters have 16 pixels, so that it grows with the letters.
+// The timeline of the application's traffic: calls per second, their latency, and the faults behind them. Lengths
+// assume a font size of 16 pixels, so the timeline scales with the font.
 import { element } from "./dom.js";
 import { clockText, msText, plural } from "./words.js";
 
-/** @typedef {import("../src/traffic-line.ts").TrafficMoment} Moment */
+/** @typedef {import("../src/traffic-line.ts").TrafficSecond} Moment */
 /** @typedef {import("../src/event-log.ts").SeenFault} SeenFault */
 
 const left = 52;
@@ -14,35 +14,32 @@ const latencyHeight = 76;
 const gap = 22;
 const marksMs = [1, 10, 100, 1000, 10000, 100000];
 
-/**
- * The last seconds in numbers: what somebody far away can read.
- * @param {readonly Moment[]} moments
- */
-export function trafficNumbers(moments) {
-  const last = moments.slice(-5);
+/** Builds the headline figures for the most recent traffic. @param {readonly Moment[]} seconds */
+export function trafficNumbers(seconds) {
+  const last = seconds.slice(-5);
   const sum = (/** @type {"answered" | "failed"} */ field) => last.reduce((total, one) => total + one[field], 0);
   const longest = Math.max(...last.map(({ p99Ms }) => p99Ms ?? 0));
-  const minute = moments.slice(-60);
+  const minute = seconds.slice(-60);
   const failed = minute.reduce((total, one) => total + one.failed, 0);
   const retries = minute.reduce((total, one) => total + one.retries, 0);
   const calls = (sum("answered") + sum("failed")) / Math.max(1, last.length);
   const number = (/** @type {string} */ value, /** @type {string} */ label, /** @type {string} */ kind) =>
     element("div", { class: kind }, element("dt", {}, label), element("dd", {}, value));
   return [
-    number(String(Number(calls.toFixed(calls < 10 ? 1 : 0))), "calls a second", ""),
-    number(longest === 0 ? "–" : msText(longest), "99% answered within", ""),
-    number(String(failed), "failed in a minute", failed > 0 ? "bad" : ""),
-    number(String(retries), "tried again in a minute", retries > 0 ? "warn" : ""),
+    number(String(Number(calls.toFixed(calls < 10 ? 1 : 0))), "requests/s", ""),
+    number(longest === 0 ? "–" : msText(longest), "p99 latency", ""),
+    number(String(failed), "failed, last minute", failed > 0 ? "bad" : ""),
+    number(String(retries), "retried, last minute", retries > 0 ? "warn" : ""),
   ];
 }
 
 /**
- * @param {readonly Moment[]} moments @param {readonly SeenFault[]} faults @param {number} width
+ * @param {readonly Moment[]} seconds @param {readonly SeenFault[]} faults @param {number} width
  * @returns {{ height: number, label: string, shapes: any[] }}
  */
-export function timeline(moments, faults, width) {
-  const from = moments[0].from;
-  const to = moments.at(-1).from + 1000;
+export function timeline(seconds, faults, width) {
+  const from = seconds[0].from;
+  const to = seconds.at(-1).from + 1000;
   const x = (/** @type {number} */ time) =>
     round(left + (width - left) * Math.min(1, Math.max(0, (time - from) / (to - from))));
   const shown = faults.slice(-lanesMax);
@@ -50,15 +47,15 @@ export function timeline(moments, faults, width) {
   const latencyTop = callsTop + callsHeight + gap;
   const bottom = latencyTop + latencyHeight;
   const sum = (/** @type {"answered" | "failed" | "retries"} */ field) =>
-    moments.reduce((total, one) => total + one[field], 0);
+    seconds.reduce((total, one) => total + one[field], 0);
   return {
     height: bottom + 20,
-    label: `The last ${Math.round((to - from) / 60000)} minutes: ${plural(sum("answered"), "call")} answered, ` +
-      `${sum("failed")} failed, ${sum("retries")} tried again; ${plural(faults.length, "fault")}.`,
+    label: `The last ${Math.round((to - from) / 60000)} minutes: ${plural(sum("answered"), "call")} succeeded, ` +
+      `${sum("failed")} failed, ${sum("retries")} retried; ${plural(faults.length, "fault")}.`,
     shapes: [
       ...shown.flatMap((fault, lane) => faultShapes(fault, { x, lane, bottom, width })),
-      ...callShapes(moments, x, callsTop),
-      ...latencyShapes(moments, { x, top: latencyTop, width }),
+      ...callShapes(seconds, x, callsTop),
+      ...latencyShapes(seconds, { x, top: latencyTop, width }),
       ...timeShapes({ from, to, x, bottom }),
     ],
   };
@@ -81,42 +78,42 @@ function faultShapes({ sentence, since, ended }, { x, lane, bottom, width }) {
   ];
 }
 
-/** @param {readonly Moment[]} moments @param {(time: number) => number} x @param {number} top */
-function callShapes(moments, x, top) {
-  const most = niceAbove(Math.max(1, ...moments.map(({ answered, failed, retries }) => answered + failed + retries)));
+/** @param {readonly Moment[]} seconds @param {(time: number) => number} x @param {number} top */
+function callShapes(seconds, x, top) {
+  const most = niceAbove(Math.max(1, ...seconds.map(({ answered, failed, retries }) => answered + failed + retries)));
   const bottom = top + callsHeight;
   const paths = { answered: "", retries: "", failed: "" };
-  for (const moment of moments) {
-    const [start, end] = [x(moment.from), x(moment.from + 1000)];
+  for (const second of seconds) {
+    const [start, end] = [x(second.from), x(second.from + 1000)];
     let y = bottom;
     for (const kind of /** @type {const} */ (["answered", "retries", "failed"])) {
-      if (moment[kind] === 0) continue;
-      // Also one among thousands is seen.
-      const height = Math.max(kind === "answered" ? 1 : 4, (callsHeight * moment[kind]) / most);
+      if (second[kind] === 0) continue;
+      // A minimum height keeps one failure among thousands visible.
+      const height = Math.max(kind === "answered" ? 1 : 4, (callsHeight * second[kind]) / most);
       paths[kind] += `M${start} ${round(y)}V${round(y - height)}H${round(end - 0.5)}V${round(y)}Z`;
       y -= height;
     }
   }
   return [
     element("text", { key: "calls", class: "mark", x: left - 6, y: top + 9, "text-anchor": "end" }, `${most}/s`),
-    element("line", { key: "floor", class: "axis", x1: left, y1: bottom, x2: x(Infinity), y2: bottom }),
+    element("line", { key: "axis", class: "axis", x1: left, y1: bottom, x2: x(Infinity), y2: bottom }),
     ...Object.entries(paths).map(([kind, d]) => element("path", { key: kind, class: kind, d })),
   ];
 }
 
-/** @param {readonly Moment[]} moments @param {{ x: (time: number) => number, top: number, width: number }} place */
-function latencyShapes(moments, { x, top, width }) {
-  const highest = marksMs.find((mark) => mark >= Math.max(100, ...moments.map(({ longestMs }) => longestMs ?? 0)))
+/** @param {readonly Moment[]} seconds @param {{ x: (time: number) => number, top: number, width: number }} place */
+function latencyShapes(seconds, { x, top, width }) {
+  const highest = marksMs.find((mark) => mark >= Math.max(100, ...seconds.map(({ longestMs }) => longestMs ?? 0)))
     ?? marksMs.at(-1);
   const y = (/** @type {number} */ ms) =>
     round(top + latencyHeight * (1 - Math.log10(Math.min(highest, Math.max(1, ms))) / Math.log10(highest)));
   const path = (/** @type {"medianMs" | "p99Ms"} */ field) => {
     let isDrawing = false;
-    return moments.map((moment) => {
-      const value = moment[field];
-      // One second alone is a short dash.
-      const start = `${isDrawing ? "L" : "M"}${x(moment.from)}`;
-      const step = value === null ? "" : `${start} ${y(value)}H${x(moment.from + 1000)}`;
+    return seconds.map((second) => {
+      const value = second[field];
+      // An isolated second is drawn as a short dash.
+      const start = `${isDrawing ? "L" : "M"}${x(second.from)}`;
+      const step = value === null ? "" : `${start} ${y(value)}H${x(second.from + 1000)}`;
       isDrawing = value !== null;
       return step;
     }).join("");
@@ -142,7 +139,7 @@ function timeShapes({ from, to, x, bottom }) {
     }, clockText(time)));
 }
 
-/** 1, 2 or 5 with zeros. */
+/** Rounds up to 1, 2 or 5 times a power of ten. */
 function niceAbove(/** @type {number} */ value) {
   const power = 10 ** Math.floor(Math.log10(value));
   return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= value);

@@ -14,7 +14,7 @@ const actionsFor = {
   exited: ["restart"],
   unreachable: [],
 };
-const troubleOf = { running: "good", paused: "warn", silent: "warn", stopped: "warn" };
+const severityOf = { running: "good", paused: "warn", silent: "warn", stopped: "warn" };
 const labels = { kill: "Kill", pause: "Pause", restart: "Restart" };
 
 /** @param {Picture} picture */
@@ -29,19 +29,19 @@ export function processCards({ processes, at }) {
 
 /** @param {Picture["zones"][number]} zone @param {number} at */
 function zoneCard(zone, at) {
-  const trouble = { up: "good", degraded: "warn" }[zone.state] ?? "bad";
+  const severity = { up: "good", degraded: "warn" }[zone.state] ?? "bad";
   const controllable = zone.members.filter((node) => node.controllable);
   const possible = new Set(controllable.flatMap((node) => actionsFor[node.state]));
   // One button for both; a single process is cut off by `npx azimuth cut`.
   const isCut = zone.members.some((node) => node.isCut);
   const offered = { ...labels, ...(isCut ? { heal: "Heal" } : { cut: "Cut off" }) };
   if (controllable.length > 0) possible.add(isCut ? "heal" : "cut");
-  // The network itself is healed by whoever cut it.
-  const byWhom = isCut ? "" : " by the network itself";
+  // A partition of the real network cannot be healed from here.
+  const byWhom = isCut ? "" : " by a real network partition";
   return element("article", { key: zone.name, class: `zone ${zone.state.replace(" ", "-")}`, accent: zone.accent },
     element("div", { class: "zone-head" },
       element("h3", {}, zone.name),
-      element("span", { class: `state ${trouble}` }, zone.state),
+      element("span", { class: `state ${severity}` }, zone.state),
       buttons(zone.name, possible, offered)),
     zone.state !== "cut off" ? null
       : element("p", { class: "problem" }, `Cut off from ${zone.cutOffFrom.join(", ")}${byWhom}`),
@@ -58,23 +58,23 @@ function processCard(one, at) {
   const isCutOff = one.state === "running" && one.cutOffFrom.length > 0;
   const isEmptied = one.state === "running" && one.isDraining === true;
   const shown = isCutOff ? "cut off" : isEmptied ? "draining" : one.isStarting ? "starting" : one.state;
-  const trouble = isCutOff ? "bad" : isEmptied ? "warn" : troubleOf[one.state] ?? "bad";
+  const severity = isCutOff ? "bad" : isEmptied ? "warn" : severityOf[one.state] ?? "bad";
   const possible = new Set(one.controllable ? actionsFor[one.state] : []);
   return element("article", { key: one.name, class: "process" },
     element("div", { class: "process-head" },
       element("strong", {}, one.name),
-      element("span", { class: `state ${trouble}` }, shown)),
+      element("span", { class: `state ${severity}` }, shown)),
     element("dl", {}, ...facts.filter(([, value]) => value !== null)
       .map(([name, value]) => element("div", {}, element("dt", {}, name), element("dd", {}, String(value))))),
     one.problem === null || one.isStarting || ["killed", "paused", "stopped"].includes(one.state)
       ? null : element("p", { class: "problem" }, one.problem),
-    // The page is served by the console: killing it from here would leave nobody to restart it.
+    // The console serves this page, so it could not be restarted from here.
     one.kind === "console" ? null : buttons(one.name, possible, labels));
 }
 
 /** @param {string} target @param {Set<string>} possible @param {Record<string, string>} offered */
 function buttons(target, possible, offered) {
-  // In the place of the button that it undoes, as the focus is there.
+  // Resume replaces Pause in the same position, so that it keeps the focus.
   const shown = Object.entries(offered).map(([action, label]) =>
     (action === "pause" && possible.has("resume") ? ["resume", "Resume"] : [action, label]));
   return element("div", { class: "buttons" }, ...shown.map(([action, label]) =>

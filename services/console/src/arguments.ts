@@ -1,8 +1,8 @@
 // The console's command line, with AZIMUTH_* variables of the same names behind it:
 //   --listen 127.0.0.1:8080 --cluster local --members node-1=az-1=127.0.0.1:7201,… --routers router-1=az-1=…
 //   --agents 127.0.0.1:7300,…        members and routers are given by their --http addresses
-//   --plan data/cluster.json         a local cluster's plan: its nodes, as they come and go, take the members' place
-//   --endpoint-port 8000             where the routers listen for clients, if they tell clients another port
+//   --plan data/cluster.json         a local cluster's plan: its nodes, which can change, replace the members
+//   --endpoint-port 8000             where the routers listen for clients, if they advertise another port
 // Nothing is opened here, so code that writes such a command line can check it with this parser.
 import { maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
 import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
@@ -34,7 +34,7 @@ export const consoleFlags = {
   plan: { kind: "text", default: "" },
 } as const;
 
-/** Throws an Error of one sentence when something is wrong with them. */
+/** Parses the flags. Throws an Error of one sentence if they are invalid. */
 export function parseConsoleArguments(
   words: readonly string[], environment: Readonly<Record<string, string | undefined>>,
 ): ConsoleArguments {

@@ -1,6 +1,6 @@
-// Gathers what the page shows of the cluster at one moment: GET /api/now. The status, the faults that last, what
-// routers recorded of the application's requests, and the log of events all come from the same round of questions, so
-// that they cannot contradict each other. Nothing is asked while nobody looks.
+// Collects the snapshot of the cluster that the page shows: GET /api/now. The status, the active faults, the routers'
+// request records and the event log all come from one polling round, so they cannot contradict each other. The cluster
+// is polled only while a page is open.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -11,22 +11,22 @@ import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import type { DrillView } from "./drill-manager.ts";
 import { EventLog, type LoggedEvent, type SeenFault } from "./event-log.ts";
-import { TrafficLine, type TrafficMoment } from "./traffic-line.ts";
+import { TrafficLine, type TrafficSecond } from "./traffic-line.ts";
 
 export interface ClusterNow {
   readonly status: ClusterStatus;
-  readonly faults: readonly ToldFault[];
-  /** Those of the last minutes, over or not, for the time line. */
+  readonly faults: readonly DescribedFault[];
+  /** The faults of the last minutes, active or ended, for the timeline. */
   readonly seenFaults: readonly SeenFault[];
   readonly events: readonly LoggedEvent[];
-  /** Second by second. */
-  readonly traffic: readonly TrafficMoment[];
-  /** The one that runs, or the last one. */
+  /** The traffic statistics for each second. */
+  readonly traffic: readonly TrafficSecond[];
+  /** The running drill, or the last one. */
   readonly drill: DrillView | null;
 }
 
-export interface ToldFault extends CurrentFault {
-  /** Without its full stop. */
+export interface DescribedFault extends CurrentFault {
+  /** The fault's description, without a full stop. */
   readonly sentence: string;
 }
 
@@ -37,11 +37,11 @@ export interface WatchDeps {
   readonly drill: () => DrillView | null;
 }
 
-/** While leaders move, so that the log can tell how long it took. */
-const quickLookMs = 150;
-/** Somebody looks once a second, or every five seconds at a page in the background. */
+/** The polling interval during a failover, so that the log can report how long it took. */
+const failoverPollMs = 150;
+/** How long a page counts as open after its last request. A background page polls every five seconds. */
 const watchedMs = 10_000;
-/** Of each router, in one round; what is left comes with the next. */
+/** The number of record requests to each router in one poll. The next poll fetches the rest. */
 const roundsMax = 3;
 
 export class ClusterWatch {
@@ -49,10 +49,10 @@ export class ClusterWatch {
   readonly #sources: FaultSources;
   readonly #traffic = new TrafficLine();
   readonly log = new EventLog();
-  #looking: Promise<ClusterNow> | undefined;
-  /** Of the last status, so that a round does not wait for a router that is known not to answer. */
+  #polling: Promise<ClusterNow> | undefined;
+  /** The routers that ran in the last status, so that a poll does not wait for one that is down. */
   #runningRouters: readonly string[] | undefined;
-  /** Of the last status. */
+  /** The table names in the last status. */
   #tables: readonly string[] | undefined;
   #askedAt = -Infinity;
   #isAgainPlanned = false;
@@ -62,18 +62,18 @@ export class ClusterWatch {
     this.#sources = sources;
   }
 
-  /** Those who ask at the same time share one round. */
+  /** Returns a snapshot. Concurrent callers share one poll. */
   now(): Promise<ClusterNow> {
     this.#askedAt = this.#deps.clock.now();
-    return this.#look();
+    return this.#poll();
   }
 
-  #look(): Promise<ClusterNow> {
-    this.#looking ??= this.#gather().finally(() => (this.#looking = undefined));
-    return this.#looking;
+  #poll(): Promise<ClusterNow> {
+    this.#polling ??= this.#collect().finally(() => (this.#polling = undefined));
+    return this.#polling;
   }
 
-  async #gather(): Promise<ClusterNow> {
+  async #collect(): Promise<ClusterNow> {
     const { clock, status: askStatus } = this.#deps;
     const [status, listed] = await Promise.all([
       askStatus(), listFaults(this.#deps, this.#sources), this.#readTraffic(),
@@ -82,15 +82,15 @@ export class ClusterWatch {
     const faults = listAt(listed.body, "faults") as readonly CurrentFault[];
     const createdAt = await this.#readCreationTimes(status);
     this.log.observe({ status, faults, traffic: (from, to) => this.#traffic.sum(from, to), createdAt });
-    if (this.log.isAwaiting) this.#lookAgain();
-    const traffic = this.#traffic.moments(clock.wallNow());
+    if (this.log.isAwaiting) this.#pollAgain();
+    const traffic = this.#traffic.seconds(clock.wallNow());
     const shownSince = traffic[0]?.from ?? 0;
     const seenFaults = this.log.faults.filter(({ ended }) => ended === null || ended >= shownSince);
-    const told = faults.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) }));
-    return { status, faults: told, seenFaults, events: this.log.events, traffic, drill: this.#deps.drill() };
+    const described = faults.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) }));
+    return { status, faults: described, seenFaults, events: this.log.events, traffic, drill: this.#deps.drill() };
   }
 
-  /** Asks a router only when there are tables that the last status had not. */
+  /** Returns the tables' creation times. It asks a router only if there are new tables. */
   async #readCreationTimes({ tables }: ClusterStatus): Promise<ReadonlyMap<string, number>> {
     const before = this.#tables;
     this.#tables = tables;
@@ -116,13 +116,13 @@ export class ClusterWatch {
     }
   }
 
-  #lookAgain(): void {
+  #pollAgain(): void {
     const { clock } = this.#deps;
     if (this.#isAgainPlanned || clock.now() - this.#askedAt > watchedMs) return;
     this.#isAgainPlanned = true;
-    clock.after(quickLookMs, () => {
+    clock.after(failoverPollMs, () => {
       this.#isAgainPlanned = false;
-      void this.#look();
+      void this.#poll();
     });
   }
 }

@@ -1,22 +1,22 @@
-// The console: the page an operator looks at, and the JSON behind it.
+// The console: the web page for operators, and its JSON API.
 //   GET  /, /health, /metrics
 //   GET  /lab/         the lab, a simulated cluster in the browser that has nothing to do with this one
-//   GET  /api/now      a ClusterNow: status, faults, traffic and events of one moment, which is what the page shows
+//   GET  /api/now      a ClusterNow: status, faults, traffic and events from one poll, as the page shows them
 //   GET  /api/status   a ClusterStatus
-//   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on what was too much
+//   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
 //   POST /api/kill|restart|pause|resume|start|stop { target },  /api/cut|heal { target, from? }
 //   GET  /api/fault-kinds  the fault catalog, { kinds: CatalogEntry[] }
-//   GET  /api/faults   what is broken now, { faults: CurrentFault[], problems }
-//   POST /api/faults   a FaultWish → the same, with what began;  POST /api/heal {} ends all, { id } one of them
+//   GET  /api/faults   the active faults, { faults: CurrentFault[], problems }
+//   POST /api/faults   a FaultInput → the injected fault;  POST /api/heal {} ends all, { id } one of them
 //   POST /api/split    { partition, at? }
-//   GET  /api/nodes    the copies that each node has;  POST /api/nodes { name, wish: "drain", "use" or "remove" }
-//   GET  /api/drills   the ready ones and the built-in loads;  GET /api/drills/report  the last verdict as a page
-//   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/judge, /api/drills/stop
-//   POST /api/record   { after: { router: number } } → { records: RecordedRequests[] }, what routers noted since;
-//                      { forMs } has them keep whole requests for so long → { problems }
-//   POST /api/requests { operation, input } → DynamoDB's answer to a request on a table or its items, signed here
-// Requests for the status that arrive together share one round of requests to the processes.
+//   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
+//   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
+//   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/check, /api/drills/stop
+//   POST /api/record   { after: { router: number } } → { records: RecordedRequests[] }, the routers' newer records;
+//                      { forMs } makes them record full requests for that long → { problems }
+//   POST /api/requests { operation, input } → DynamoDB's response to a request on a table or its items, signed here
+// Concurrent status requests share one poll of the processes.
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
@@ -38,22 +38,22 @@ import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
 
 export interface ConsoleDeps extends DrillManagerDeps {
-  /** A file of the page by its name; undefined when there is none. */
+  /** Returns a file of the page by its name, or undefined if there is none. */
   readonly pageFile: (name: string) => Uint8Array | undefined;
-  /** Absent: there is no lab. */
+  /** The lab's files. Without them, /lab/ is not served. */
   readonly labFiles?: LabFiles;
   /** The Prometheus text of this process's metrics. */
   readonly metrics: () => Promise<string>;
 }
 
-/** `nodes` may be others from call to call: nodes come and go. */
+/** The console's configuration. `nodes` can change between reads, as nodes are added and removed. */
 export interface ConsoleConfig extends Sources {
   readonly actionTimeoutMs: number;
-  /** Where the routers listen for clients, if that is not the port that they name. */
+  /** The routers' client port, if it differs from the port that they advertise. */
   readonly endpointPort?: number | undefined;
 }
 
-/** More cannot be told apart on a screen. */
+/** The row limit of the heat map. More rows cannot be told apart on a screen. */
 const heatRowsMax = 64;
 
 const contentTypes: Readonly<Record<string, string>> = {
@@ -63,17 +63,17 @@ const contentTypes: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-/** What the page may load and do: only what comes from here. */
+/** The security headers: the page may load only resources of its own origin. */
 export const pageHeaders = {
   "content-security-policy": "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "referrer-policy": "no-referrer",
 };
 
 export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHandler {
-  let gathering: Promise<ClusterStatus> | undefined;
+  let collecting: Promise<ClusterStatus> | undefined;
   const status = (): Promise<ClusterStatus> => {
-    gathering ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow()).finally(() => (gathering = undefined));
-    return gathering;
+    collecting ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow()).finally(() => (collecting = undefined));
+    return collecting;
   };
   const access = new ServiceAccess({ ...deps, status }, config.routers, config.endpointPort);
   const drills = new DrillManager(deps, config, access);
@@ -98,10 +98,12 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
     },
     "/api/nodes": (body) => requestNodeAction(deps.fetchJson, nodeSources(), (body ?? {}) as NodeActionBody),
     "/api/requests": (body) => sendRequest(access, body),
-    "/api/heat": (body) => answerHeat(deps, config, body),
-    "/api/record": (body) => answerRecord(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
+    "/api/heat": (body) => serveHeat(deps, config, body),
+    "/api/record": (body) => serveRecords(deps.fetchJson, { routers, timeoutMs: actionTimeoutMs }, body),
     "/api/drills": (body) => drills.start(body),
-    "/api/drills/judge": () => drills.judge(),
+    "/api/drills/check": () => drills.check(),
+    // The former name of /api/drills/check.
+    "/api/drills/judge": () => drills.check(),
     "/api/drills/stop": () => drills.stop(),
   };
   const act = (path: string, body: unknown): Promise<HttpReply> => {
@@ -112,7 +114,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
       timeoutMs: config.actionTimeoutMs,
     });
   };
-  const answers: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
+  const getRoutes: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
     "/api/now": async () => ({ status: 200, body: await watch.now() }),
     "/api/status": async () => ({ status: 200, body: await status() }),
     "/api/capacity": async () => {
@@ -136,31 +138,31 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
     if (method === "POST" && path.startsWith("/api/")) return ownOf(actions, path)?.(body) ?? act(path, body);
     if (method !== "GET" && method !== "HEAD") return failure(405, `${method} is not served here.`);
     if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
-    // The console's page is the way to the lab. Scripts and health checks do not ask for HTML.
+    // Visitors reach the lab from the console's page, so build it now. Scripts and health checks do not ask for HTML.
     if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();
-    return ownOf(answers, path)?.() ?? pageReply(deps, path === "/" ? "index.html" : path.slice(1));
+    return ownOf(getRoutes, path)?.() ?? pageReply(deps, path === "/" ? "index.html" : path.slice(1));
   };
 }
 
-async function answerHeat(
+async function serveHeat(
   { fetchJson, clock }: ConsoleDeps, config: ConsoleConfig, body: unknown,
 ): Promise<HttpReply> {
   const { table, minutes } = (body ?? {}) as { readonly table?: unknown; readonly minutes?: unknown };
   if (minutes !== undefined && !heatMinutes.includes(minutes as number)) {
-    return failure(400, `"minutes" is one of ${heatMinutes.join(", ")}.`);
+    return failure(400, `"minutes" must be one of ${heatMinutes.join(", ")}.`);
   }
   const report = await collectHeat(fetchJson, config, typeof table === "string" ? table : undefined);
   const view = { now: clock.wallNow(), rowsMax: heatRowsMax, minutes: minutes as number | undefined };
   return { status: 200, body: heatMap(report, view) };
 }
 
-/** For drills that somebody runs elsewhere and who reaches only this console. */
-async function answerRecord(fetchJson: FetchJson, sources: RecordSources, body: unknown): Promise<HttpReply> {
+/** Serves request records to a drill that runs on another host and can reach only this console. */
+async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: unknown): Promise<HttpReply> {
   const { after, forMs } = (body ?? {}) as { readonly after?: unknown; readonly forMs?: unknown };
   if (typeof forMs === "number") {
     return { status: 200, body: { problems: await keepRequests(fetchJson, sources, "full", forMs) } };
   }
-  if (typeof after !== "object" || after === null) return failure(400, 'Say { "after": { "router-1": 17 } }.');
+  if (typeof after !== "object" || after === null) return failure(400, 'The body must be like { "after": { "router-1": 17 } }.');
   const records = await collectRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
   return { status: 200, body: { records } };
 }

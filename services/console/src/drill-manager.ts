@@ -1,6 +1,6 @@
-// Starts, watches and ends drills for the page, one at a time: a ready one by its name, or one by hand. In a drill by
-// hand a built-in load or the user's own application runs, the person at the page breaks things with its buttons, and
-// asks for the verdict when they have seen enough. The code of drills is loaded when the first one starts.
+// Starts, watches and stops drills for the page, one at a time: a built-in drill by its name, or a manual one. In a
+// manual drill, a built-in load or the user's application runs while the user injects faults and then asks for the
+// verdict. The drill code is loaded when the first drill starts.
 import { depsOfCluster, type ReachableCluster } from "@azimuth/drills/cluster-deps.ts";
 import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
 import type { DrillPhase, TimedEvent } from "@azimuth/drills/drill-events.ts";
@@ -29,22 +29,22 @@ export interface DrillText {
   readonly text: string;
 }
 
-/** The drill that runs, or the last one. */
+/** The running drill, or the last one. */
 export interface DrillView {
   readonly name: string;
   readonly description: string;
-  /** Whoever is at the page breaks things, and asks for the verdict. */
+  /** Whether the user injects the faults and asks for the verdict. */
   readonly isByHand: boolean;
-  /** Null: the application's own. */
+  /** The built-in load, or null for the user's own application. */
   readonly load: string | null;
   readonly phase: DrillPhase;
-  /** What it does now. */
+  /** A message that describes the current phase. */
   readonly sentence: string;
   readonly began: number;
-  /** When it will be judged, if it goes as planned; null by hand. */
+  /** The planned time of the verdict, or null for a manual drill. */
   readonly until: number | null;
   readonly outcome: DrillVerdict["outcome"] | null;
-  /** What the verdict says in short. */
+  /** A summary of the verdict. */
   readonly findings: readonly Finding[];
 }
 
@@ -53,8 +53,8 @@ interface Run {
   readonly isByHand: boolean;
   readonly began: number;
   readonly running: RunningDrill;
-  /** Ends the time in which a person breaks things. */
-  readonly judgeNow: () => void;
+  /** Ends the phase in which the user injects faults. */
+  readonly checkNow: () => void;
   phase: DrillPhase;
   sentence: string;
   verdict: DrillVerdict | undefined;
@@ -62,8 +62,8 @@ interface Run {
 
 const perSecondDefault = 20;
 const perSecondMax = 500;
-const byHand = { steadyMs: 3_000, recoveryMs: 5_000 } as const;
-/** The report brings its style with it, and its pictures. */
+const manualPhases = { steadyMs: 3_000, recoveryMs: 5_000 } as const;
+/** The report's headers. Its styles and images are inline. */
 const reportHeaders = {
   "content-security-policy": "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'",
 };
@@ -94,32 +94,35 @@ export class DrillManager {
   }
 
   async list(): Promise<HttpReply> {
-    const drills = await this.#ready();
+    const drills = await this.#builtIn();
     const shown = drills.map(({ name, drill }) => ({ name, description: drill.description }));
     return { status: 200, body: { drills: shown, loads: loadNames } };
   }
 
-  /** `{ name }` starts a ready drill; `{ load, perSecond? }` one by hand, without a load for the user's application. */
+  /**
+   * Starts a built-in drill (`{ name }`) or a manual one (`{ load, perSecond? }`). Without a load, it watches the
+   * user's application.
+   */
   async start(body: unknown): Promise<HttpReply> {
     const { name, load, seed, perSecond = perSecondDefault } = (body ?? {}) as Readonly<Record<string, unknown>>;
-    if (this.#isRunning()) return failure(409, "A drill runs already: end it first.");
-    if (seed !== undefined && !isSeed(seed)) return failure(400, `"seed" is a whole number from 0 to ${seedMax}.`);
+    if (this.#isRunning()) return failure(409, "A drill is already running: stop it first.");
+    if (seed !== undefined && !isSeed(seed)) return failure(400, `"seed" must be an integer from 0 to ${seedMax}.`);
     this.#isStarting = true;
     try {
-      const drill = name === undefined ? drillByHand(load, perSecond) : await this.#find(name);
+      const drill = name === undefined ? manualDrill(load, perSecond) : await this.#find(name);
       if (typeof drill === "string") return failure(400, drill);
       const service = await this.#access.open();
       if (typeof service === "string") return failure(503, service);
       const { startDrill } = await import("@azimuth/drills/run-drill.ts");
       const deps = depsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster, service);
-      const { promise: untilJudged, resolve: judgeNow } = Promise.withResolvers<void>();
+      const { promise: untilChecked, resolve: checkNow } = Promise.withResolvers<void>();
       const isByHand = name === undefined;
       const watch = ({ event }: TimedEvent): void => this.#watch(event);
       const seeded = isSeed(seed) ? { ...drill, seed } : drill;
-      const running = startDrill(deps, seeded, isByHand ? { watch, meanwhile: () => untilJudged } : { watch });
+      const running = startDrill(deps, seeded, isByHand ? { watch, meanwhile: () => untilChecked } : { watch });
       const run: Run = {
-        drill, isByHand, running, judgeNow, began: this.#deps.clock.wallNow(), phase: "preparing",
-        sentence: "Getting ready.", verdict: undefined,
+        drill, isByHand, running, checkNow, began: this.#deps.clock.wallNow(), phase: "preparing",
+        sentence: "Preparing.", verdict: undefined,
       };
       this.#run = run;
       void running.verdict.then((verdict) => (run.verdict = verdict));
@@ -129,16 +132,16 @@ export class DrillManager {
     return { status: 200, body: this.view };
   }
 
-  /** Ends the breaking by hand: what is broken is healed, and the verdict comes when it has recovered. */
-  judge(): HttpReply {
+  /** Ends a manual drill: heals all faults, and produces the verdict once the cluster has recovered. */
+  check(): HttpReply {
     if (this.#run === undefined || !this.#run.isByHand || !this.#isRunning()) return nothingRuns;
     this.#run.phase = "recovery";
-    this.#run.sentence = "Healing what is broken.";
-    this.#run.judgeNow();
+    this.#run.sentence = "Healing all faults.";
+    this.#run.checkNow();
     return { status: 200, body: this.view };
   }
 
-  /** Answers when everything is healed. */
+  /** Stops the drill, and responds when all faults are healed. */
   async stop(): Promise<HttpReply> {
     if (this.#run === undefined || !this.#isRunning()) return nothingRuns;
     await this.#run.running.stop();
@@ -157,19 +160,19 @@ export class DrillManager {
   }
 
   #watch(event: TimedEvent["event"]): void {
-    // The first event comes before the run is noted.
+    // The first event arrives before the run is stored.
     if (this.#run === undefined || event.kind !== "phase") return;
     this.#run.phase = event.phase;
     this.#run.sentence = event.message;
   }
 
   async #find(name: unknown): Promise<Drill | string> {
-    const ready = await this.#ready();
+    const builtIn = await this.#builtIn();
     const current = builtInDrillAliases.get(String(name)) ?? name;
-    return ready.find((one) => one.name === current)?.drill ?? `There is no ready drill "${String(name)}".`;
+    return builtIn.find((one) => one.name === current)?.drill ?? `There is no built-in drill "${String(name)}".`;
   }
 
-  async #ready(): Promise<readonly { readonly name: string; readonly drill: Drill }[]> {
+  async #builtIn(): Promise<readonly { readonly name: string; readonly drill: Drill }[]> {
     const { readDrillFile } = await import("@azimuth/drills/file/drill-file.ts");
     return this.#deps.builtInDrills().flatMap(({ name, text }) => {
       const read = readDrillFile(text);
@@ -178,19 +181,21 @@ export class DrillManager {
   }
 }
 
-const nothingRuns = failure(409, "No drill runs now.");
+const nothingRuns = failure(409, "No drill is running.");
 
-/** Or a sentence on what is wrong with the wish. */
-function drillByHand(load: unknown, perSecond: unknown): Drill | string {
+/** Returns a manual drill, or an error message if the request is invalid. */
+function manualDrill(load: unknown, perSecond: unknown): Drill | string {
   const isOwn = load === undefined || load === null;
-  if (!isOwn && !(loadNames as readonly unknown[]).includes(load)) return `A load is one of ${loadNames.join(", ")}.`;
+  if (!isOwn && !(loadNames as readonly unknown[]).includes(load)) {
+    return `"load" must be one of ${loadNames.join(", ")}.`;
+  }
   if (typeof perSecond !== "number" || !(perSecond > 0 && perSecond <= perSecondMax)) {
-    return `"perSecond" is a number up to ${perSecondMax}.`;
+    return `"perSecond" must be a number up to ${perSecondMax}.`;
   }
   return {
-    ...byHand,
-    name: "By hand",
-    description: "Somebody broke things at the console while the application ran.",
+    ...manualPhases,
+    name: "Manual drill",
+    description: "Faults were injected from the console while the application ran.",
     load: isOwn ? undefined : { name: String(load), perSecond },
     steps: [],
     assertions: [{ kind: "errors", percentMax: 0 }, { kind: "findings", max: 0 }],

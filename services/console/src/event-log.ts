@@ -1,6 +1,6 @@
-// Tells what happens in the cluster in sentences for people, such as "node-2 is killed; 22 leaders moved in 0.9 s". It
-// compares each status and list of faults with those before it. Nobody may have looked for a while between them, so an
-// event has the time that the cluster knows, where it knows one.
+// Describes events in the cluster, such as "node-2 is killed; 22 leaders moved in 0.9 s". It compares each status and
+// list of faults with the previous ones. Polls can be far apart, so an event uses the cluster's own timestamp if there
+// is one.
 import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cluster-status.ts";
@@ -10,37 +10,37 @@ export interface LoggedEvent {
   readonly id: number;
   /** Milliseconds since 1970. */
   readonly at: number;
-  /** It may grow while its consequences show. */
+  /** The event's message. It is extended as the consequences become known. */
   readonly sentence: string;
   readonly tone: "good" | "warn" | "bad" | "plain";
 }
 
-/** A fault as the time line marks it. */
+/** A fault as the timeline marks it. */
 export interface SeenFault {
   readonly sentence: string;
   readonly since: number;
-  /** Null while it lasts. */
+  /** The end time, or null while the fault is active. */
   readonly ended: number | null;
 }
 
 export interface Observation {
   readonly status: ClusterStatus;
   readonly faults: readonly CurrentFault[];
-  /** What applications saw between two moments. */
+  /** Returns the traffic statistics between two timestamps. */
   readonly traffic: (from: number, to: number) => TrafficSum;
-  /** When new tables were created, by their names. */
+  /** The creation times of new tables, by name. */
   readonly createdAt?: ReadonlyMap<string, number>;
 }
 
-/** A fault whose consequences are still awaited. */
+/** A fault whose consequences are not yet known. */
 interface Incident {
   readonly event: { sentence: string };
   readonly begun: string;
   readonly since: number;
   readonly processes: readonly string[];
-  /** Partitions that these processes led. */
+  /** The partitions that these processes led. */
   readonly groups: readonly number[];
-  /** When all of them had another leader. */
+  /** The time at which all of those partitions had a new leader. */
   movedAt: number | undefined;
 }
 
@@ -52,18 +52,18 @@ interface Snapshot {
 const eventsMax = 200;
 const faultsMax = 100;
 const snapshotsMax = 40;
-/** Faults that take the leaders of partitions away. */
-const unseating: readonly FaultKind[] = ["kill", "pause", "stop", "cut", "failed-sync"];
-/** After the last leader has moved, what applications saw is summed up. */
+/** The faults that cause a failover. */
+const failoverFaults: readonly FaultKind[] = ["kill", "pause", "stop", "cut", "failed-sync"];
+/** How long after the failover traffic still counts towards the incident. */
 const trafficAfterMs = 3_000;
-/** Not "silent": a process that has just been started does not answer yet. */
+/** The states of a process that is down. "silent" is not one, because a starting process does not respond yet. */
 const downStates: readonly NodeState[] = ["killed", "paused", "stopped", "exited"];
-/** A busy machine takes so long to end a process. */
-const strikingMs = 3_000;
-/** Later still, as an attempt that failed may yet be tried again. */
+/** How long a busy machine can take to end a process. */
+const injectionMsMax = 3_000;
+/** How much longer the summary is updated, because a failed attempt may still be retried. */
 const retriesMs = 10_000;
-const patienceMs = 15_000;
-/** An election is no event of its own. */
+const failoverTimeoutMs = 15_000;
+/** The shortest leaderless period that is logged, so that an ordinary election is not. */
 const leaderlessMsMin = 3_000;
 
 export class EventLog {
@@ -72,23 +72,23 @@ export class EventLog {
   readonly #snapshots: Snapshot[] = [];
   #incidents: Incident[] = [];
   #before: ClusterStatus | undefined;
-  /** Processes that do not run, by the state in which they are. */
+  /** The state of each process that is not running. */
   readonly #down = new Map<string, NodeState>();
-  #leaderless: { readonly since: number; isTold: boolean } | undefined;
+  #leaderless: { readonly since: number; isLogged: boolean } | undefined;
   #counted = 0;
 
-  /** The newest first. */
+  /** The events, newest first. */
   get events(): readonly LoggedEvent[] {
     return this.#events.toSorted((one, other) => other.at - one.at || other.id - one.id);
   }
 
-  /** In the order in which they began. */
+  /** The faults, in the order in which they began. */
   get faults(): readonly SeenFault[] {
     return [...this.#faults.values()].map(({ fault, ended }) =>
       ({ sentence: describeFault(fault.fault), since: fault.since, ended }));
   }
 
-  /** Whether something is about to be known, so that looking again soon tells its time well. */
+  /** Whether a failover is in progress, so that faster polling would time it more precisely. */
   get isAwaiting(): boolean {
     return this.#incidents.some(({ movedAt }) => movedAt === undefined);
   }
@@ -119,9 +119,9 @@ export class EventLog {
       const { fault, since, until } = seen.fault;
       const ended = Math.min(now, until ?? now);
       seen.ended = ended;
-      // Of processes that run again their own event tells.
+      // A process that runs again gets its own event.
       if (["kill", "pause", "stop"].includes(fault.kind)) continue;
-      this.note(ended, `Over after ${secondsText(ended - since)}: ${describeFault(fault)}`, "good");
+      this.note(ended, `Ended after ${secondsText(ended - since)}: ${describeFault(fault)}`, "good");
     }
     for (const fault of faults) {
       const key = keyOf(fault);
@@ -138,16 +138,19 @@ export class EventLog {
   #begin({ fault, since, processes }: CurrentFault): void {
     const begun = describeFault(fault);
     const event = this.note(since, begun, "bad");
-    const groups = unseating.includes(fault.kind) ? this.#ledBefore(since, processes) : [];
+    const groups = failoverFaults.includes(fault.kind) ? this.#ledBefore(since, processes) : [];
     this.#incidents.push({
       event, begun, since, processes, groups, movedAt: groups.length === 0 ? since : undefined,
     });
   }
 
-  /** What these processes led shortly before: when a fault is listed, they are down already. */
+  /**
+   * Returns the partitions that these processes led just before the fault; when a fault is listed, they are already
+   * down.
+   */
   #ledBefore(since: number, processes: readonly string[]): readonly number[] {
     const earlier = this.#snapshots.filter(({ at }) => at < since);
-    const recent = earlier.filter(({ at }, place) => at >= since - strikingMs || place === earlier.length - 1);
+    const recent = earlier.filter(({ at }, place) => at >= since - injectionMsMax || place === earlier.length - 1);
     const led = recent.flatMap(({ leaders }) => [...leaders].filter(([, leader]) => processes.includes(leader)));
     return [...new Set(led.map(([group]) => group))];
   }
@@ -164,7 +167,7 @@ export class EventLog {
       const { movedAt } = incident;
       if (movedAt === undefined) {
         event.sentence = `${begun}; ${countOf(waiting, "partition")} of ${groups.length} without a leader`;
-        return at - since < patienceMs;
+        return at - since < failoverTimeoutMs;
       }
       const moved = groups.length === 0 ? ""
         : `; ${countOf(groups.length, "leader")} moved in ${secondsText(movedAt - since)}`;
@@ -183,20 +186,20 @@ export class EventLog {
       if (state === "running") this.#down.delete(name);
       if (!downStates.includes(state) || down === state) continue;
       this.#down.set(name, state);
-      // Of the others their fault tells.
+      // The other states are reported by their fault's event.
       if (state !== "exited" || this.#before === undefined) continue;
-      this.note(status.at, `${name} ${problem ?? "ended by itself"}`, "bad");
+      this.note(status.at, `${name} ${problem ?? "exited unexpectedly"}`, "bad");
     }
     if (back.length === 0) return;
-    this.note(status.at, `${listOf(back)} ${back.length === 1 ? "runs" : "run"} again`, "good");
+    this.note(status.at, `${listOf(back)} ${back.length === 1 ? "is" : "are"} running again`, "good");
   }
 
   #compareTables(before: ClusterStatus, after: ClusterStatus, createdAt: ReadonlyMap<string, number>): void {
     const [earlier, later] = [before, after].map(({ tables }) => tables.filter((name) => !name.startsWith("$")));
-    // No router may have told what tables there are.
+    // The list of tables is empty when no router has responded.
     if (earlier !== undefined && later !== undefined && before.tables.length > 0 && after.tables.length > 0) {
       for (const table of later) {
-        if (!earlier.includes(table)) this.note(createdAt.get(table) ?? after.at, `Table ${table} is new`);
+        if (!earlier.includes(table)) this.note(createdAt.get(table) ?? after.at, `Table ${table} was created`);
       }
       for (const table of earlier) if (!later.includes(table)) this.note(after.at, `Table ${table} was deleted`);
     }
@@ -212,14 +215,14 @@ export class EventLog {
   #watchLeaders({ at, partitions }: ClusterStatus): void {
     const count = partitions.filter(({ leader }) => leader === null).length;
     if (count > 0) {
-      this.#leaderless ??= { since: at, isTold: false };
-      if (this.#leaderless.isTold || at - this.#leaderless.since < leaderlessMsMin) return;
-      this.#leaderless.isTold = true;
+      this.#leaderless ??= { since: at, isLogged: false };
+      if (this.#leaderless.isLogged || at - this.#leaderless.since < leaderlessMsMin) return;
+      this.#leaderless.isLogged = true;
       const all = partitions.length;
       const which = count === all ? `All ${all} partitions have` : `${count} of ${all} partitions have`;
       this.note(at, `${which} no leader: requests for them wait, or fail`, "bad");
     } else if (partitions.length > 0) {
-      if (this.#leaderless?.isTold === true) {
+      if (this.#leaderless?.isLogged === true) {
         const ms = at - this.#leaderless.since;
         this.note(at, `All partitions have a leader again, after ${secondsText(ms)}`, "good");
       }
@@ -228,7 +231,7 @@ export class EventLog {
   }
 }
 
-/** The same fault may come again. */
+/** Returns a key that distinguishes repeated injections of the same fault. */
 function keyOf({ id, since }: CurrentFault): string {
   return `${id} ${since}`;
 }
@@ -241,7 +244,7 @@ function trafficText({ answered, failed, retries, longestMs }: TrafficSum): stri
   if (answered + failed === 0) return "";
   const calls = failed === 0 ? `none of ${countOf(answered, "call")} failed`
     : `${failed} of ${countOf(answered + failed, "call")} failed`;
-  const again = retries === 0 ? "" : `, ${retries} had to be tried again`;
+  const again = retries === 0 ? "" : `, ${retries} retried`;
   return `; ${calls}${again}, the slowest took ${secondsText(longestMs ?? 0)}`;
 }
 

@@ -1,17 +1,17 @@
-// Serves the lab (packages/lab) under /lab/. Its files are fetched and compressed when they are first wanted, and then
-// kept, so a console that no browser visits starts and runs as without it.
+// Serves the lab (packages/lab) under /lab/. Its files are loaded and compressed on first use and then cached, so the
+// lab costs nothing until a browser visits the console.
 import { gzipSync } from "node:zlib";
 import { failure, type HttpHandler } from "@azimuth/operator/http.ts";
 
-/** The texts of the lab's files by their names. */
+/** Returns the contents of the lab's files by name. */
 export type LabFiles = () => Promise<Readonly<Record<string, string>>>;
 
-/** As the console's own, but a verdict's proof is a picture made in the tab. */
+/** The console's content security policy, plus data URLs for the history diagrams that the lab generates. */
 const policy = "default-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 export interface LabRoute {
   readonly serve: HttpHandler;
-  /** Begins to fetch the files, so that they are there when the lab is opened. A failure is told by `serve`. */
+  /** Starts loading the files, so that they are ready when the lab is opened. `serve` reports a failure. */
   prepare(): void;
 }
 

@@ -1,4 +1,4 @@
-// The console's process: opens the real doors around createConsole and serves until it is told to end. Its flags are
+// The console's process: creates the real dependencies for createConsole and serves until it is signaled. Its flags are
 // in arguments.ts. The metrics library is loaded at the first request for metrics.
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
@@ -37,8 +37,8 @@ try {
 }
 
 async function run(): Promise<void> {
-  const told = parseConsoleArguments(process.argv.slice(2), process.env);
-  const { listen, sources, plan, tls, certificate, endpointPort } = told;
+  const flags = parseConsoleArguments(process.argv.slice(2), process.env);
+  const { listen, sources, plan, tls, certificate, endpointPort } = flags;
   const nodes = plan === undefined ? () => sources.nodes : followPlan(planFile(plan), sources.nodes);
   const config: ConsoleConfig = {
     ...sources, timeoutMs: statusTimeoutMs, actionTimeoutMs, endpointPort,
@@ -53,13 +53,13 @@ async function run(): Promise<void> {
     return createPrometheusMetrics({ labels: { process: "console" }, processMetrics: true });
   }, () => []);
   const handler = createConsole({
-    clock, random: createRealRandom(), fetchJson: openFetchJson(told), pageFile, labFiles, builtInDrills,
+    clock, random: createRealRandom(), fetchJson: openFetchJson(flags), pageFile, labFiles, builtInDrills,
     metrics: () => metrics.expose(),
   }, config);
   const server = await startHttpServer({
     listen,
     port: "console",
-    login: chooseLogin(told, log),
+    login: chooseLogin(flags, log),
     certificates: publicCertificates({ certificate, folder: tls.folder, hosts: [splitAddress(listen).host] }, log),
     headers: pageHeaders,
     failed: (error) => log.error("a request failed", { error: String(error) }),
@@ -68,14 +68,16 @@ async function run(): Promise<void> {
   log.info("console ready", { listen: server.address });
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
-      // A drill heals what it broke before the one who watches it goes.
+      // Stop a running drill first, so that it heals its faults.
       void handler({ method: "POST", path: "/api/drills/stop", headers: {}, body: {} })
         .finally(() => server.close()).finally(() => process.exit(0));
     });
   }
 }
 
-/** Agents without an authority take the console's own login in the place of a certificate. */
+/**
+ * Creates the HTTP client. Without a certificate authority, agents accept the console's login instead of a certificate.
+ */
 function openFetchJson({ tls, login: { given }, sources: { agents } }: ConsoleArguments): FetchJson {
   const fetchJson = createFetchJson(tls);
   if (given === undefined || tls.folder !== undefined) return fetchJson;
@@ -84,9 +86,9 @@ function openFetchJson({ tls, login: { given }, sources: { agents } }: ConsoleAr
     fetchJson(url, agents.some((agent) => url.startsWith(`http://${agent}/`)) ? { ...options, headers } : options);
 }
 
-/** The console acts with the cluster's rights, so the strict setting would close nothing if it had no login. */
-function chooseLogin(told: ConsoleArguments, log: Logger): Login | undefined {
-  const { listen, tls, login: { given, isWaived }, plan } = told;
+/** Returns the required login, if any. The console has the cluster's privileges, so strict mode always needs one. */
+function chooseLogin(flags: ConsoleArguments, log: Logger): Login | undefined {
+  const { listen, tls, login: { given, isWaived }, plan } = flags;
   if (given !== undefined) return { text: given, isAskedOnLoopback: true };
   if (isWaived || (!tls.isStrict && isLoopback(splitAddress(listen).host))) return undefined;
   const text = makeLogin(tls.folder);
@@ -97,7 +99,7 @@ function chooseLogin(told: ConsoleArguments, log: Logger): Login | undefined {
 
 function planFile(path: string): PlanFile {
   const version = (): string => {
-    // Every change is a new file.
+    // Every change replaces the file.
     const { ino, mtimeMs } = statSync(path);
     return `${ino} ${mtimeMs}`;
   };
@@ -112,11 +114,11 @@ function pageFile(name: string): Uint8Array | undefined {
   }
 }
 
-/** The npm package has them ready. With sources, a process of its own builds them, so they are never out of date. */
+/** Returns the lab's files. The npm package ships them; in a checkout a child process builds them from the sources. */
 async function labFiles(): Promise<Record<string, string>> {
   if (import.meta.url.endsWith(".ts")) {
     const builder = join(import.meta.dirname, "..", "..", "..", "packages", "lab", "src", "build", "main.ts");
-    // The bundler lives for a second, and spends a quarter of it on collecting garbage unless it is told not to.
+    // The bundler runs for a second, and would spend a quarter of it on garbage collection.
     const options = { ...labBuildLimits, env: { ...process.env, GOGC: "off" } };
     const { stdout } = await promisify(execFile)(process.execPath, [builder, "--json"], options);
     return JSON.parse(stdout) as Record<string, string>;

@@ -3,14 +3,14 @@
 import { listAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 
-/** The plan's file; both throw when it cannot be read. */
+/** The plan file. Both methods throw if it cannot be read. */
 export interface PlanFile {
-  /** Another text after every change. */
+  /** Returns a string that changes whenever the file does. */
   version(): string;
   read(): string;
 }
 
-/** `first` are the nodes until the plan can be read. */
+/** Returns a function that lists the current nodes. It returns `first` until the plan can be read. */
 export function followPlan(file: PlanFile, first: readonly Member[]): () => readonly Member[] {
   let nodes = first;
   let seen = "";
@@ -23,7 +23,7 @@ export function followPlan(file: PlanFile, first: readonly Member[]): () => read
       if (listed.length > 0) nodes = listed;
       seen = version;
     } catch {
-      // The cluster's directory may be gone: the nodes known last are as good.
+      // The cluster's directory may have been deleted; keep the last known nodes.
     }
     return nodes;
   };

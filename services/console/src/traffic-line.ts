@@ -1,8 +1,8 @@
-// Counts for each second of the last minutes how the application's requests went, from the records that the routers
-// keep of them. The page's time line shows this. The requests of the console and of a drill's judge are left out.
+// Computes per-second statistics of the application's requests for the page's timeline, from the routers' request
+// records. Requests from the console and from a drill's checker are excluded.
 //
-// An SDK sends a call again when an attempt failed. So a failed attempt counts as a failed call only when no other has
-// followed it for some seconds; if one arrives, even later, it counts as tried again.
+// An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
+// few seconds. If a retry arrives, even later, the attempt counts as retried.
 import { aheadOf } from "@azimuth/drills/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
@@ -10,8 +10,8 @@ import { checkerName } from "@azimuth/drills/verdict/read-back.ts";
 import { percentileOf } from "@azimuth/drills/verdict/percentile.ts";
 import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 
-/** One second; the console shows the longest latency too, which is what one who waits remembers. */
-export interface TrafficMoment extends TimeBucket {
+/** The statistics of one second, including the maximum latency. */
+export interface TrafficSecond extends TimeBucket {
   readonly longestMs: number | null;
 }
 
@@ -22,17 +22,17 @@ export interface TrafficSum {
   readonly longestMs: number | null;
 }
 
-/** How the console's own requests call themselves in their user agent. */
+/** The user agent of the console's own requests. */
 export const consoleAgent = "azimuth-console";
 const notApplications = [consoleAgent, `azimuth-drill ${checkerName}`];
 
-const momentMs = 1_000;
-export const momentsShown = 180;
-/** A call may be tried again for so long. */
+const secondMs = 1_000;
+export const secondsShown = 180;
+/** How long a call can still be retried. */
 const callMsMax = 60_000;
-/** SDKs wait less before nearly every next attempt. */
+/** The wait for a retry before a call counts as failed. Nearly all SDK backoffs are shorter. */
 const nextAttemptMs = 5_000;
-/** Of one second, to compute percentiles from. */
+/** The number of latency samples kept per second for percentiles. */
 const durationsMax = 5_000;
 
 interface Second {
@@ -40,15 +40,15 @@ interface Second {
   failed: number;
   retries: number;
   readonly durations: number[];
-  /** Forgotten when something is added. */
-  told: TrafficMoment | undefined;
+  /** The cached statistics, cleared at every change. */
+  cached: TrafficSecond | undefined;
 }
 
 interface OpenCall {
   readonly began: number;
   readonly ended: number;
   readonly second: Second;
-  /** Whether its second counts it as failed, as no other attempt came in time. */
+  /** Whether the call is counted as failed because no retry arrived in time. */
   isFailed: boolean;
 }
 
@@ -57,15 +57,15 @@ export class TrafficLine {
   /** Calls whose last attempt failed. */
   readonly #open = new Map<string, OpenCall>();
   readonly #runs = new Map<string, string>();
-  /** By router, the last request that is known. */
+  /** The number of the last known request of each router. */
   readonly after: Record<string, number> = {};
 
-  /** `asked` and `heard`: when the answer was asked for and came, in milliseconds since 1970 by this clock. */
+  /** Adds a router's records. `asked` and `heard` are the local wall-clock times of the request and its response. */
   take({ router, run, now, requests }: RecordedRequests, heard: number, asked: number = heard): void {
     const known = this.#runs.get(router);
     this.#runs.set(router, run);
     if (known !== undefined && known !== run) {
-      // A router that was started again counts from 1, so this answer may lack its first requests.
+      // A restarted router counts from 1, so this response may lack its first requests.
       this.after[router] = 0;
       return;
     }
@@ -76,18 +76,18 @@ export class TrafficLine {
     this.#giveUp(heard);
   }
 
-  /** The last minutes, second by second, up to the last full one. */
-  moments(now: number): readonly TrafficMoment[] {
+  /** Returns the statistics for each second of the last minutes, up to the last complete one. */
+  seconds(now: number): readonly TrafficSecond[] {
     this.#giveUp(now);
     this.#forget(now);
-    const last = Math.floor(now / momentMs) - 1;
-    return Array.from({ length: momentsShown }, (_, place) => this.#describe(last - momentsShown + 1 + place));
+    const last = Math.floor(now / secondMs) - 1;
+    return Array.from({ length: secondsShown }, (_, place) => this.#describe(last - secondsShown + 1 + place));
   }
 
-  /** Of what ended between two moments, to the second. */
+  /** Sums the requests that ended between two timestamps, rounded to seconds. */
   sum(from: number, to: number): TrafficSum {
     const sum = { answered: 0, failed: 0, retries: 0, longestMs: null as number | null };
-    for (let number = Math.floor(from / momentMs); number * momentMs <= to; number++) {
+    for (let number = Math.floor(from / secondMs); number * secondMs <= to; number++) {
       const { answered, failed, retries, longestMs } = this.#describe(number);
       sum.answered += answered;
       sum.failed += failed;
@@ -100,20 +100,20 @@ export class TrafficLine {
   #count(request: RequestRecord, ahead: number): void {
     if (notApplications.some((agent) => request.client.includes(agent))) return;
     const [began, ended] = [request.began - ahead, request.ended - ahead];
-    const second = this.#secondAt(Math.floor(ended / momentMs));
-    second.told = undefined;
+    const second = this.#secondAt(Math.floor(ended / secondMs));
+    second.cached = undefined;
     const name = request.invocation === null ? undefined : `${request.client}\n${request.invocation}`;
     const before = name === undefined ? undefined : this.#open.get(name);
     if (before !== undefined && name !== undefined) {
       this.#open.delete(name);
       if (before.isFailed) before.second.failed--;
       before.second.retries++;
-      before.second.told = undefined;
+      before.second.cached = undefined;
     }
     const first = before?.began ?? began;
     if (second.durations.length < durationsMax) second.durations.push(ended - first);
     if (!isFailure(request)) return void second.answered++;
-    // Without a name, nothing tells a next attempt from another call.
+    // Without an invocation id, a retry cannot be distinguished from a new call.
     if (name === undefined) second.failed++;
     else this.#open.set(name, { began: first, ended, second, isFailed: false });
   }
@@ -123,20 +123,20 @@ export class TrafficLine {
       if (call.isFailed || call.ended > now - nextAttemptMs) continue;
       call.isFailed = true;
       call.second.failed++;
-      call.second.told = undefined;
+      call.second.cached = undefined;
     }
   }
 
   #secondAt(number: number): Second {
     const known = this.#seconds.get(number);
     if (known !== undefined) return known;
-    const second: Second = { answered: 0, failed: 0, retries: 0, durations: [], told: undefined };
+    const second: Second = { answered: 0, failed: 0, retries: 0, durations: [], cached: undefined };
     this.#seconds.set(number, second);
     return second;
   }
 
-  #describe(number: number): TrafficMoment {
-    const from = number * momentMs;
+  #describe(number: number): TrafficSecond {
+    const from = number * secondMs;
     const second = this.#seconds.get(number);
     if (second === undefined) {
       return { from, answered: 0, failed: 0, retries: 0, medianMs: null, p99Ms: null, longestMs: null };
@@ -146,12 +146,12 @@ export class TrafficLine {
       const value = percentileOf(durations, percentile);
       return value === undefined ? null : Math.round(value * 10) / 10;
     };
-    second.told ??= { from, answered, failed, retries, medianMs: rank(50), p99Ms: rank(99), longestMs: rank(100) };
-    return second.told;
+    second.cached ??= { from, answered, failed, retries, medianMs: rank(50), p99Ms: rank(99), longestMs: rank(100) };
+    return second.cached;
   }
 
   #forget(now: number): void {
-    const oldest = Math.floor(now / momentMs) - momentsShown;
+    const oldest = Math.floor(now / secondMs) - secondsShown;
     for (const number of this.#seconds.keys()) if (number < oldest) this.#seconds.delete(number);
     for (const [name, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(name);
   }

@@ -1,4 +1,4 @@
-// The verdict of a drill in a few sentences, for those who watch the page. The report has the rest.
+// Summarizes a drill's verdict in a few sentences for the page. The report has the details.
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import { groupFindings } from "@azimuth/drills/findings/group-findings.ts";
@@ -11,28 +11,28 @@ export interface Finding {
 
 const groupsShown = 3;
 
-/** The first sentence tells of those already. */
+/** Matches the assertion on failed calls, which the first sentence already covers. */
 const isAboutFailures = /calls fail after retries/;
-/** What a built-in load found in its tables at the end. */
-const isAboutBooks = /^the invariants of/;
+/** Matches the assertion on a built-in load's invariants. */
+const isAboutInvariants = /^the invariants of/;
 
 export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
   const { why, stats, findings, warnings, guarantees, assertions, times } = verdict;
   const { calls, failed, retried, outages, recoveryMs, before, during, after } = stats;
   const finding = (tone: Finding["tone"], sentence: string): Finding => ({ tone, sentence });
   const reason = why === null ? [] : [finding("plain", why)];
-  if (calls === 0) return [...reason, finding("plain", "No application called while it ran.")];
+  if (calls === 0) return [...reason, finding("plain", "No application sent requests during the drill.")];
   const longestMs = Math.max(...[before, during, after].map((each) => each.longestMs ?? 0));
   const groups = [findings, warnings].flatMap(groupFindings);
   const longest = `, the slowest took ${durationText(longestMs)}`;
   return [
     ...reason,
     failed === 0
-      ? finding("good", `None of ${calls} calls failed; ${retried} had to be tried again${longest}.`)
-      : finding("bad", `${failed} of ${calls} calls failed for good; ${retried} were tried again${longest}.`),
+      ? finding("good", `None of ${calls} calls failed; ${retried} were retried${longest}.`)
+      : finding("bad", `${failed} of ${calls} calls failed after retries; ${retried} were retried${longest}.`),
     ...outages.slice(0, 1).map(({ table, ms, since }) => {
-      const when = since + ms < times.faultsBegan ? ", before anything was broken" : "";
-      return finding("plain", `${table} gave no answer for ${durationText(ms)}${when}.`);
+      const when = since + ms < times.faultsBegan ? ", before the first fault" : "";
+      return finding("plain", `${table} was unavailable for ${durationText(ms)}${when}.`);
     }),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
     ...groups.slice(0, groupsShown)
@@ -44,7 +44,8 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
     ...guarantees.filter((guarantee) => guarantee.result !== "unknown").map(({ name, result, message }) =>
       finding(result === "held" ? "good" : "bad", `${result === "held" ? "Held" : "Violated"}: ${name}: ${message}.`)),
     ...assertions.filter(({ result }) => result !== "untested")
-      .filter(({ name, result }) => (result === "passed" ? isAboutBooks.test(name) : !isAboutFailures.test(name)))
+      .filter(({ name, result }) =>
+        (result === "passed" ? isAboutInvariants.test(name) : !isAboutFailures.test(name)))
       .map(({ name, result, actual }) =>
         finding(result === "passed" ? "good" : "bad", `${result === "passed" ? "" : "Failed: "}${name}: ${actual}.`)),
   ];

@@ -165,7 +165,7 @@ test("a drill by hand runs until its verdict is asked for, one at a time, and it
   assert.deepEqual(((await get("/api/drills")).body as { drills: unknown }).drills, [{ name: "one", description: "It rests." }]);
   assert.equal((await post("/api/drills", { load: "nothing" })).status, 400);
   assert.equal((await post("/api/drills", { name: "two" })).status, 400);
-  assert.equal((await post("/api/drills/judge", {})).status, 409);
+  for (const path of ["/api/drills/check", "/api/drills/judge"]) assert.equal((await post(path, {})).status, 409);
   assert.equal((await get("/api/drills/report")).status, 404);
   assert.equal((await post("/api/drills", { load: null })).status, 200);
   assert.equal((await post("/api/drills", { name: "one" })).status, 409);

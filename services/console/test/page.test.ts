@@ -191,7 +191,7 @@ test("a statement that changes items is done, and one that fails has no answer b
   await page.waitForSelector('#table [data-key="none"]', { state: "detached" });
 });
 
-test("after Start the focus goes to Heal and judge, as soon as that is there", needsBrowser, async (context) => {
+test("after Start the focus goes to Heal and check, as soon as that is there", needsBrowser, async (context) => {
   const { page } = await openPage(context);
   let phase: string | null = null;
   await page.route("**/api/now", async (route) => {
@@ -232,7 +232,7 @@ test("the picture of partitions over time is read with the arrow keys, from befo
   await page.waitForSelector("#heat-map .arrow");
   await page.focus("#heat-map");
   for (const key of ["ArrowDown", "ArrowDown", "ArrowLeft"]) await page.keyboard.press(key);
-  const told = async () => (await page.textContent("#heat-told")) ?? "";
+  const told = async () => (await page.textContent("#heat-reading")) ?? "";
   assert.match(await told(), /partition 2 \(hashes 8000 to ffff\): 0 units read and 6 written a second, 60% .*; nothing/);
   await page.keyboard.press("ArrowLeft");
   assert.match(await told(), /partition 1 \(hashes 0000 to ffff\): .* 100% of what it may serve; 90 requests throttled\.$/);

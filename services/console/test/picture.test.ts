@@ -43,7 +43,7 @@ test("partitions stand by table, with those of the table's indexes, whose items 
 test("header, groups and ring tell the same when two of three zones are gone", () => {
   const without = shop.map((one) => ({ ...one, leader: null, quorum: false }));
   const { summary, tables, zones, accentOf } = pictureOf(now(without, ["running", "killed", "killed"]));
-  assert.deepEqual(summary, { text: "1 of 3 nodes run; 5 of 5 partitions have no leader.", trouble: "bad" });
+  assert.deepEqual(summary, { text: "1 of 3 nodes run; 5 of 5 partitions have no leader.", severity: "bad" });
   assert.equal(tables.reduce((sum, { leaderless }) => sum + leaderless, 0), 5);
   assert.ok(tables.every(({ partitions }) => partitions.every(({ accent }) => accent === accentOf(null))));
   assert.deepEqual(zones.map(({ state }) => state), ["up", "down", "down"]);
@@ -51,7 +51,7 @@ test("header, groups and ring tell the same when two of three zones are gone", (
 
 test("the header warns while a node is down, although all partitions are led", () => {
   const { summary } = pictureOf(now(shop.slice(0, 1), ["running", "killed", "running"]));
-  assert.deepEqual(summary, { text: "2 of 3 nodes run; the one partition has a leader.", trouble: "warn" });
+  assert.deepEqual(summary, { text: "2 of 3 nodes run; the one partition has a leader.", severity: "warn" });
 });
 
 test("a filter keeps tables by name, and of the others the partitions by index, leader or number", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import { consoleAgent, momentsShown, TrafficLine } from "../src/traffic-line.ts";
+import { consoleAgent, secondsShown, TrafficLine } from "../src/traffic-line.ts";
 
 function request(number: number, ended: number, more: Partial<RequestRecord> = {}): RequestRecord {
   return {
@@ -24,9 +24,9 @@ test("a failed attempt counts as failed when no other follows for seconds, and a
   line.take(answer("a", 14_400, request(3, 10_190, { invocation: "call-2", attempt: 2 })), 14_400);
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
   assert.deepEqual(line.sum(10_000, 10_000), { answered: 1, failed: 0, retries: 0, longestMs: 1_000 });
-  const moments = line.moments(11_000);
-  assert.equal(moments.length, momentsShown);
-  assert.deepEqual(moments.slice(-2).map(({ from, answered, retries }) => [from, answered, retries]),
+  const seconds = line.seconds(11_000);
+  assert.equal(seconds.length, secondsShown);
+  assert.deepEqual(seconds.slice(-2).map(({ from, answered, retries }) => [from, answered, retries]),
     [[9_000, 1, 1], [10_000, 1, 0]]);
 });
 

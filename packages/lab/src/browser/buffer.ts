@@ -1,13 +1,13 @@
-// `Buffer` for a browser, and what the cluster takes of node:buffer. The methods are those of the library `buffer`.
-// This file adds what Node has gained since (base64url, plain Uint8Arrays as arguments), and makes buffers as Node
-// does, as a subclass cut from a pool, because the library's way of making one costs more than all else that the
-// cluster does with it.
+// `Buffer` for a browser, and the parts of node:buffer that the cluster uses. The methods come from the library
+// `buffer`. This file adds newer Node features (base64url, plain Uint8Arrays as arguments). It allocates buffers as
+// Node does, as a subclass sliced from a pool, because the library's allocation costs more than everything else that
+// the cluster does with a buffer.
 import { Buffer as Library } from "buffer/index.js";
 
 const poolBytes = 8192;
 const library = Library.prototype;
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-/** Below it the library's loop is quicker than a call of the browser's decoder. */
+/** The size below which the library's loop is faster than the browser's decoder. */
 const decoderBytesMin = 48;
 let pool = new ArrayBuffer(poolBytes);
 let poolUsed = 0;

@@ -1,4 +1,4 @@
-// What the cluster takes of node:crypto, for a browser, whose own digests are asynchronous and lack MD5.
+// The parts of node:crypto that the cluster uses, for a browser, whose own digests are asynchronous and lack MD5.
 import { hmac } from "@noble/hashes/hmac.js";
 import { md5, sha1 } from "@noble/hashes/legacy.js";
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -27,7 +27,7 @@ export function hash(algorithm: string, data: Data, encoding = "hex"): Data {
   return createHash(algorithm).update(data).digest(encoding);
 }
 
-/** A tab keeps no secret from its reader, so the time that this takes does not matter. */
+/** Compares in variable time, which is harmless because the tab has no secrets from its user. */
 export function timingSafeEqual(one: Uint8Array, other: Uint8Array): boolean {
   return Buffer.compare(one, other) === 0;
 }

@@ -1,6 +1,6 @@
-// The simulator's drain-microtasks.ts for a browser, where only the end of a task says that all promise callbacks
-// have run. The scheduler gives the cheapest task; browsers without one get a message to oneself, which no timer's
-// minimum delays.
+// The simulator's drain-microtasks.ts for a browser, where only the end of a task guarantees that all promise callbacks
+// have run. The scheduler API gives the cheapest task. Other browsers use a message channel, which has no minimum delay
+// as timers do.
 const { scheduler } = globalThis as { scheduler?: { yield?(): Promise<void> } };
 const { port1, port2 } = new MessageChannel();
 const waiting: (() => void)[] = [];
@@ -11,7 +11,7 @@ export function drainMicrotasks(): Promise<void> {
   return scheduler?.yield?.() ?? nextTask();
 }
 
-/** Settles after the tasks that wait already, such as messages from the page. */
+/** Resolves after the tasks that are already queued, such as messages from the page. */
 export function nextTask(): Promise<void> {
   return new Promise((resolve) => {
     waiting.push(resolve);

@@ -1,8 +1,9 @@
-// Takes the place of what a browser does not have (build/browser-modules.ts). Code may import it; using it names it.
+// A placeholder for what a browser lacks (build/browser-modules.ts). Importing it works; calling it throws an error
+// with its name.
 
 export function lacking(what: string): () => never {
-  // No arrow function, so that it can also stand for a class.
-  return function refuse() {
+  // Not an arrow function, so that it can also replace a class.
+  return function unavailable() {
     throw new Error(`the lab lacks ${what}, which only Node has`);
   };
 }

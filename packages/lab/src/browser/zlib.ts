@@ -1,4 +1,4 @@
-// What the cluster takes of node:zlib in a browser: the checksum of its logs, and gzip for the trail of requests.
+// The parts of node:zlib that the cluster uses, for a browser: the checksum of its logs, and gzip for the audit trail.
 import checksum from "crc-32";
 import { gunzipSync as unpack, gzipSync as pack } from "fflate";
 import { Buffer } from "./buffer.ts";

@@ -6,7 +6,7 @@ export interface Bug {
   readonly name: string;
   readonly title: string;
   readonly hint: string;
-  /** Below the repository's root. */
+  /** The source file, relative to the repository's root. */
   readonly file: string;
   /** An expression that occurs once in the file; `npm run check` says when it no longer does. */
   readonly right: string;
@@ -21,7 +21,7 @@ export const bugs: readonly Bug[] = [
   {
     name: "early-acknowledgement",
     title: "Followers acknowledge before the disk has it",
-    hint: "Make the followers' disks slow and write. How soon does the answer come? Then cut the power.",
+    hint: "Make the followers' disks slow and write. How soon does the response arrive? Then cut the power.",
     file: "packages/raft/src/replication/follower.ts",
     right: `core.sendWhenDurable${acknowledgement}`,
     wrong: `core.send${acknowledgement}`,
@@ -44,8 +44,8 @@ export const bugs: readonly Bug[] = [
   },
   {
     name: "minority-commit",
-    title: "One copy counts as a majority",
-    hint: "Cut the leader's zone off and write there at once. Then read elsewhere.",
+    title: "One replica counts as a quorum",
+    hint: "Cut the leader's zone off and write there immediately. Then read elsewhere.",
     file: "packages/raft/src/quorum.ts",
     right: "sorted[count >> 1]",
     wrong: "sorted[0]",
@@ -53,15 +53,15 @@ export const bugs: readonly Bug[] = [
   {
     name: "careless-vote",
     title: "Nodes vote for a candidate whose log is behind",
-    hint: "Let one follower miss a write, then see to it that this one stands for election first.",
+    hint: "Let one follower miss a write, then make it start an election first.",
     file: "packages/raft/src/election/election.ts",
     right: "core.log.isUpToDate(message.index, message.logTerm)",
     wrong: "true",
   },
   {
     name: "repeated-write",
-    title: "Leaders do not recognise a write that a router sends again",
-    hint: "Add 1 to an item while the leader's answers do not reach the router.",
+    title: "Leaders do not recognise a write that a router retries",
+    hint: "Add 1 to an item while the leader's responses do not reach the router.",
     file: "packages/partition/src/writes/write-path.ts",
     right: "recorded === undefined",
     wrong: "true",

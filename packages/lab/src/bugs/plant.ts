@@ -9,10 +9,10 @@ export function bugsIn(path: string): readonly Bug[] {
   return bugs.filter(({ file }) => path.replaceAll("\\", "/").endsWith(file));
 }
 
-/** A sentence for each bug whose quote is not in this file exactly once. */
+/** Returns a message for each bug whose quoted expression is not in this file exactly once. */
 export function findStaleBugs(path: string, text: string): readonly string[] {
   return bugsIn(path).filter(({ right }) => text.split(right).length !== 2).map(({ name, file }) =>
-    `the bug "${name}" of packages/lab/src/bugs/bugs.ts quotes what is not exactly once in ${file}`);
+    `the bug "${name}" of packages/lab/src/bugs/bugs.ts quotes an expression that is not exactly once in ${file}`);
 }
 
 export function plantBugs(path: string, source: string): string {
@@ -26,7 +26,7 @@ export function plantBugs(path: string, source: string): string {
   return text;
 }
 
-/** For every cluster of this thread; undefined: none. */
+/** Enables a bug in every cluster of this thread. Undefined disables all bugs. */
 export function switchBugOn(name: string | undefined): void {
   const isPlanted = name === undefined || switches.azimuthLabPlanted?.includes(name) === true;
   assert(isPlanted, "this cluster's code was loaded without the lab's bugs");

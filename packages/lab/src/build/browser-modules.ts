@@ -1,14 +1,14 @@
-// Gives the cluster's sources Node's modules in a browser. A name that ../browser/MODULE.ts exports comes from there.
-// Any other becomes a function that throws its own name, and is listed: a new import somewhere in the cluster does
-// not break the build, and if the lab comes to use it, the failure says what to add.
+// An esbuild plugin that provides Node's modules in a browser. A name that ../browser/MODULE.ts exports comes from
+// there. Any other becomes a function that throws an error with its name, and is listed. So a new import in the cluster
+// does not break the build, and if the lab ever calls it, the error says what to add.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 
-/** Node's modules, and large libraries for what a tab has no use for: files to import, metrics to scrape or send. */
+/** The modules to replace: Node's own, and large libraries for file imports and metrics, which a tab does not use. */
 const replaced = /^(node:.*|prom-client|iconv-lite|ion-js|@smithy\/core\/cbor|csv-parse(\/sync)?)$/;
 
-/** `folder` is ../browser; `lacks` is filled while the bundle is made. */
+/** Creates the plugin. `folder` is ../browser, and `lacks` collects the missing names during the build. */
 export function browserModules(folder: string, lacks: Set<string>): Plugin {
   return {
     name: "browser-modules",

@@ -9,11 +9,11 @@ import { plantBugs } from "../bugs/plant.ts";
 import { browserModules } from "./browser-modules.ts";
 
 export interface BuiltLab {
-  /** Texts by file name. */
+  /** The contents of each file, by name. */
   readonly files: Readonly<Record<string, string>>;
-  /** What the cluster imports and does not get in a browser. */
+  /** The imports of the cluster that are unavailable in a browser. */
   readonly lacks: readonly string[];
-  /** The files that went into it. */
+  /** The source files of the bundles. */
   readonly inputs: readonly string[];
 }
 
@@ -25,7 +25,7 @@ const plantedBugs: Plugin = {
   },
 };
 
-/** `root` is the repository's. */
+/** Builds the lab. `root` is the repository's root. */
 export async function buildLab(root: string): Promise<BuiltLab> {
   const lab = join(root, "packages", "lab");
   const lacks = new Set<string>();
@@ -33,11 +33,11 @@ export async function buildLab(root: string): Promise<BuiltLab> {
     absWorkingDir: root, outdir: "lab", bundle: true, minify: true, write: false, metafile: true, target: "es2022",
     format: "esm", logLevel: "silent", tsconfigRaw: {}, jsx: "automatic", jsxImportSource: "preact",
   } as const;
-  const shelf = { lessons: lessonsIn(join(lab, "lessons")), convictions: lessonsIn(join(lab, "convictions")) };
+  const bundled = { lessons: lessonsIn(join(lab, "lessons")), convictions: lessonsIn(join(lab, "convictions")) };
   const results = await Promise.all([
     build({
       ...common, entryPoints: ["page.tsx", "page.css", "index.html"].map((name) => join(lab, "page", name)),
-      loader: { ".html": "copy" }, define: { builtShelf: JSON.stringify(shelf) },
+      loader: { ".html": "copy" }, define: { bundledLessons: JSON.stringify(bundled) },
     }),
     build({
       ...common, entryPoints: [join(lab, "page", "worker.ts")], inject: [join(lab, "src", "browser", "buffer.ts")],

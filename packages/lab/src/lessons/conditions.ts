@@ -1,14 +1,14 @@
-// The conditions that a lesson can wait for or expect, as short sentences. They are about a client's last call, or
-// about the replicas of the lesson's partition. A lesson that goes by them holds for any seed.
+// The conditions that a lesson can wait for or expect, written as short sentences. They concern a client's last call or
+// the replicas of the lesson's partition. A lesson that uses them instead of fixed times works with any seed.
 import type { GroupStatus } from "@azimuth/replication/host-api.ts";
 import { ExperimentError } from "../run/experiment.ts";
-import type { Answer } from "../run/send-call.ts";
+import type { CallResult } from "../run/send-call.ts";
 import { resultOf } from "../view/words.ts";
 
 export interface Scene {
-  /** Of nodes that have power, by their names. */
+  /** The replicas on the running nodes, by node name. */
   readonly replicas: ReadonlyMap<string, GroupStatus & { readonly stored: number; readonly queued: number }>;
-  readonly answers: ReadonlyMap<string, Answer | "waiting">;
+  readonly responses: ReadonlyMap<string, CallResult | "waiting">;
   readonly partitions: number;
   readonly throttled: number;
   readonly snapshotChunks: number;
@@ -18,22 +18,22 @@ export type Condition = (scene: Scene) => boolean;
 type Test = (scene: Scene, first: string, second: string) => boolean;
 type Replica = NonNullable<ReturnType<Scene["replicas"]["get"]>>;
 
-const ofCall = (test: (answer: Answer, word: string) => boolean): Test => ({ answers }, client, word) => {
-  const answer = answers.get(client);
-  return typeof answer === "object" && test(answer, word);
+const ofCall = (test: (response: CallResult, word: string) => boolean): Test => ({ responses }, client, word) => {
+  const response = responses.get(client);
+  return typeof response === "object" && test(response, word);
 };
 const ofReplica = (test: (replica: Replica) => boolean): Test => ({ replicas }, node) => {
   const replica = replicas.get(node);
   return replica !== undefined && test(replica);
 };
 
-/** Words in capitals stand for any. */
+/** The test for each form of condition. Words in capitals are placeholders. */
 const testsByForm: Readonly<Record<string, Test>> = {
-  "CLIENT waits": ({ answers }, client) => answers.get(client) === "waiting",
+  "CLIENT waits": ({ responses }, client) => responses.get(client) === "waiting",
   "CLIENT is done": ofCall(() => true),
   "CLIENT succeeds": ofCall(({ outcome }) => outcome === "ok"),
   "CLIENT fails": ofCall(({ outcome }) => outcome === "failed" || outcome === "unknown"),
-  "CLIENT gets RESULT": ofCall((answer, result) => (answer.error || resultOf(answer)) === result),
+  "CLIENT gets RESULT": ofCall((response, result) => (response.error || resultOf(response)) === result),
   "NODE leads": ofReplica(({ role }) => role === "leader"),
   "NODE follows": ofReplica(({ role, leader }) => role === "follower" && leader !== 0),
   "NODE is a candidate": ofReplica(({ role }) => role === "candidate"),
@@ -57,7 +57,7 @@ const testsByForm: Readonly<Record<string, Test>> = {
   "the load is not throttled": ({ throttled }) => throttled === 0,
 };
 
-/** The client that a condition is about, if it is about one. */
+/** Returns the client that a condition is about, if any. */
 export function clientOf(text: string): string | undefined {
   return Object.keys(testsByForm).filter((form) => form.startsWith("CLIENT"))
     .map((form) => matchOf(form, text)?.[1]).find((client) => client !== undefined);

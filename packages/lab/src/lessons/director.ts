@@ -1,13 +1,13 @@
-// Carries out the steps of a lesson inside a run, so that they are repeated like everything else when the reader goes
-// back. What the lesson says becomes stops in the film. When an expectation fails, because the reader has interfered or
-// the cluster has changed, the lesson says so and ends: it never tells of what did not happen.
+// Executes the steps of a lesson inside a run, so that they are replayed like everything else when the user goes back.
+// The lesson's texts become stops in the recording. If an expectation fails, because the user has interfered or the
+// cluster has changed, the lesson reports that and ends, so it never describes something that did not happen.
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Recorder } from "../recording/recorder.ts";
 import type { Action, Request } from "../run/experiment.ts";
 import type { Load } from "../run/load.ts";
 import { tableName } from "../run/requests.ts";
-import type { Answer } from "../run/send-call.ts";
+import type { CallResult } from "../run/send-call.ts";
 import { resultOf } from "../view/words.ts";
 import { clientOf, type Scene } from "./conditions.ts";
 import { parseStep, type Cast, type Lesson, type Step } from "./lesson.ts";
@@ -18,16 +18,16 @@ interface Stage {
   readonly recorder: Recorder;
   readonly load: Load;
   act(action: Action): void;
-  call(client: string, zone: string, request: Request): Promise<Answer>;
+  call(client: string, zone: string, request: Request): Promise<CallResult>;
 }
 
 /** The longest that a step waits for its condition. */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 export class Director {
   readonly #stage: Stage;
   readonly #steps: unknown[];
-  readonly #answers = new Map<string, Answer | "waiting">();
+  readonly #responses = new Map<string, CallResult | "waiting">();
   readonly #partition: number;
   readonly #cast: Cast;
   #current: { readonly step: Step; readonly since: number } | undefined;
@@ -50,7 +50,7 @@ export class Director {
         step: parseStep(this.#steps[0], { ...this.#cast, leader: this.#nodesLeaderFirst()[0] ?? 1 }), since: now,
       };
       const { step, since } = this.#current;
-      if (step.kind === "until" && now - since < patienceMs && !step.holds(this.#scene())) break;
+      if (step.kind === "until" && now - since < timeoutMs && !step.holds(this.#scene())) break;
       this.#current = undefined;
       this.#steps.shift();
       this.#take(step);
@@ -63,7 +63,7 @@ export class Director {
     switch (step.kind) {
       case "say": case "ask":
         stage.recorder.stop({ ...step, kind: this.#steps.length === 0 ? "end" : step.kind });
-        // The next step must not be in the picture of this one.
+        // The next step must not be visible at this stop.
         return this.#sleep(0.25);
       case "wait":
         return this.#sleep(step.ms);
@@ -71,23 +71,23 @@ export class Director {
         if (step.holds(this.#scene())) return undefined;
         this.#steps.length = 0;
         const text = `The lesson expected "${step.text}", but ${this.#foundInsteadOf(step.text)}.`;
-        return stage.recorder.stop({ kind: "astray", text, speed: 1 });
+        return stage.recorder.stop({ kind: "diverged", text, speed: 1 });
       }
       case "act": {
         const { action, client = "" } = step;
         if (action.kind !== "request") return stage.act(action);
-        this.#answers.set(client, "waiting");
-        void stage.call(client, action.zone, action).then((answer) => this.#answers.set(client, answer));
+        this.#responses.set(client, "waiting");
+        void stage.call(client, action.zone, action).then((response) => this.#responses.set(client, response));
       }
     }
   }
 
   #foundInsteadOf(condition: string): string {
     const client = clientOf(condition) ?? "";
-    const answer = this.#answers.get(client);
-    if (answer === undefined) return "this run has gone another way";
-    if (answer === "waiting") return `${client} still waits`;
-    return `${client}'s call has ended with ${answer.outcome}: ${answer.error || resultOf(answer)}`;
+    const response = this.#responses.get(client);
+    if (response === undefined) return "this run has taken a different course";
+    if (response === "waiting") return `${client} is still waiting`;
+    return `${client}'s call has ended with ${response.outcome}: ${response.error || resultOf(response)}`;
   }
 
   #sleep(ms: number): void {
@@ -105,7 +105,7 @@ export class Director {
       });
     }
     const { load: { throttled }, recorder: { snapshotChunks } } = this.#stage;
-    return { replicas, answers: this.#answers, partitions: this.#partitions().length, throttled, snapshotChunks };
+    return { replicas, responses: this.#responses, partitions: this.#partitions().length, throttled, snapshotChunks };
   }
 
   #partitions(): readonly number[] {
@@ -114,7 +114,7 @@ export class Director {
     return partitions.filter(({ tableId }) => tableId === table?.tableId).map(({ partition }) => partition);
   }
 
-  /** Of two leaders the one of the later term comes first. */
+  /** Returns the nodes with the leader first. Of two leaders, the one with the later term comes first. */
   #nodesLeaderFirst(): readonly number[] {
     return [...this.#scene().replicas]
       .map(([name, { role, term }]) =>

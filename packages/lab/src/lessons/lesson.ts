@@ -1,11 +1,11 @@
-// Reads a lesson file: YAML with a title, a question, and steps that act on the cluster, wait for conditions and speak.
-// docs/guides/lab.md has the format. A step may name processes by their parts ($A leads at first), which are known only
-// in the run. So steps are kept as written, and `parseStep` reads each twice: here with stand-ins, to find mistakes
-// early.
+// Parses a lesson file: YAML with a title, a question, and steps that act on the cluster, wait for conditions and show
+// text. docs/guides/lab.md has the format. A step may name processes by role ($A is the initial leader), and roles are
+// known only in the run. So steps are kept as written, and `parseStep` parses each twice: here with placeholders, to
+// find errors early, and again in the run.
 import { excessOfYaml } from "@azimuth/drills/file/yaml-limits.ts";
 import { parse } from "yaml";
 import {
-  choiceOf, listOf, ExperimentError, objectOf, parseAction, parseSettings, runMsMax, textOf, wholeOf,
+  choiceOf, listOf, ExperimentError, objectOf, parseAction, parseSettings, runMsMax, textOf, integerOf,
   type Action, type Request, type Settings,
 } from "../run/experiment.ts";
 import { add, findByColour, get, put, putTogether } from "../run/requests.ts";
@@ -15,7 +15,7 @@ import { clientOf, parseCondition, type Condition } from "./conditions.ts";
 export interface Lesson {
   readonly title: string;
   readonly settings: Settings;
-  /** The answers to the step `ask`, and the right one among them. */
+  /** The choices for the step `ask`. `answer` is the correct one. */
   readonly choices: readonly string[];
   readonly answer: string | undefined;
   readonly steps: readonly unknown[];
@@ -27,18 +27,18 @@ export type Step =
   | { readonly kind: "wait"; readonly ms: number }
   | { readonly kind: "act"; readonly action: Action; readonly client?: string };
 
-/** Numbers of the nodes that play the parts, and of the partition that the lesson is about. */
+/** The number of the node in each role, and of the lesson's partition. */
 export type Cast = Readonly<Record<"A" | "B" | "C" | "leader" | "partition", number>>;
 
 const lessonLengthMax = 100_000;
-const standIns: Cast = { A: 1, B: 2, C: 3, leader: 1, partition: 1 };
-/** The kinds of steps, and what each may have besides. */
+const placeholders: Cast = { A: 1, B: 2, C: 3, leader: 1, partition: 1 };
+/** The kinds of steps, and the extra fields that each allows. */
 const extrasByVerb = {
   say: ["speed"], ask: ["speed"], until: [], expect: [], wait: [], send: ["by", "in", "input"], fault: [], heal: [],
   load: ["perSecond"], split: [],
 } as const;
 
-/** Throws an ExperimentError. */
+/** Parses a lesson. Throws an ExperimentError if it is invalid. */
 export function parseLesson(text: string): Lesson {
   if (text.length > lessonLengthMax) {
     throw new ExperimentError(`A lesson must have at most ${lessonLengthMax} characters.`);
@@ -50,7 +50,7 @@ export function parseLesson(text: string): Lesson {
   const senders = new Set<string | undefined>();
   const kinds = written.map((one, position) => {
     try {
-      const step = parseStep(one, standIns);
+      const step = parseStep(one, placeholders);
       if (step.kind === "act") senders.add(step.client);
       const client = "holds" in step ? clientOf(step.text) : undefined;
       if (client !== undefined && !senders.has(client)) {
@@ -100,7 +100,7 @@ export function parseStep(written: unknown, cast: Cast): Step {
   switch (verb) {
     case "say": case "ask": return { kind: verb, text: text(), speed: choiceOf('"speed"', step["speed"] ?? 1, speeds) };
     case "until": case "expect": return { kind: verb, text: text(), holds: parseCondition(text()) };
-    case "wait": return { kind: verb, ms: wholeOf('"wait", in milliseconds,', step[verb], 1, runMsMax) };
+    case "wait": return { kind: verb, ms: integerOf('"wait", in milliseconds,', step[verb], 1, runMsMax) };
     case "send": {
       const request = "input" in step ? { operation: text(), input: step["input"] } : parseRequest(text());
       const client = textOf('"by"', step["by"] ?? "Ann");
@@ -132,5 +132,5 @@ function parseRequest(text: string): Request {
     const match = form.exec(text);
     if (match !== null) return make(match.slice(1));
   }
-  throw new ExperimentError(`"${text}" is no request like "put cart = 1" or "get cart strongly", and has no "input".`);
+  throw new ExperimentError(`"${text}" is not a request like "put cart = 1" or "get cart strongly", and has no "input".`);
 }

@@ -1,11 +1,11 @@
-// What the lab's worker does: it obeys the page's commands, lets virtual time pass at the chosen speed, and makes the
-// views that the page draws. It works in short turns, so that a command never waits long, however busy the cluster
+// The logic of the lab's worker: it executes the page's commands, advances virtual time at the chosen speed, and builds
+// the views that the page draws. It works in short turns, so that a command never waits long, however busy the cluster
 // is.
 import { latest, type Note } from "../recording/recording.ts";
 import { parseLesson, type Lesson } from "../lessons/lesson.ts";
 import { parseAction, parseSettings, type Action, type Settings } from "../run/experiment.ts";
 import { differentRun, formatLink, parseLink, type Link } from "../run/link.ts";
-import { judge, type Judgement } from "../verdict/judge.ts";
+import { checkRun, type RunVerdict } from "../verdict/check-run.ts";
 import { explain, type Explanation, type Thing } from "../view/explain.ts";
 import { pictureAt, type Picture } from "../view/picture.ts";
 import { seconds } from "../view/words.ts";
@@ -14,7 +14,7 @@ import { Session } from "./session.ts";
 export type Command =
   | { readonly kind: "start"; readonly settings: Partial<Settings> }
   | { readonly kind: "open-link" | "open-lesson"; readonly text: string }
-  | { readonly kind: "play" | "pause" | "judge" | "link" }
+  | { readonly kind: "play" | "pause" | "check" | "link" }
   | { readonly kind: "speed"; readonly speed: number }
   | { readonly kind: "step"; readonly direction: "back" | "forward" }
   | { readonly kind: "seek"; readonly at: number }
@@ -27,26 +27,26 @@ export type Report =
   | { readonly kind: "link" | "problem" | "progress"; readonly text: string };
 
 export interface View extends Picture {
-  /** Counts the clusters started in this tab. */
+  /** The number of clusters started in this tab. */
   readonly run: number;
   readonly settings: Settings;
   readonly lesson: Omit<Lesson, "steps" | "settings"> | undefined;
   readonly newest: number;
   readonly isPlaying: boolean;
   readonly speed: number;
-  /** Virtual time for which a message is drawn at least, or the eye would miss it. */
+  /** The minimum virtual time for which a message is drawn, so that it is visible. */
   readonly trailMs: number;
-  /** The moment of a link, while the run is on its way there. */
+  /** The target time of a link, while the run is still replaying towards it. */
   readonly headingFor: number | undefined;
   readonly ending: string | undefined;
-  /** For the time line. */
+  /** The marks on the timeline. */
   readonly marks: readonly Note[];
   readonly selected: Thing | undefined;
   readonly explanation: Explanation | undefined;
-  readonly judgement: Judgement | undefined;
+  readonly runVerdict: RunVerdict | undefined;
 }
 
-/** These four are real time. A longer gap between two turns, as in a hidden tab, is not made up for. */
+/** These four durations are in real time. A longer gap between two turns, as in a hidden tab, is not made up for. */
 const turnMs = 30;
 const gapMsMax = 250;
 const visibleMs = 300;
@@ -64,9 +64,9 @@ export class Player {
   #speed = 1;
   #playedAt = 0;
   #selected: Thing | undefined;
-  #judgement: Judgement | undefined;
+  #runVerdict: RunVerdict | undefined;
 
-  /** `now` is real time in milliseconds. */
+  /** Creates a player. `now` returns real time in milliseconds. */
   constructor(now: () => number, report: (report: Report) => void) {
     this.#now = now;
     this.#report = report;
@@ -76,8 +76,8 @@ export class Player {
     return this.#isPlaying || this.#heading !== undefined;
   }
 
-  /** Throws an ExperimentError, and then has changed nothing. */
-  async obey(command: Command): Promise<void> {
+  /** Executes a command. If it throws an ExperimentError, nothing has changed. */
+  async execute(command: Command): Promise<void> {
     if (command.kind === "start") {
       await this.#open({ settings: parseSettings(command.settings), actions: [], at: 0 });
       this.#isPlaying = true;
@@ -98,7 +98,7 @@ export class Player {
     this.#halt();
     this.#heading = link;
     this.#speed = 1;
-    this.#selected = this.#judgement = undefined;
+    this.#selected = this.#runVerdict = undefined;
   }
 
   async #steer(session: Session, command: Command): Promise<void> {
@@ -110,12 +110,12 @@ export class Player {
       case "seek": return session.goTo(Math.min(command.at, session.newest));
       case "skip": return session.goTo(Math.min(session.at + command.ms, session.newest));
       case "select": return void (this.#selected = command.thing);
-      case "judge": return void (this.#judgement = judge(session.recording, session.at));
+      case "check": return void (this.#runVerdict = checkRun(session.recording, session.at));
       case "link": return this.#report({ kind: "link", text: formatLink(session.link()) });
       case "act": {
         await session.act(parseAction(command.action), this.#progressTo(session.at));
         this.#heading = undefined;
-        if ((this.#judgement?.at ?? 0) > session.at) this.#judgement = undefined;
+        if ((this.#runVerdict?.at ?? 0) > session.at) this.#runVerdict = undefined;
         const sent = session.recording.ownCalls.at(-1);
         if (command.action.kind === "request" && sent !== undefined) this.#selected = { kind: "call", id: sent.id };
       }
@@ -127,7 +127,7 @@ export class Player {
     return (moment) => {
       if (this.#now() - toldAt < progressEveryMs) return;
       toldAt = this.#now();
-      this.#report({ kind: "progress", text: `Running to this moment again: ${seconds(moment)} of ${seconds(goal)}` });
+      this.#report({ kind: "progress", text: `Replaying: ${seconds(moment)} of ${seconds(goal)}` });
     };
   }
 
@@ -136,7 +136,7 @@ export class Player {
     this.#heading = undefined;
   }
 
-  /** Works for a moment. Returns whether more work is waiting. */
+  /** Works for one short turn. Returns whether more work is waiting. */
   async turn(): Promise<boolean> {
     const [session, link, began] = [this.#session, this.#heading, this.#now()];
     if (session === undefined) return false;
@@ -151,7 +151,7 @@ export class Player {
       const isSame = link.fingerprint === undefined || link.fingerprint === session.recording.fingerprintAt(link.at);
       if (!isSame) this.#report({ kind: "problem", text: differentRun });
     } else if (this.#isPlaying) {
-      // In 1024ths of a millisecond, which add up without rounding.
+      // Round to 1024ths of a millisecond, which add up without floating-point error.
       const until = Math.ceil((session.at + passedMs * this.#speed) * 1024) / 1024;
       const isAtStop = await session.forward(until, session.recording.stops, isOver);
       if (isAtStop) this.#speed = latest(session.recording.stops, session.at)?.speed ?? 1;
@@ -169,7 +169,7 @@ export class Player {
     return {
       ...picture, settings, newest, ending, trailMs,
       run: this.#runs, lesson: this.#lesson, isPlaying: this.#isPlaying, speed: this.#speed,
-      headingFor: this.#heading?.at, marks: recording.notes.slice(-marksMax), judgement: this.#judgement,
+      headingFor: this.#heading?.at, marks: recording.notes.slice(-marksMax), runVerdict: this.#runVerdict,
       selected: this.#selected, explanation: this.#selected && explain(recording, picture, this.#selected),
     };
   }

@@ -1,5 +1,6 @@
-// An experiment with time that runs both ways. `at` is the moment shown. Up to the newest moment it only moves over the
-// film; beyond, the cluster runs. An action at an earlier moment drops all that came after it, and a spare run goes on.
+// An experiment in which time can move both ways. `at` is the time shown. Up to the newest recorded time it only moves
+// through the recording; beyond that, the cluster runs. An action at an earlier time discards everything after it, and
+// a spare run continues from there.
 import { countUntil, Recording, latest } from "../recording/recording.ts";
 import {
   ExperimentError, runMsMax, type Action, type Experiment, type Settings, type TimedAction,
@@ -9,16 +10,16 @@ import type { Link } from "../run/link.ts";
 import { describeFailure } from "../view/failures.ts";
 import { Spares } from "./spares.ts";
 
-/** The film and the spares grow with the messages, and a tab has only so much memory. */
+/** The message limit of a run. The recording and the spares grow with it, and a tab's memory is limited. */
 const messagesMax = 1_000_000;
-/** How far one step goes in a cluster where nothing but routine happens. */
+/** The length of one step when only routine events happen. */
 const stepMsMax = 100;
 
 export class Session {
   readonly settings: Settings;
   readonly recording: Recording;
   at = 0;
-  /** Shared with all runs. */
+  /** The actions, shared with all runs. */
   readonly #actions: TimedAction[];
   readonly #spares: Spares;
   #run: LabRun;
@@ -41,24 +42,24 @@ export class Session {
     return this.#run.now;
   }
 
-  /** Why time cannot go on from the moment shown, if it cannot. */
+  /** The reason why the run cannot continue from the time shown, if any. */
   get ending(): string | undefined {
     if (this.at < this.newest) return undefined;
     const { failure } = this.#run.world;
     if (failure !== undefined) {
-      return `The cluster has stopped, because an invariant broke: ${describeFailure(failure)}.`;
+      return `The cluster has stopped, because an invariant was violated: ${describeFailure(failure)}.`;
     }
     if (this.newest < runMsMax && !this.#isFull()) return undefined;
-    return "A run ends after 30 minutes or a million messages. Go back, or start anew.";
+    return "A run ends after 30 minutes or a million messages. Go back, or start a new run.";
   }
 
-  /** Shows a moment, or the last one reached when `shouldRest` says so. */
+  /** Moves to a time, or as far as it gets before `shouldRest` returns true. */
   async goTo(at: number, shouldRest: () => boolean = () => false): Promise<void> {
     if (at > this.newest) await this.#run.advance(Math.min(at, runMsMax), () => this.#isFull() || shouldRest());
     this.at = Math.max(0, Math.min(at, this.newest));
   }
 
-  /** Goes forward, but not past the next of `marks`, a list of the film. Returns whether it has come to that mark. */
+  /** Advances, but not past the next of `marks`, a list in the recording. Returns whether it reached that mark. */
   async forward(until: number, marks: readonly { readonly at: number }[], shouldRest = () => false): Promise<boolean> {
     const next = countUntil(marks, this.at);
     await this.goTo(Math.min(until, marks[next]?.at ?? Infinity), () => marks.length > next || shouldRest());
@@ -71,7 +72,7 @@ export class Session {
     else this.at = happenings.findLast(({ at }) => at < this.at)?.at ?? 0;
   }
 
-  /** `passing` is told of the moments that a spare run passes on its way to the one shown. */
+  /** Applies an action at the time shown. `passing` reports the progress of the spare run that replays to that time. */
   async act(action: Action, passing: (moment: number) => void = () => {}): Promise<void> {
     const { at, ending } = this;
     if (ending !== undefined) throw new ExperimentError(ending);
@@ -85,7 +86,7 @@ export class Session {
     await this.#run.advance(at);
   }
 
-  /** Uses idle time to make going back quick. Returns whether there is more to do. */
+  /** Uses idle time to make going back fast. Returns whether there is more to do. */
   prepare(shouldRest: () => boolean): Promise<boolean> {
     const visited = this.at < this.newest ? latest(this.recording.moments, this.at) : undefined;
     return this.#spares.trail(this.#run, visited?.events ?? 0, shouldRest);

@@ -1,13 +1,13 @@
-// Spare runs that wait at earlier moments. A cluster is closures and promises, which cannot be copied, so the only
-// way to an earlier state is to run there from the start. The spares do most of that beforehand, in idle time. One
-// comes near the moment that the reader has gone back to, if any. After that the widest gap is narrowed first,
-// which keeps the longest wait as short as the idle time allows. Distances are in events, because events take the time.
+// Spare runs that wait at earlier points in time. A cluster consists of closures and promises, which cannot be copied,
+// so an earlier state can be reached only by replaying from the start. The spares do most of that in advance, in idle
+// time. One first approaches the time that the user has gone back to, if any. After that the widest gap is narrowed
+// first, which minimizes the longest wait. Distances are measured in events, because events determine the replay time.
 import type { Experiment } from "../run/experiment.ts";
 import { LabRun } from "../run/lab-run.ts";
 
-/** About a second of running. */
+/** The smallest gap between spares: about one second of replay. */
 export const gapEventsMin = 60_000;
-/** A long run gets wider gaps instead of more spares, each of which takes some 50 MB. */
+/** The limit on gaps. A long run gets wider gaps instead of more spares, each of which takes about 50 MB. */
 const gapsMax = 11;
 /** A gap that is too wide is narrowed to this share of its limit, so that a spare runs for a while once it is warm. */
 const narrowedShare = 0.95;
@@ -16,14 +16,14 @@ const eventsOf = (run: LabRun | undefined): number => run?.world.time.events ?? 
 
 export class Spares {
   readonly #experiment: Experiment;
-  /** The latest first. */
+  /** The spare runs, latest first. */
   #runs: LabRun[] = [];
 
   constructor(experiment: Experiment) {
     this.#experiment = experiment;
   }
 
-  /** Moves one spare on, or starts one. Returns false when no gap is too wide. */
+  /** Advances one spare, or starts one. Returns false when no gap is too wide. */
   async trail(newest: LabRun, visitedEvents: number, shouldRest: () => boolean): Promise<boolean> {
     const limit = Math.max(gapEventsMin, eventsOf(newest) / gapsMax);
     const gapBefore = (end: number) => {
@@ -40,8 +40,8 @@ export class Spares {
   }
 
   /**
-   * A run that stands at the moment. Spares beyond it are dropped, because another future begins there. `passing` is
-   * told of each moment on the way.
+   * Returns a run advanced to `at`, and reports its progress to `passing`. Later spares are dropped, because the run
+   * diverges there.
    */
   async takeAt(at: number, passing: (moment: number) => void): Promise<LabRun> {
     this.#runs = this.#runs.filter(({ now }) => now <= at);

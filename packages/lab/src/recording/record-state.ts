@@ -1,4 +1,4 @@
-// Adds the state of a node's replicas, and the cluster's map, to the film where they differ from what it has.
+// Adds the state of a node's replicas, and the cluster's map, to the recording when they have changed.
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Entry } from "@azimuth/raft/types.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
@@ -48,7 +48,10 @@ function isSame(one: ReplicaState, other: ReplicaState): boolean {
     && one.items === other.items && one.queued === other.queued;
 }
 
-/** The terms at the end of a log; the list of before if they are the same. The film gets the entries that it lacks. */
+/**
+ * Returns the terms at the tail of a log, reusing the previous list if they are equal. Adds missing entries to the
+ * recording.
+ */
 function tailOf(recording: Recording, at: number, log: GroupLog, before: ReplicaState | undefined): readonly number[] {
   const last = log.lastIndex();
   if (before?.stored === last && before.terms[0] === log.term(last)) return before.terms;

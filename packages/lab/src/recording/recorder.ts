@@ -1,11 +1,11 @@
-// Watches a run and writes its film. It only reads the cluster. Without a film it still counts messages and calls and
-// keeps the fingerprint, so that a spare run can take over the film of another at any moment.
+// Observes a run and writes its recording. It only reads the cluster. Without a recording it still counts messages and
+// calls and updates the fingerprint, so that a spare run can take over another run's recording at any time.
 import { crc32 } from "node:zlib";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
-import type { Answer } from "../run/send-call.ts";
+import type { CallResult } from "../run/send-call.ts";
 import { describeFailure } from "../view/failures.ts";
 import {
   isOfLoad, type Call, type FaultState, type Recording, type Message, type Note, type Stop,
@@ -13,7 +13,7 @@ import {
 import { keepEntries, recordMap, recordReplicas } from "./record-state.ts";
 import { ReadRounds, summarise } from "./summarise-message.ts";
 
-/** For how long a message is shown that is dropped as it sets out. */
+/** How long a message is shown that is dropped when it is sent. */
 const droppedFlightMs = 6;
 const nothing = (): void => {};
 
@@ -29,7 +29,7 @@ export class Recorder {
   #calls = 0;
   #order = 0;
   #hash = 0;
-  /** Parts of whole copies of partitions that were sent so far. */
+  /** The number of snapshot chunks sent so far. */
   snapshotChunks = 0;
 
   constructor(world: World, operator: Operator, now: () => number) {
@@ -40,13 +40,13 @@ export class Recorder {
     world.network.watch = (from, to, message, ms) => this.#message(from, to, message, ms);
   }
 
-  /** The film must end at the run's present moment. */
+  /** Attaches a recording, which must end at the run's current time. */
   insert(recording: Recording): void {
     this.#recording = recording;
   }
 
-  /** Keeps what the events of this moment have changed. */
-  shoot(): void {
+  /** Records what the events at the current time have changed. */
+  capture(): void {
     const [recording, world, at] = [this.#recording, this.#world, this.#now()];
     if (recording === undefined) return;
     recordMap(recording, at, this.#operator.map());
@@ -87,11 +87,11 @@ export class Recorder {
     return call.id;
   }
 
-  callEnds(id: number, answer: Answer): void {
+  callEnds(id: number, response: CallResult): void {
     const order = this.#order++;
-    this.#mix(crc32(answer.body) + id);
+    this.#mix(crc32(response.body) + id);
     const call = this.#recording?.calls[id];
-    if (call !== undefined) call.end = { at: this.#now(), order, ...answer };
+    if (call !== undefined) call.end = { at: this.#now(), order, ...response };
     this.#happened();
   }
 
@@ -104,11 +104,11 @@ export class Recorder {
     const confirming = wire.kind === "heartbeats" ? this.#rounds.newIn(wire) : undefined;
     if (recording !== undefined) {
       const flightMs = ms ?? droppedFlightMs;
-      const { kind, type, group = 0, term = 0, index = 0, entries = 0, refuses = false, call, token } =
+      const { kind, type, group = 0, term = 0, index = 0, entries = 0, isRejection = false, call, token } =
         summarise(wire, confirming);
       const message: Message = {
         id, at, from, to, arrivesAt: at + flightMs, lostAt: ms === undefined ? at : undefined,
-        kind, type, group, term, index, entries, refuses, call, token,
+        kind, type, group, term, index, entries, isRejection, call, token,
       };
       recording.messages.push(message);
       recording.flightMsMax = Math.max(recording.flightMsMax, flightMs);
@@ -126,7 +126,7 @@ export class Recorder {
     if (this.#recording?.happenings.at(-1)?.at !== at) this.#recording?.happenings.push({ at });
   }
 
-  /** A step of FNV-1a, on whole words. */
+  /** Applies one step of FNV-1a, on whole words. */
   #mix(value: number): void {
     this.#hash = Math.imul(this.#hash ^ value, 16_777_619);
   }

@@ -1,48 +1,48 @@
-// The film of a run: all that the page can show, as lists in the order of time. A running cluster cannot go back, but
-// any earlier moment is a few binary searches here. A state is kept only when it differs from the one before.
+// The recording of a run: everything that the page can show, as lists in time order. A running cluster cannot go back,
+// but here any earlier time takes a few binary searches. A state is stored only when it differs from the previous one.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Entry, Role } from "@azimuth/raft/types.ts";
 import type { Request } from "../run/experiment.ts";
-import type { Answer } from "../run/send-call.ts";
+import type { CallResult } from "../run/send-call.ts";
 
 interface Timed {
   readonly at: number;
 }
 
-export type MessageKind = "request" | "answer" | "append" | "stored" | "vote" | "confirm" | "copy" | "routine";
+export type MessageKind = "request" | "response" | "append" | "stored" | "vote" | "confirm" | "copy" | "routine";
 
 export interface Message extends Timed {
-  /** Its position in the film. */
+  /** Its position in the recording. */
   readonly id: number;
   readonly from: string;
   readonly to: string;
   readonly arrivesAt: number;
   lostAt: number | undefined;
   readonly kind: MessageKind;
-  /** Raft's type of message, a request's method, an answer's status or a notice's topic. */
+  /** The Raft message type, a request's method, a response's status or a notice's topic. */
   readonly type: string;
   readonly group: number;
   readonly term: number;
-  /** The last entry that it carries or acknowledges; of a request and its answer, the number that ties them. */
+  /** The last entry that it contains or acknowledges, or the id that links a request and its response. */
   readonly index: number;
   readonly entries: number;
-  readonly refuses: boolean;
+  readonly isRejection: boolean;
   /** The client's call that it serves, and the identity of its write, which the log entry has too. */
   readonly call: number | undefined;
   readonly token: string | undefined;
 }
 
 export interface Call extends Timed {
-  /** Its position in the film. */
+  /** Its position in the recording. */
   readonly id: number;
   readonly client: string;
   readonly zone: string;
   readonly router: string | undefined;
   readonly request: Request;
-  /** Counts beginnings and ends of all calls, which orders those of one moment. */
+  /** A sequence number over the starts and ends of all calls, which orders those with the same timestamp. */
   readonly order: number;
-  end: (Timed & Answer & { readonly order: number }) | undefined;
+  end: (Timed & CallResult & { readonly order: number }) | undefined;
 }
 
 export interface ReplicaState extends Timed {
@@ -50,27 +50,27 @@ export interface ReplicaState extends Timed {
   readonly group: number;
   readonly role: Role | "learner" | "removed";
   readonly term: number;
-  /** Numbers of nodes; 0 is none. */
+  /** The node numbers of the leader and of the vote; 0 means none. */
   readonly leader: number;
   readonly vote: number;
-  /** Indexes: the last entry in memory, on disk, known to be committed, applied. */
+  /** The indexes of the last entry in memory, on disk, known to be committed, and applied. */
   readonly last: number;
   readonly stored: number;
   readonly commit: number;
   readonly applied: number;
-  /** Terms of the last entries on disk, the newest first. */
+  /** The terms of the last entries on disk, newest first. */
   readonly terms: readonly number[];
   readonly isQuiet: boolean;
   readonly items: number;
-  /** Changes that wait for global indexes. */
+  /** The number of changes queued for global indexes. */
   readonly queued: number;
 }
 
 export interface PartitionState {
   readonly group: number;
-  /** "Things", or "Things/ByColour" for an index. */
+  /** The table's name, such as "Things", or "Things/ByColour" for an index. */
   readonly table: string;
-  /** Its range, as shares of the ring. */
+  /** The partition's range, as fractions of the ring. */
   readonly from: number;
   readonly to: number;
   readonly isSplitting: boolean;
@@ -93,41 +93,41 @@ export interface Note extends Timed {
   readonly group: number | undefined;
 }
 
-/** A moment at which a lesson stops the clock and speaks. "astray": the cluster did not do what the lesson says. */
+/** A point at which a lesson pauses and shows a text. "diverged" means that the cluster did not do what it expected. */
 export interface Stop extends Timed {
-  readonly kind: "say" | "ask" | "end" | "astray";
+  readonly kind: "say" | "ask" | "end" | "diverged";
   readonly text: string;
-  /** At which to go on. */
+  /** The playback speed after this stop. */
   readonly speed: number;
 }
 
 export type Power = "running" | "paused" | "off";
 
-/** The end of a log that is kept with each state, and shown. */
+/** The number of entries at the tail of a log that are recorded and shown. */
 export const tailEntries = 12;
 
 export class Recording {
   readonly messages: Message[] = [];
   readonly calls: Call[] = [];
-  /** Those that a person or a lesson sent, not the load. */
+  /** The calls sent by the user or a lesson, not by the load. */
   readonly ownCalls: Call[] = [];
   readonly notes: Note[] = [];
   readonly stops: Stop[] = [];
   readonly faults: (Timed & { readonly faults: readonly FaultState[] })[] = [];
   readonly maps: MapState[] = [];
-  /** `hash` is of all messages and answers so far. */
+  /** The event count at each time, and a hash of all messages and responses so far. */
   readonly moments: (Timed & { readonly events: number; readonly hash: number })[] = [];
-  /** Moments at which more happened than routine. */
+  /** The times at which something other than routine traffic happened. */
   readonly happenings: Timed[] = [];
   readonly powerByProcess = new Map<string, (Timed & { readonly power: Power })[]>();
-  /** By node and group. */
+  /** The states of each replica, by node and group. */
   readonly replicas = new Map<string, Map<number, ReplicaState[]>>();
-  /** By `entryName`. */
+  /** The log entries, by `entryName`. */
   readonly entries = new Map<string, Timed & { readonly entry: Entry }>();
-  /** The longest that a message was under way. */
+  /** The longest time that any message was in flight. */
   flightMsMax = 0;
 
-  /** Forgets all that happened after a moment. */
+  /** Discards everything after the given time. */
   cutAfter(at: number): void {
     const { messages, calls, ownCalls, notes, stops, faults, maps, moments, happenings } = this;
     const lists: Timed[][] = [
@@ -144,7 +144,7 @@ export class Recording {
     return [...this.replicas.values()].flatMap((byGroup) => [...byGroup.values()]);
   }
 
-  /** Equal for two runs in which the same has happened so far. */
+  /** Returns a fingerprint that is equal for two runs with the same events so far. */
   fingerprintAt(at: number): string {
     const { events = 0, hash = 0 } = latest(this.moments, at) ?? {};
     return `${events}-${(hash >>> 0).toString(16).padStart(8, "0")}`;
@@ -159,12 +159,12 @@ export function isOfLoad({ client }: Call): boolean {
   return /^client-\d+$/.test(client);
 }
 
-/** A call's end, if it had come by then. */
+/** Returns a call's end if it had ended by the given time. */
 export function endOf({ end }: Call, at: number): Call["end"] {
   return end !== undefined && end.at <= at ? end : undefined;
 }
 
-/** How many of a list are at or before a moment. */
+/** Counts the items at or before the given time. */
 export function countUntil(list: readonly Timed[], at: number): number {
   let [low, high] = [0, list.length];
   while (low < high) {
@@ -179,7 +179,7 @@ export function latest<Item extends Timed>(list: readonly Item[], at: number): I
   return list[countUntil(list, at) - 1];
 }
 
-/** Both moments included. */
+/** Returns the items between two times, both inclusive. */
 export function between<Item extends Timed>(list: readonly Item[], from: number, to: number): Item[] {
   let first = countUntil(list, from);
   while (list[first - 1]?.at === from) first--;

@@ -1,11 +1,11 @@
-// Reduces a message between processes to the few fields that the film keeps, and sorts it into the kinds of the legend.
+// Reduces a message between processes to the few fields that are recorded, and classifies it for the legend.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Heartbeat, HeartbeatsMessage, RaftEnvelope, WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Message } from "./recording.ts";
 
 type Summary = Pick<Message, "kind" | "type"> & Partial<Message>;
 
-/** `confirming`: the beat in it that serves a strong read. */
+/** Summarizes a message. `confirming` is the heartbeat in it that serves a strong read, if any. */
 export function summarise(wire: WireMessage, confirming: Heartbeat | undefined): Summary {
   switch (wire.kind) {
     case "raft":
@@ -24,8 +24,9 @@ export function summarise(wire: WireMessage, confirming: Heartbeat | undefined):
       return { kind, type, group, index, call, token: requestToken.length > 0 ? toHex(requestToken) : undefined };
     }
     case "response": {
-      const refuses = wire.status !== "ok";
-      return { kind: wire.replica !== 0 || refuses ? "answer" : "routine", type: wire.status, index: wire.id, refuses };
+      const { status: type, id: index } = wire;
+      const isRejection = type !== "ok";
+      return { kind: wire.replica !== 0 || isRejection ? "response" : "routine", type, index, isRejection };
     }
     default:
       return { kind: "routine", type: wire.topic };
@@ -35,20 +36,20 @@ export function summarise(wire: WireMessage, confirming: Heartbeat | undefined):
 function summariseRaft({ group, message: { type, term, index, entries, reject } }: RaftEnvelope): Summary {
   const kind = type === "append" ? "append" : type === "append-response" ? "stored"
     : type.includes("vote") || type === "timeout-now" ? "vote" : "routine";
-  return { kind, type, group, term, index: index + entries.length, entries: entries.length, refuses: reject };
+  return { kind, type, group, term, index: index + entries.length, entries: entries.length, isRejection: reject };
 }
 
-/** Tells the heartbeats that confirm a leadership for a strong read from the others: they name a new read. */
+/** Identifies the heartbeats that confirm leadership for a strong read: they name a new read position. */
 export class ReadRounds {
-  readonly #positionByWay = new Map<string, number>();
+  readonly #positionByLink = new Map<string, number>();
 
   newIn({ beats }: HeartbeatsMessage): Heartbeat | undefined {
     let found: Heartbeat | undefined;
     for (const beat of beats) {
       if (beat.readPosition === 0 || beat.group === 0) continue;
-      const way = `${beat.group}/${beat.from}/${beat.to}`;
-      if (this.#positionByWay.get(way) !== beat.readPosition) found = beat;
-      this.#positionByWay.set(way, beat.readPosition);
+      const link = `${beat.group}/${beat.from}/${beat.to}`;
+      if (this.#positionByLink.get(link) !== beat.readPosition) found = beat;
+      this.#positionByLink.set(link, beat.readPosition);
     }
     return found;
   }

@@ -1,6 +1,6 @@
-// An experiment is all that decides a run of the lab: the settings, and every action with its moment. Experiments
-// come from forms, links and lesson files, so this file also checks them. Moments are milliseconds since the cluster
-// was ready.
+// An experiment is everything that determines a run of the lab: the settings, and every action with its time.
+// Experiments come from forms, links and lesson files, so this file also validates them. Times are milliseconds since
+// the cluster was ready.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
@@ -14,14 +14,14 @@ export interface Experiment {
 export interface Settings {
   readonly seed: string;
   readonly nodes: number;
-  /** Of a new table. */
+  /** The number of partitions of a new table. */
   readonly partitions: number;
-  /** Write units that a partition serves in a second; it serves three times as many read units. */
+  /** The write units per second that a partition serves. It serves three times as many read units. */
   readonly writeUnits: number;
   readonly bug?: string | undefined;
-  /** The page does not name the bug. */
+  /** Whether the page hides the bug's name. */
   readonly isSecret?: boolean | undefined;
-  /** The text of a lesson file whose steps are carried out. */
+  /** The text of the lesson file to execute. */
   readonly lesson?: string | undefined;
 }
 
@@ -48,7 +48,7 @@ export const perSecondMax = 1000;
 export const partitionsMax = 8;
 const seedLengthMax = 64;
 
-/** Something that a person gave makes no sense; the message is one sentence for that person. */
+/** Invalid user input. The message is one sentence for the user. */
 export class ExperimentError extends Error {}
 
 export function parseSettings(value: unknown): Settings {
@@ -63,8 +63,8 @@ export function parseSettings(value: unknown): Settings {
   return {
     seed: seedText,
     nodes: choiceOf("The number of nodes", nodes, [3, 6]),
-    partitions: wholeOf("The number of partitions", partitions, 1, partitionsMax),
-    writeUnits: wholeOf("The write units of a partition", writeUnits, 1, 1000),
+    partitions: integerOf("The number of partitions", partitions, 1, partitionsMax),
+    writeUnits: integerOf("The write units of a partition", writeUnits, 1, 1000),
     ...(bug === undefined ? {} : { bug: choiceOf("The bug", bug, bugs.map(({ name }) => name)) }),
     ...(isSecret === true ? { isSecret } : {}),
     ...(lesson === undefined ? {} : { lesson: textOf("The lesson", lesson) }),
@@ -83,7 +83,7 @@ export function parseAction(value: unknown): Action {
     case "load":
       return {
         kind, load: choiceOf("The load", given["load"], loadNames),
-        perSecond: wholeOf("The requests a second", given["perSecond"], 0, perSecondMax),
+        perSecond: integerOf("The request rate", given["perSecond"], 0, perSecondMax),
       };
     case "fault": {
       const parsed = parseFault(given["fault"]);
@@ -91,7 +91,7 @@ export function parseAction(value: unknown): Action {
       return { kind, fault: parsed.spec };
     }
     case "heal": return { kind, name: textOf("The fault to heal", given["name"]) };
-    case "split": return { kind, partition: wholeOf("The partition", given["partition"], 1, 2 ** 31) };
+    case "split": return { kind, partition: integerOf("The partition", given["partition"], 1, 2 ** 31) };
   }
 }
 
@@ -107,7 +107,7 @@ export function listOf(what: string, value: unknown): readonly unknown[] {
 
 export function textOf(what: string, value: unknown): string {
   if (typeof value === "string" && value !== "") return value;
-  throw new ExperimentError(`${what} must be a text that is not empty.`);
+  throw new ExperimentError(`${what} must be a non-empty string.`);
 }
 
 export function choiceOf<Choice>(what: string, value: unknown, choices: readonly Choice[]): Choice {
@@ -115,7 +115,7 @@ export function choiceOf<Choice>(what: string, value: unknown, choices: readonly
   throw new ExperimentError(`${what} must be one of: ${choices.join(", ")}.`);
 }
 
-export function wholeOf(what: string, value: unknown, least: number, most: number): number {
+export function integerOf(what: string, value: unknown, least: number, most: number): number {
   if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
-  throw new ExperimentError(`${what} must be a whole number from ${least} to ${most}.`);
+  throw new ExperimentError(`${what} must be an integer from ${least} to ${most}.`);
 }

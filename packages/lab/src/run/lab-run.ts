@@ -1,9 +1,9 @@
-// One run of an experiment: a simulated cluster that moves forward only, and carries out each action at its moment.
+// One run of an experiment: a simulated cluster that only moves forward, and executes each action at its time.
 //
-// The invariant that links and going back rest on: what happens depends on the experiment alone, not on the portions
-// in which `advance` is called, nor on whether a film is made. So advancing adds no event of its own, an action comes
-// after all events of its moment, and the run rests only between two moments.
-import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
+// Links and going back rely on this invariant: what happens depends only on the experiment, not on the steps in which
+// `advance` is called, nor on whether the run is recorded. So advancing adds no event of its own, an action comes after
+// all events with its timestamp, and the run pauses only between two timestamps.
+import { describeFault, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { DrillFaults, type InjectedFault } from "@azimuth/simulation/faults/drill-faults.ts";
 import { Invariants } from "@azimuth/simulation/judges/invariants.ts";
@@ -18,10 +18,10 @@ import { parseLesson } from "../lessons/lesson.ts";
 import type { Action, Experiment, Request } from "./experiment.ts";
 import { startWorld } from "./lab-world.ts";
 import { Load } from "./load.ts";
-import { routerFor, sendCall, type Answer } from "./send-call.ts";
+import { routerFor, sendCall, type CallResult } from "./send-call.ts";
 
 const inspectEveryMs = 250;
-/** A failed sync is over at once; it is listed for this long. */
+/** How long a failed sync is listed. The fault itself ends immediately. */
 const failedSyncMs = 1000;
 
 export class LabRun {
@@ -29,18 +29,18 @@ export class LabRun {
   readonly operator: Operator;
   readonly recorder: Recorder;
   readonly load: Load;
-  /** Everything up to and including this moment has happened. */
+  /** The current time. Every event up to and including it has happened. */
   now = 0;
   readonly #experiment: Experiment;
   readonly #origin: number;
-  readonly #wished: DrillFaults;
-  readonly #faultsByName = new Map<string, InjectedFault & Readonly<Record<"fault" | "wish", FaultSpec>>>();
+  readonly #faults: DrillFaults;
+  readonly #faultsByName = new Map<string, InjectedFault & Readonly<Record<"fault" | "requested", FaultSpec>>>();
   readonly #invariants = new Invariants();
   readonly #director: Director | undefined;
   #actionsDone = 0;
   #inspectAt = 0;
 
-  /** The experiment's actions may be changed later, as far as the run has not come to them. */
+  /** Starts a run. Actions that the run has not reached yet may still be changed. */
   static async start(experiment: Experiment, recording?: Recording): Promise<LabRun> {
     switchBugOn(undefined);
     const { world, operator } = await startWorld(experiment.settings);
@@ -56,15 +56,16 @@ export class LabRun {
     this.operator = operator;
     this.#origin = world.now();
     this.recorder = new Recorder(world, operator, () => this.now);
-    this.#wished = new DrillFaults(world, world.random.split("wished-faults"));
+    // The label seeds the generator: changing it would change the runs of existing links.
+    this.#faults = new DrillFaults(world, world.random.split("wished-faults"));
     this.load = new Load(world, world.random.split("load"), (...call) => this.call(...call));
     const { lesson } = experiment.settings;
     this.#director = lesson === undefined ? undefined : new Director(parseLesson(lesson), this);
-    // The first moment, at which a lesson begins.
+    // Schedule an event at time 0, at which a lesson begins.
     world.wake(0, () => {});
   }
 
-  /** Runs up to `until`, or to an earlier moment at which `shouldRest` says so or an invariant breaks. */
+  /** Runs up to `until`, or stops earlier when `shouldRest` returns true or an invariant is violated. */
   async advance(until: number, shouldRest: () => boolean = () => false): Promise<void> {
     const { time } = this.world;
     switchBugOn(this.#experiment.settings.bug);
@@ -86,7 +87,7 @@ export class LabRun {
       await drainMicrotasks();
       if (this.#director?.proceed() === true) await drainMicrotasks();
       this.#maybeInspect();
-      this.recorder.shoot();
+      this.recorder.capture();
     }
   }
 
@@ -97,11 +98,11 @@ export class LabRun {
       case "load": {
         const { load, perSecond } = action;
         this.recorder.note("action", perSecond === 0 ? "The load ends"
-          : `A load begins: ${load}, ${perSecond} a second`);
+          : `A load begins: ${load}, ${perSecond} requests/s`);
         return this.load.set(load, perSecond);
       }
       case "fault":
-        return this.#strike(action.fault);
+        return this.#inject(action.fault);
       case "heal":
         return this.#heal(action.name);
       case "split":
@@ -112,34 +113,35 @@ export class LabRun {
     }
   }
 
-  async call(client: string, zone: string, request: Request): Promise<Answer> {
+  async call(client: string, zone: string, request: Request): Promise<CallResult> {
     const router = routerFor(this.world, zone);
     const id = this.recorder.callBegins({ client, zone, router, request });
-    const answer = await sendCall(this.world, router, request, `call-${id}`);
-    this.recorder.callEnds(id, answer);
-    return answer;
+    const response = await sendCall(this.world, router, request, `call-${id}`);
+    this.recorder.callEnds(id, response);
+    return response;
   }
 
-  #strike(wish: FaultSpec): void {
-    // A fault is known by its node, or killing the next leader would bring the last one back.
-    const fault = wish.target === undefined ? wish : { ...wish, target: this.#wished.placeNow(wish.target) };
+  #inject(requested: FaultSpec): void {
+    // Resolve the target to a node; otherwise killing the next leader would replace the fault and revive the last one.
+    const fault = requested.target === undefined ? requested : { ...requested, target: this.#faults.placeNow(requested.target) };
     const name = nameOf(fault);
     this.#faultsByName.get(name)?.end();
     const changed = (kind: "fault" | "healed", text: string): void => {
       this.recorder.note(kind, text);
       this.recorder.faultsAre([...this.#faultsByName.values()].map((one) => ({ fault: one.fault, names: one.names })));
     };
-    const struck = this.#wished.strike(fault.kind === "failed-sync" ? { ...fault, forMs: failedSyncMs } : fault, () => {
+    const active = this.#faults.inject(fault.kind === "failed-sync" ? { ...fault, forMs: failedSyncMs } : fault, () => {
       this.#faultsByName.delete(name);
-      changed("healed", `Healed: ${name}`);
+      changed("healed", `Healed: ${standardNameOf(fault)}`);
     });
-    if (struck === undefined) return this.recorder.note("action", `"${nameOf(wish)}" finds no process to strike`);
-    this.#faultsByName.set(name, { ...struck, fault, wish });
+    if (active === undefined) return this.recorder.note("action", `"${standardNameOf(requested)}" matches no process`);
+    this.#faultsByName.set(name, { ...active, fault, requested });
     changed("fault", describeFault(fault));
   }
 
   #heal(wanted: string): void {
-    const named = [...this.#faultsByName].filter(([name, { wish }]) => ["all", name, nameOf(wish)].includes(wanted));
+    const named = [...this.#faultsByName].filter(([, { fault, requested }]) =>
+      ["all", ...[fault, requested].flatMap((one) => [nameOf(one), standardNameOf(one)])].includes(wanted));
     for (const [, { end }] of named) end();
     if (named.length === 0 && wanted !== "all") this.recorder.note("action", `There is no fault "${wanted}" to heal`);
   }
@@ -150,7 +152,7 @@ export class LabRun {
     this.#endOnError(() => this.#invariants.inspect(this.world));
   }
 
-  /** An error ends this run and not the worker, so the reader can still go back, judge and copy the link. */
+  /** Runs `work`. An error ends this run but not the worker, so the user can still go back, check and copy the link. */
   #endOnError(work: () => void): void {
     try {
       work();

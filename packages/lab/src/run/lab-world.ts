@@ -1,7 +1,7 @@
-// Makes the simulator's world for the lab, and runs it until the table is there and the leaders have settled.
+// Creates the simulator's world for the lab, and runs it until the table exists and leadership is stable.
 //
-// Messages and syncs take some times longer than in a data centre, so that the eye can follow them at a hundredth of
-// real time. Their durations are whole milliseconds, drawn without Math.log, whose last digit may differ between
+// Messages and syncs take several times longer than in a data centre, so that they are visible at a hundredth of real
+// time. Their durations are whole milliseconds, generated without Math.log, whose last digit may differ between
 // browsers.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { within } from "@azimuth/simulation/judges/within.ts";
@@ -20,7 +20,7 @@ const settleMs = 5000;
 export async function startWorld(settings: Settings): Promise<{ world: World; operator: Operator }> {
   const { seed, nodes, partitions, writeUnits } = settings;
   const random = createSeededRandom(seed);
-  // As in a real cluster, nothing is throttled unless somebody asks for it.
+  // As in a real cluster, throttling is off unless it is requested.
   const capacity = writeUnits < defaultSettings.writeUnits ? "enforce" : "count";
   const world = new World({
     random, zones: zones.length, nodesPerZone: nodes / zones.length, routers: zones.length,
@@ -47,7 +47,7 @@ async function setUp(world: World, operator: Operator): Promise<void> {
   while (operator.map().nodes.filter(({ state }) => state === "up").length < world.nodes.size) await world.sleep(100);
   await sendCall(world, "router-1", createThings, "set-up");
   await world.sleep(settleMs);
-  // Each router learns who leads, so that a first request goes the plain way.
+  // Let each router learn the leaders, so that its first request goes directly to one.
   for (const router of world.routers.keys()) {
     while ((await sendCall(world, router, get("cart", "strongly"), "set-up")).outcome !== "ok") await world.sleep(100);
   }

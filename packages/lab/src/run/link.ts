@@ -1,5 +1,5 @@
-// A link holds an experiment, the moment to show, and the run's fingerprint at that moment, by which another version of
-// Azimuth notices that it runs differently. It is JSON, deflated, in base64url behind "#run=", so no server sees it.
+// A link holds an experiment, the time to show, and the run's fingerprint at that time, by which another version of
+// Azimuth notices that it runs differently. It is deflated JSON in base64url after "#run=", so no server sees it.
 import { scanBrackets } from "@azimuth/transfer/json/brackets.ts";
 import { deflateSync, inflateSync } from "fflate";
 import {
@@ -13,9 +13,9 @@ export interface Link extends Experiment {
 
 const jsonBytesMax = 1 << 20;
 const depthMax = 100;
-export const differentRun = "This link was made by another version of Azimuth: the same actions give another run here.";
+export const differentRun = "This link was made by another version of Azimuth: the same actions give a different run here.";
 
-/** The part of an address from "#" on. */
+/** Returns the URL fragment of a link, "#" included. */
 export function formatLink(link: Link): string {
   const json = Buffer.from(JSON.stringify(link));
   if (json.length > jsonBytesMax) {
@@ -24,24 +24,24 @@ export function formatLink(link: Link): string {
   return `#run=${Buffer.from(deflateSync(json)).toString("base64url")}`;
 }
 
-/** Takes a whole address or its end. Throws an ExperimentError. */
+/** Parses a full URL or its fragment. Throws an ExperimentError if it is invalid. */
 export function parseLink(address: string): Link {
   const { settings, actions, at, fingerprint } = objectOf("A link's content", unpack(address));
   let before = 0;
   return {
     settings: parseSettings(settings),
     actions: listOf("A link's actions", actions).map((action) => {
-      before = momentOf(objectOf("An action", action)["at"], before);
+      before = timeOf(objectOf("An action", action)["at"], before);
       return { ...parseAction(action), at: before };
     }),
-    at: momentOf(at, 0),
+    at: timeOf(at, 0),
     fingerprint: typeof fingerprint === "string" ? fingerprint : undefined,
   };
 }
 
 function unpack(address: string): unknown {
   const [, packed] = /(?:^|#)run=([\w-]+)/.exec(address) ?? [];
-  if (packed === undefined) throw new ExperimentError('This is no link to a run of the lab: it has no "#run=".');
+  if (packed === undefined) throw new ExperimentError('This is not a link to a run of the lab: it has no "#run=".');
   try {
     const json = inflateSync(Buffer.from(packed, "base64url"), { out: new Uint8Array(jsonBytesMax + 1) });
     if (json.length > jsonBytesMax) throw new ExperimentError("This link exceeds the limit of 1 MB.");
@@ -54,7 +54,7 @@ function unpack(address: string): unknown {
   }
 }
 
-function momentOf(value: unknown, least: number): number {
+function timeOf(value: unknown, least: number): number {
   if (typeof value === "number" && value >= least && value <= runMsMax) return value;
-  throw new ExperimentError(`A link's moments must be in order and within ${runMsMax / 60_000} minutes.`);
+  throw new ExperimentError(`A link's times must be in order and within ${runMsMax / 60_000} minutes.`);
 }

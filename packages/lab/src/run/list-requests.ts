@@ -1,5 +1,5 @@
-// The transactions of the lab's load, which append a number to several lists or read several at one moment, and the
-// steps that the checker of serializability takes them for.
+// The transactions of the lab's load, which append a number to several lists or read several atomically, and their
+// translation into steps for the serializability checker.
 import type { Request } from "./experiment.ts";
 import { idIn, tableName, textAt, valueAt } from "./requests.ts";
 
@@ -19,13 +19,13 @@ export function readTogether(ids: readonly string[]): Request {
   return { operation: "TransactGetItems", input: { TransactItems } };
 }
 
-/** Of one of the two requests above, with what it read if there is an `answer`. */
-export function listSteps({ input }: Request, answer: unknown): readonly unknown[] {
+/** Returns the steps of one of the two requests above, including what it read if there is a response. */
+export function listSteps({ input }: Request, response: unknown): readonly unknown[] {
   return (input["TransactItems"] as readonly { Get?: object; Update?: object }[]).map(({ Get, Update }, position) => {
     if (Get === undefined) {
       return ["append", idIn(Update), Number(textAt(Update, "ExpressionAttributeValues", ":n", "L", "0", "N"))];
     }
-    const read = valueAt(answer, "Responses", String(position), "Item", "numbers", "L") as { N: string }[] | undefined;
-    return ["r", idIn(Get), answer === undefined ? null : (read ?? []).map(({ N }) => Number(N))];
+    const read = valueAt(response, "Responses", String(position), "Item", "numbers", "L") as { N: string }[] | undefined;
+    return ["r", idIn(Get), response === undefined ? null : (read ?? []).map(({ N }) => Number(N))];
   });
 }

@@ -1,19 +1,19 @@
-// The load: clients in all zones that together send so many requests a second. Each has one call open at most; while
-// all of them wait, no more is sent, which also keeps the history within what the checkers can decide.
+// The load: clients in all zones that together send requests at a given rate. Each has at most one open call. While all
+// of them are waiting, nothing more is sent, which also keeps the history small enough for the checkers.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import { type LoadName, type Request } from "./experiment.ts";
 import { appendTogether, readTogether } from "./list-requests.ts";
 import { add, get, put } from "./requests.ts";
-import type { Answer } from "./send-call.ts";
+import type { CallResult } from "./send-call.ts";
 
-type Send = (client: string, zone: string, request: Request) => Promise<Answer>;
+type Send = (client: string, zone: string, request: Request) => Promise<CallResult>;
 
 const clientsPerZone = 12;
 const items = 40;
 const lists = 8;
-/** Lists grow, so the load moves on to new ones. */
+/** The number of requests after which the load switches to new lists, because lists grow. */
 const requestsPerLists = 200;
 
 export class Load {
@@ -23,7 +23,7 @@ export class Load {
   readonly #busy = new Set<number>();
   #timer: { cancel(): void } | undefined;
   #sent = 0;
-  /** Requests that were refused for their rate since the load was last set. */
+  /** The number of throttled requests since the load was last set. */
   throttled = 0;
 
   constructor(world: World, random: Random, send: Send) {
@@ -32,7 +32,7 @@ export class Load {
     this.#send = send;
   }
 
-  /** Replaces the load under way; 0 a second ends it. */
+  /** Replaces the current load. A rate of 0 stops it. */
   set(name: LoadName, perSecond: number): void {
     this.#timer?.cancel();
     this.throttled = 0;
@@ -51,13 +51,13 @@ export class Load {
     while (this.#busy.has(client)) client += zones.length;
     if (client >= clientsPerZone * zones.length) return;
     this.#busy.add(client);
-    void this.#send(`client-${client + 1}`, zones[zone] as string, this.#draw(name)).then(({ error }) => {
+    void this.#send(`client-${client + 1}`, zones[zone] as string, this.#randomRequest(name)).then(({ error }) => {
       this.#busy.delete(client);
       if (/Throttling|ThroughputExceeded/.test(error)) this.throttled++;
     });
   }
 
-  #draw(name: LoadName): Request {
+  #randomRequest(name: LoadName): Request {
     const random = this.#random;
     const number = random.integer(items);
     const reads = random.chance(0.5);

@@ -14,7 +14,7 @@ export function processesOf(nodes: number): readonly LabProcess[] {
   return [...some("router", zones.length), ...some("node", nodes)];
 }
 
-/** Routers do not talk to each other. */
+/** Returns the pairs of processes that communicate. Routers do not talk to each other. */
 export function linksOf(nodes: number): readonly (readonly [LabProcess, LabProcess])[] {
   const processes = processesOf(nodes);
   return processes.flatMap((one, at) =>

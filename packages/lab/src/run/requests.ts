@@ -25,7 +25,7 @@ type Amount = string | number;
 
 const keyed = (id: string) => ({ TableName: tableName, Key: { id: { S: id } } });
 
-/** `expected`: only if `v` is that now. */
+/** Builds a PutItem. With `expected`, it is conditional on `v` having that value. */
 export function put(
   id: string, v: Amount, { colour, expected }: { colour?: string | undefined; expected?: string | undefined } = {},
 ): Request {
@@ -58,12 +58,12 @@ export function putTogether(puts: readonly Request[]): Request {
   return { operation: "TransactWriteItems", input: { TransactItems: puts.map(({ input }) => ({ Put: input })) } };
 }
 
-/** What lies at a path in JSON of any shape. */
+/** Returns the value at a path in JSON of any shape. */
 export function valueAt(json: unknown, ...path: readonly string[]): unknown {
   return path.reduce((value, name) => (value as Record<string, unknown> | null | undefined)?.[name], json);
 }
 
-/** The same, if it is a text. */
+/** Returns the value at a path if it is a string. */
 export function textAt(json: unknown, ...path: readonly string[]): string | undefined {
   const value = valueAt(json, ...path);
   return typeof value === "string" ? value : undefined;

@@ -1,42 +1,42 @@
-// Sends one request to a router and says what became of it. Unlike an SDK it never tries again, so that every attempt
-// is a bar of its own on the page, and a throttled request or a lost answer is seen as that.
+// Sends one request to a router and reports its outcome. Unlike an SDK it never retries, so every attempt has its own
+// bar on the page, and throttling and lost responses stay visible.
 import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Request } from "./experiment.ts";
 import { textAt } from "./requests.ts";
 
-export interface Answer {
-  /** After "refused" and "failed" nothing has changed; after "unknown" a write may have happened. */
-  readonly outcome: "ok" | "refused" | "failed" | "unknown";
-  /** The exception's name, or what happened instead of an answer. */
+export interface CallResult {
+  /** After "rejected" and "failed" nothing has changed; after "unknown" a write may have happened. */
+  readonly outcome: "ok" | "rejected" | "failed" | "unknown";
+  /** The exception's name, or the reason why there was no response. */
   readonly error: string;
-  /** JSON. */
+  /** The response body, as JSON. */
   readonly body: string;
 }
 
-const patienceMs = 8000;
+const timeoutMs = 8000;
 
-/** The zone's own router if it runs, else another, as a load balancer would choose. */
+/** Returns the zone's own router if it is running, or else another, as a load balancer would. */
 export function routerFor(world: World, zone: string): string | undefined {
   const running = [...world.routers.values()].filter(({ life }) => life !== undefined);
   return (running.find((router) => router.zone === zone) ?? running[0])?.name;
 }
 
-/** `id` is the trace of the messages that the request causes. */
-export function sendCall(world: World, router: string | undefined, request: Request, id: string): Promise<Answer> {
-  if (router === undefined) return Promise.resolve({ outcome: "failed", error: "no router runs", body: "{}" });
+/** Sends the request. `id` is the trace id of the messages that it causes. */
+export function sendCall(world: World, router: string | undefined, request: Request, id: string): Promise<CallResult> {
+  if (router === undefined) return Promise.resolve({ outcome: "failed", error: "no router is running", body: "{}" });
   return new Promise((resolve) => {
-    const unanswered = (error: string) => (): void => resolve({ outcome: "unknown", error, body: "{}" });
-    const timer = world.wake(patienceMs, unanswered("no answer came"));
+    const withoutResponse = (error: string) => (): void => resolve({ outcome: "unknown", error, body: "{}" });
+    const timer = world.wake(timeoutMs, withoutResponse("timed out"));
     world.request(router, request.operation, request.input, {}, id).then(({ status, body }) => {
       timer.cancel();
-      resolve(answerOf(status, body || "{}"));
-    }, unanswered("the connection broke"));
+      resolve(toResult(status, body || "{}"));
+    }, withoutResponse("the connection broke"));
   });
 }
 
-function answerOf(status: number, body: string): Answer {
+function toResult(status: number, body: string): CallResult {
   if (status < 300) return { outcome: "ok", error: "", body };
   const error = textAt(JSON.parse(body), "__type")?.split("#").at(-1) ?? `HTTP ${status}`;
-  return { outcome: status < 500 ? "refused" : body.includes(nothingChanged) ? "failed" : "unknown", error, body };
+  return { outcome: status < 500 ? "rejected" : body.includes(nothingChanged) ? "failed" : "unknown", error, body };
 }

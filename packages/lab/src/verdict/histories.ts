@@ -1,5 +1,5 @@
-// Sorts what the clients had seen by a moment into the histories that the checkers take: one for each item, and one of
-// the load's transactions. A call that is still open has an unknown outcome.
+// Sorts what the clients had seen by a given time into histories for the checkers: one for each item, and one for the
+// load's transactions. A call that is still open has an unknown outcome.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Operation, Outcome } from "@azimuth/history/history.ts";
 import { between, endOf, isOfLoad, type Call, type Recording } from "../recording/recording.ts";
@@ -12,10 +12,10 @@ import { itemName, type ItemPlace, type KnownTables } from "./known-tables.ts";
 
 export interface ItemHistory extends ItemPlace {
   readonly name: string;
-  /** Writes and strong reads. */
+  /** The writes and strong reads. */
   readonly strong: ItemOperation[];
   readonly eventual: ItemOperation[];
-  /** Those of the writes that are parts of transactions. */
+  /** The writes that are parts of transactions. */
   readonly transacted: Operation[];
 }
 
@@ -24,10 +24,10 @@ const isOnLists = (call: Call): boolean => isOfLoad(call) && call.request.operat
 export function listHistory(recording: Recording, at: number): readonly Operation[] {
   return between(recording.calls, 0, at).filter(isOnLists).map((call) => {
     const end = knownEnd(call, at);
-    const answer: unknown = end?.outcome === "ok" ? JSON.parse(end.body) : undefined;
-    const steps = listSteps(call.request, answer);
+    const response: unknown = end?.outcome === "ok" ? JSON.parse(end.body) : undefined;
+    const steps = listSteps(call.request, response);
     const frame = frameOf(call, end === undefined ? "unknown" : end.outcome === "ok" ? "ok" : "failed");
-    return { ...frame, key: undefined, f: "txn", input: steps, output: answer && steps };
+    return { ...frame, key: undefined, f: "txn", input: steps, output: response && steps };
   });
 }
 
@@ -45,10 +45,10 @@ export function itemHistories(recording: Recording, at: number, tables: KnownTab
   const tokens = between(recording.ownCalls, 0, at).map(({ request }) => textAt(request.input, "ClientRequestToken"));
   for (const { call, end, plan } of calls) {
     if (plan === undefined) {
-      if (end?.outcome !== "refused") tables.maybeLeaveOut(call.request);
+      if (end?.outcome !== "rejected") tables.maybeLeaveOut(call.request);
       continue;
     }
-    // Of the calls that share a token only one is carried out, and the answers do not say which.
+    // Only one of the calls that share a token is executed, and the responses do not say which.
     const token = plan.kind === "transact-write" ? plan.clientToken : undefined;
     const isRepeated = token !== undefined && tokens.indexOf(token) !== tokens.lastIndexOf(token);
     for (const write of itemWrites(tables, plan, isRepeated ? undefined : end)) {
@@ -84,7 +84,7 @@ function knownEnd(call: Call, at: number): Call["end"] {
   return end?.outcome === "unknown" || end?.error === "TransactionInProgressException" ? undefined : end;
 }
 
-/** Who called and when. A person's calls may overlap, so each is a process of its own. */
+/** Returns the caller and the times of a call. A user's calls may overlap, so each counts as its own process. */
 function frameOf(call: Call, outcome: Outcome): Omit<Operation, "key" | "f" | "input" | "output"> {
   const end = outcome === "unknown" ? undefined : call.end;
   return {

@@ -1,6 +1,6 @@
-// The model of one item on a single machine, for the checker of linearizability. Plain writes and reads of whole items
-// are a register's. Conditions and updates are decided by the pure functions of packages/operations, so the verdict
-// judges replication and transactions, not what an expression means.
+// The sequential model of one item, for the linearizability checker. Plain writes and reads of whole items behave like
+// a register. Conditions and updates are evaluated by the pure functions of packages/operations, so the verdict checks
+// replication and transactions, not the meaning of expressions.
 import type { Operation } from "@azimuth/history/history.ts";
 import { illegal, type Model } from "@azimuth/history/models/model.ts";
 import { registerModel } from "@azimuth/history/models/register.ts";
@@ -10,12 +10,12 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { textAt } from "../run/requests.ts";
 
 export interface ItemState {
-  /** Equal for equal items: see `valueOf`. */
+  /** The item in canonical form: see `valueOf`. */
   readonly value: string | null;
   readonly bytes: Uint8Array | undefined;
 }
 
-/** What a call makes of a state, and whether the client's answer is the one that this state gives. */
+/** Applies a call to a state, and returns whether the client's response matches that state. */
 export type Effect = (before: ItemState) => { readonly after: ItemState; readonly fits: boolean };
 
 export interface ItemOperation extends Operation {
@@ -35,7 +35,10 @@ const anyCalls: Model<ItemState> = {
   },
 };
 
-/** The register's short cuts make the search quicker and the proof smaller, but hold only for its own operations. */
+/**
+ * Returns the model. The register's shortcuts speed up the search and shrink the counterexample, but hold only for
+ * plain reads and writes.
+ */
 export function modelFor(operations: readonly Operation[]): Model<ItemState> {
   return operations.every(({ f }) => f === "read" || f === "write") ? { ...registerModel, ...anyCalls } : anyCalls;
 }
@@ -44,14 +47,14 @@ export function stateOf(table: TableDefinition, bytes: Uint8Array | undefined): 
   return { bytes, value: valueOf(table, bytes && JSON.parse(encodedItemToJson(bytes))) };
 }
 
-/** An item without its key, as proofs show it: the number `v` if that is all, else JSON. Null: there is no item. */
+/** Formats an item without its key: the number `v` if that is all, or else JSON. Returns null if there is no item. */
 export function valueOf(table: TableDefinition, item: unknown): string | null {
   if (item === undefined) return null;
   const others = Object.entries(item as object).filter(([name]) => !keyNames(table.key).includes(name));
   return (others.length === 1 ? textAt(item, "v", "N") : undefined) ?? sortedJson(Object.fromEntries(others));
 }
 
-/** The same text whatever the order of members. */
+/** Returns JSON that does not depend on the order of members. */
 export function sortedJson(json: unknown): string {
   return JSON.stringify(json, (_, value: unknown) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value;

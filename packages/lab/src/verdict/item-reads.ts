@@ -1,5 +1,5 @@
-// Translates the answer to a read into what it says of each item: the whole item, or that it is not there. Reads of
-// some attributes only, and items that a filter, an index or an unfinished page does not show, say nothing.
+// Translates a read's response into an observation of each item: the whole item, or its absence. Projections, and items
+// that a filter, an index or an incomplete page omits, yield no observation.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { keyOfJsonItem } from "@azimuth/model/key.ts";
@@ -11,16 +11,19 @@ import { valueAt } from "../run/requests.ts";
 import type { ItemPlace, KnownTables } from "./known-tables.ts";
 
 export interface ItemRead extends ItemPlace {
-  /** JSON; undefined: it was not there. */
+  /** The item as JSON, or undefined if it was absent. */
   readonly item: unknown;
   readonly isStrong: boolean;
 }
 
 const keyOf = (table: TableDefinition, item: JsonObject): Uint8Array => positionOf(keyOfJsonItem(table.key, item)).key;
 
-/** `answer` is the JSON of a call that succeeded; `written` are all items that any call has tried to write. */
+/**
+ * Returns the observations in the JSON response of a successful call. `written` lists every item that a call has tried
+ * to write.
+ */
 export function itemReads(
-  tables: KnownTables, plan: Plan, answer: unknown, written: readonly ItemPlace[],
+  tables: KnownTables, plan: Plan, response: unknown, written: readonly ItemPlace[],
 ): readonly ItemRead[] {
   const isJudged = ({ tableId, projection }: PointReadCommand | RangeReadCommand): boolean =>
     !projection && !tables.leftOut.has(tables.withId(tableId).name);
@@ -31,23 +34,23 @@ export function itemReads(
   };
   switch (plan.kind) {
     case "point-read":
-      return read(plan.command, answer);
+      return read(plan.command, response);
     case "transact-get":
-      return plan.parts.flatMap((command, place) => read(command, valueAt(answer, "Responses", String(place))));
+      return plan.parts.flatMap((command, place) => read(command, valueAt(response, "Responses", String(place))));
     case "batch":
       return plan.parts.flatMap(({ command, place }) => {
         if (command.kind === "write" || !isJudged(command)) return [];
-        if (place !== undefined) return read(command, valueAt(answer, "Responses", String(place)));
+        if (place !== undefined) return read(command, valueAt(response, "Responses", String(place)));
         const table = tables.withId(command.tableId);
-        const items = valueAt(answer, "Responses", table.name) as readonly JsonObject[] | undefined;
-        // A table that was named by its ARN answers under that.
-        if (items === undefined || JSON.stringify(answer).includes(`:table/${table.name}"`)) return [];
+        const items = valueAt(response, "Responses", table.name) as readonly JsonObject[] | undefined;
+        // A table that was named by its ARN appears under the ARN in the response.
+        if (items === undefined || JSON.stringify(response).includes(`:table/${table.name}"`)) return [];
         const Item = items.find((item) => compareBytes(keyOf(table, item), command.position.key) === 0);
-        return Item || valueAt(answer, "UnprocessedKeys", table.name) === undefined ? read(command, { Item }) : [];
+        return Item || valueAt(response, "UnprocessedKeys", table.name) === undefined ? read(command, { Item }) : [];
       });
     case "range-read": {
       const { command } = plan;
-      return isJudged(command) ? readsOfPage(tables.withId(command.tableId), command, answer, written) : [];
+      return isJudged(command) ? readsOfPage(tables.withId(command.tableId), command, response, written) : [];
     }
     default:
       return [];
@@ -55,14 +58,14 @@ export function itemReads(
 }
 
 function readsOfPage(
-  table: TableDefinition, command: RangeReadCommand, answer: unknown, written: readonly ItemPlace[],
+  table: TableDefinition, command: RangeReadCommand, response: unknown, written: readonly ItemPlace[],
 ): readonly ItemRead[] {
   const { indexId, start, end, filter, consistent: isStrong } = command;
   const index = table.indexes?.find((one) => one.indexId === indexId);
-  const items = valueAt(answer, "Items") as readonly JsonObject[] | undefined;
+  const items = valueAt(response, "Items") as readonly JsonObject[] | undefined;
   if (items === undefined || (index !== undefined && index.projection.kind !== "ALL")) return [];
   const found = items.map((item) => ({ table, key: keyOf(table, item), item, isStrong }));
-  if (index !== undefined || filter || valueAt(answer, "LastEvaluatedKey") !== undefined) return found;
+  if (index !== undefined || filter || valueAt(response, "LastEvaluatedKey") !== undefined) return found;
   const missing = written.filter(({ table: { tableId }, key }) => tableId === table.tableId
     && compareBytes(start, key) <= 0 && (end.length === 0 || compareBytes(key, end) < 0)
     && !found.some((one) => compareBytes(one.key, key) === 0));

@@ -1,6 +1,6 @@
-// Translates a call that writes into what it does to each of its items. PartiQL, batches and transactions are planned
-// as the same few commands, so nothing here reads a request. Where an answer does not say what became of a part, its
-// outcome is unknown.
+// Translates a write call into its effect on each of its items. PartiQL, batches and transactions are planned as the
+// same few commands, so nothing here parses a request. If a response does not report the result of a part, its outcome
+// is unknown.
 import type { Outcome as Ending } from "@azimuth/history/history.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -8,14 +8,14 @@ import type { Outcome, WriteCommand, WriteOperation } from "@azimuth/operations/
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { valueAt } from "../run/requests.ts";
-import type { Answer } from "../run/send-call.ts";
+import type { CallResult } from "../run/send-call.ts";
 import { sortedJson, stateOf, valueOf, type Effect, type ItemOperation } from "./item-model.ts";
 import type { ItemPlace, KnownTables } from "./known-tables.ts";
 
 export type ItemWrite = ItemPlace & Pick<ItemOperation, "f" | "input" | "output" | "outcome" | "effect">;
 
-/** These refusals say something about the item. */
-const refusedByItem = /^(ConditionalCheckFailed|DuplicateItem)Exception$/;
+/** The errors that reveal something about the item's state. */
+const itemStateErrors = /^(ConditionalCheckFailed|DuplicateItem)Exception$/;
 
 const isAccepted = ({ refused }: Outcome): boolean => refused === undefined;
 const returnedIn = (body: string): unknown => {
@@ -23,26 +23,26 @@ const returnedIn = (body: string): unknown => {
   return valueAt(json, "Attributes") ?? valueAt(json, "Items", "0");
 };
 
-/** `answer` is undefined when the call's outcome is unknown. */
-export function itemWrites(tables: KnownTables, plan: Plan, answer: Answer | undefined): readonly ItemWrite[] {
+/** Returns the call's writes. The response is undefined if the call's outcome is unknown. */
+export function itemWrites(tables: KnownTables, plan: Plan, response: CallResult | undefined): readonly ItemWrite[] {
   const write = (command: WriteCommand, ending: Ending, fits = isAccepted, returned?: unknown): ItemWrite =>
     writeOf(tables.withId(command.tableId), command, { ending, fits, returned });
   switch (plan.kind) {
     case "write": {
-      if (answer === undefined) return [write(plan.command, "unknown")];
-      if (refusedByItem.test(answer.error)) return [write(plan.command, "refused", (outcome) => !isAccepted(outcome))];
-      if (answer.outcome !== "ok") return [];
-      const returned = returnedIn(answer.body);
+      if (response === undefined) return [write(plan.command, "unknown")];
+      if (itemStateErrors.test(response.error)) return [write(plan.command, "refused", (outcome) => !isAccepted(outcome))];
+      if (response.outcome !== "ok") return [];
+      const returned = returnedIn(response.body);
       const fits = (outcome: Outcome): boolean =>
         isAccepted(outcome) && sortedJson(returnedIn(plan.reply(outcome))) === sortedJson(returned);
       return [write(plan.command, "ok", fits, returned)];
     }
     case "transact-write":
-      if (answer !== undefined && answer.outcome !== "ok") return [];
-      return plan.parts.map((command) => write(command, answer === undefined ? "unknown" : "ok"));
+      if (response !== undefined && response.outcome !== "ok") return [];
+      return plan.parts.map((command) => write(command, response === undefined ? "unknown" : "ok"));
     case "batch": {
-      const json: unknown = JSON.parse(answer?.body ?? "{}");
-      const isWhole = answer?.outcome === "ok" && Object.keys(valueAt(json, "UnprocessedItems") ?? {}).length === 0;
+      const json: unknown = JSON.parse(response?.body ?? "{}");
+      const isWhole = response?.outcome === "ok" && Object.keys(valueAt(json, "UnprocessedItems") ?? {}).length === 0;
       return plan.parts.flatMap(({ command, place }) => {
         const isDone = isWhole && valueAt(json, "Responses", String(place), "Error") === undefined;
         return command.kind === "write" ? [write(command, isDone ? "ok" : "unknown")] : [];
@@ -67,7 +67,7 @@ function writeOf(
   return { ...common, f: operation, input, effect: effectOf(table, command, fits) };
 }
 
-/** Remembers its results, because the checker tries a call on the same state many times. */
+/** Returns a command's effect, memoized because the checker applies a call to the same state many times. */
 function effectOf(table: TableDefinition, command: WriteCommand, fits: (outcome: Outcome) => boolean): Effect {
   const operation = nodeOperations.get(command.operation) as WriteOperation;
   const decide: Effect = (before) => {

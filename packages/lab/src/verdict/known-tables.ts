@@ -1,5 +1,5 @@
-// The tables that a run has had, by which the verdict plans each request again as a router did and names its items.
-// Tables whose items change without a client's write are left out, so that a sound cluster is never accused.
+// The tables that a run has had. The verdict uses them to plan each request as a router did, and to name its items.
+// Tables whose items change without a client's write are excluded, to avoid false positives.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -20,13 +20,13 @@ const reasonByOperation = new Map([
   ["DeleteTable", "was deleted"], ["UpdateTimeToLive", "has a time to live"],
   ["RestoreTableFromBackup", "was restored"], ["RestoreTableToPointInTime", "was restored"],
 ]);
-/** Those of the simulator's world. */
+/** The region and account of the simulator's world. */
 const account = { region: "us-east-1", accountId: "000000000000" };
 
 const bareName = (nameOrArn: string): string => nameOrArn.slice(nameOrArn.lastIndexOf("/") + 1);
 
 export class KnownTables {
-  /** Why a table is not judged, by its name. */
+  /** The reason why each excluded table is not checked, by table name. */
   readonly leftOut = new Map<string, string>();
   readonly #byName = new Map<string, TableDefinition>();
 
@@ -37,19 +37,19 @@ export class KnownTables {
     for (const call of between(recording.ownCalls, 0, at)) {
       const { operation, input } = call.request;
       const reason = reasonByOperation.get(operation);
-      if (reason === undefined || endOf(call, at)?.outcome === "refused") continue;
+      if (reason === undefined || endOf(call, at)?.outcome === "rejected") continue;
       const name = textAt(input, operation.startsWith("Restore") ? "TargetTableName" : "TableName");
       if (name !== undefined) this.leftOut.set(bareName(name), reason);
     }
   }
 
-  /** `id` is that of the table or of one of its indexes, from a plan. */
+  /** Returns the table with this id, or the table of the index with this id. */
   withId(id: number): TableDefinition {
     return [...this.#byName.values()].find(({ tableId, indexes = [] }) =>
       tableId === id || indexes.some(({ indexId }) => indexId === id)) as TableDefinition;
   }
 
-  /** Undefined for a request that is invalid, or not about items. */
+  /** Plans a request. Returns undefined if it is invalid or not about items. */
   plan({ operation: name, input }: Request): Plan | undefined {
     const operation = /Item|Execute|Query|Scan/.test(name) ? routerOperations.get(name) : undefined;
     const attempt = (changes: Partial<TableDefinition>): Plan | undefined => {
@@ -64,21 +64,21 @@ export class KnownTables {
         throw error;
       }
     };
-    // First without indexes: one that was added later may refuse a write that was valid in its time.
+    // Try without indexes first: one that was added later may reject a write that was valid at the time.
     return attempt({ indexes: [] }) ?? attempt({});
   }
 
-  /** For a request without a plan that may have changed items: it may have met a table that is not known here. */
+  /** Excludes the tables of a request that has no plan but may have changed items, such as one on an unknown table. */
   maybeLeaveOut({ operation, input }: Request): void {
     if (!/Write|Execute/.test(operation)) return;
     const names = routerOperations.get(operation)?.tableNames(input).map(bareName) ?? [];
-    const judged = names.filter((name) => this.#byName.has(name) && !this.leftOut.has(name));
-    if (judged.length === names.length) return;
-    for (const name of judged) this.leftOut.set(name, "was written together with a table that is not judged");
+    const checked = names.filter((name) => this.#byName.has(name) && !this.leftOut.has(name));
+    if (checked.length === names.length) return;
+    for (const name of checked) this.leftOut.set(name, "was written together with a table that is not checked");
   }
 }
 
-/** "cart" in the lab's table, else such as "ann, 7 in Orders". */
+/** Returns an item's name: "cart" in the lab's table, or for example "ann, 7 in Orders". */
 export function itemName({ table: { name, key: { partition, sort } }, key }: ItemPlace): string {
   const { partitionKey, sortKey } = decodeItemKey(key, partition.type, sort?.type);
   const parts = [partitionKey, sortKey].filter((part) => part !== undefined)

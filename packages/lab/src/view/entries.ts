@@ -1,11 +1,11 @@
-// Says what a log entry does, by decoding it as a replica would.
+// Describes what a log entry does, by decoding it as a replica would.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import { decodeEntry, type EntryEffect } from "@azimuth/partition/entry-codec.ts";
 import type { Entry } from "@azimuth/raft/types.ts";
 import { itemSpace, lockSpace } from "@azimuth/storage/keys/spaces.ts";
 
-const effectsToldMax = 4;
+const effectsShownMax = 4;
 const itemLengthMax = 160;
 
 export function describeEntry(group: number, { kind, data }: Entry): string {
@@ -14,25 +14,25 @@ export function describeEntry(group: number, { kind, data }: Entry): string {
   if (group === 0) return "It changes the map of tables, partitions and nodes.";
   const { split, effects, indexWork } = decodeEntry(data);
   if (split !== undefined) return `It splits the partition: from here on the second part belongs to P${split.child}.`;
-  const deeds = effects.slice(0, effectsToldMax).flatMap(describeEffect);
-  if ((indexWork?.changes.length ?? 0) > 0) deeds.push("queues a change for the index");
-  if ((indexWork?.removed ?? 0) > 0) deeds.push("takes changes that the index has acknowledged out of the queue");
-  return deeds.length === 0 ? "It updates the partition's own records." : `It ${deeds.join(" and ")}.`;
+  const actions = effects.slice(0, effectsShownMax).flatMap(describeEffect);
+  if ((indexWork?.changes.length ?? 0) > 0) actions.push("queues a change for the index");
+  if ((indexWork?.removed ?? 0) > 0) actions.push("takes changes that the index has acknowledged out of the queue");
+  return actions.length === 0 ? "It updates the partition's own records." : `It ${actions.join(" and ")}.`;
 }
 
 function describeEffect(effect: EntryEffect): readonly string[] {
-  if (effect.key[0] === lockSpace) return [effect.kind === "put" ? "locks an item for a transaction" : "lifts a lock"];
+  if (effect.key[0] === lockSpace) return [effect.kind === "put" ? "locks an item for a transaction" : "releases a lock"];
   if (effect.key[0] !== itemSpace) return [];
   if (effect.kind === "delete") return ["deletes an item"];
   try {
     return [`stores ${encodedItemToJson(effect.value).slice(0, itemLengthMax)}`];
   } catch {
-    // The ledger of transactions keeps records of another form.
+    // The ledger of transactions stores records in another format.
     return ["stores a record"];
   }
 }
 
-/** The identity of the write that made the entry, if a client's write did. */
+/** Returns the idempotency token of the client's write that created the entry, if any. */
 export function tokenOfEntry(group: number, { kind, data }: Entry): string | undefined {
   const record = group === 0 || kind === "config" || data.length === 0 ? undefined : decodeEntry(data).record;
   return record && toHex(record.requestToken);

@@ -1,4 +1,4 @@
-// Says in plain words what a thing on the page is, and why it is as it is at the moment shown.
+// Explains an element of the page and its state at the time shown.
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import {
   endOf, entryName, type Call, type Recording, type Message, type ReplicaState,
@@ -22,13 +22,13 @@ export interface Explanation {
   readonly title: string;
   readonly sentences: readonly string[];
   readonly story?: Story;
-  /** A call's request and answer. */
+  /** A call's request and response. */
   readonly json?: string;
 }
 
 const jsonLengthMax = 20_000;
 
-/** Undefined when the thing does not exist at the picture's moment. */
+/** Returns the explanation, or undefined if the element does not exist at the time shown. */
 export function explain(recording: Recording, picture: Picture, thing: Thing): Explanation | undefined {
   switch (thing.kind) {
     case "zone": case "node": case "router":
@@ -57,36 +57,36 @@ const places = {
   zone: "An availability zone: a data centre with its own power and network. Each partition has one replica in each "
     + "zone, so any one zone may fail.",
   node: "A storage node. It holds replicas of partitions, and writes their logs to its disk.",
-  router: "A request router. It hashes a request's key, finds the partition and asks its leader, again and again for "
-    + "five seconds if need be. It stores nothing, so clients may use any router.",
+  router: "A request router. It hashes a request's key, finds the partition and sends it to the leader, retrying for "
+    + "up to five seconds. It stores nothing, so clients may use any router.",
 };
 const powers = {
   running: [],
-  paused: ["It is frozen: it notices nothing, not even that time passes, and messages wait for it."],
+  paused: ["It is paused: it runs no code, not even timers, and its messages are queued."],
   off: ["It has no power. Its memory is gone; only what it had synced to disk is sure to be there when it returns."],
 };
 
 function explainPlace({ faults, power, replicas }: Picture, kind: keyof typeof places, name: string): Explanation {
   const led = replicas.filter(({ node, role }) => node === name && role === "leader")
     .map(({ group }) => groupName(group));
-  const struck = faults.filter(({ fault, names }) => fault.target === name || names.includes(name));
+  const active = faults.filter(({ fault, names }) => fault.target === name || names.includes(name));
   return {
     title: name,
     sentences: [
       places[kind], ...powers[power[name] ?? "running"],
       ...(led.length > 0 && power[name] === "running" ? [`It leads ${new Intl.ListFormat("en-GB").format(led)}.`] : []),
-      ...struck.map(({ fault }) => `A fault strikes it: ${describeFault(fault)}.`),
+      ...active.map(({ fault }) => `Active fault: ${describeFault(fault)}.`),
     ],
   };
 }
 
 function explainLink(picture: Picture, one: LabProcess, other: LabProcess): Explanation {
-  const load = one.kind === "router" ? "clients' requests and their answers" : "log entries, votes and heartbeats";
+  const load = one.kind === "router" ? "clients' requests and their responses" : "log entries, votes and heartbeats";
   return {
     title: `Between ${one.name} and ${other.name}`,
     sentences: [
       `A network link ${one.zone === other.zone ? "within a zone" : "between two zones"}. It carries ${load}.`,
-      ...faultsOnLink(picture, [one, other]).map(({ fault }) => `A fault strikes it: ${describeFault(fault)}.`),
+      ...faultsOnLink(picture, [one, other]).map(({ fault }) => `Active fault: ${describeFault(fault)}.`),
     ],
   };
 }
@@ -98,12 +98,12 @@ function explainPartition(picture: Picture, group: number): Explanation | undefi
   const leader = leaderOf(picture, group);
   const sentences = [
     `A key's hash is a point on the ring. This partition holds the keys from ${Math.round(from * 100)} % to `
-      + `${Math.round(to * 100)} % of the way round.`,
+      + `${Math.round(to * 100)} % of the ring.`,
     leader === undefined ? "It has no leader now, so writes and strong reads wait."
       : `${leader.node} leads it and has ${counted(leader.items, "item")}.`,
   ];
-  if (table.includes("/")) sentences.push("It belongs to a global index, which hears of changes after the table.");
-  if (table.startsWith("$")) sentences.push("It belongs to a table that the cluster keeps for itself.");
+  if (table.includes("/")) sentences.push("It belongs to a global index, which is updated asynchronously.");
+  if (table.startsWith("$")) sentences.push("It belongs to a system table.");
   if (isSplitting) sentences.push("It is being split: an entry of its own log will divide its range.");
   return { title: `${groupName(group)} of ${table}`, sentences };
 }
@@ -113,12 +113,12 @@ function explainReplica({ replicas, power }: Picture, replica: ReplicaState): Ex
   const successor = replicas.find((one) => one.group === group && one.role === "leader" && one.term > term);
   const sentences = [
     group === 0 && "The control plane keeps the map of tables and partitions. It is replicated like a partition.",
-    power[node] === "off" ? "Its node has no power; this is how it last stood." : roleSentence(replica),
-    successor !== undefined && `It has not heard that ${successor.node} won term ${successor.term}.`,
+    power[node] === "off" ? "Its node has no power; this is its last state." : roleSentence(replica),
+    successor !== undefined && `It does not know yet that ${successor.node} won term ${successor.term}.`,
     vote !== 0 && `In term ${term} it voted for node-${vote}. It may vote once in a term, so that is on its disk.`,
     `Its log ends at entry ${last}: on disk up to ${stored}, committed up to ${commit}, applied up to ${applied}.`,
     queued > 0 && `Its queue holds ${counted(queued, "change")} that the index has not acknowledged yet.`,
-    replica.isQuiet && "The group has had no work for a while, so it has stopped its heartbeats.",
+    replica.isQuiet && "The group has been idle for a while, so it has stopped its heartbeats.",
   ];
   return { title: `Replica of ${groupName(group)} on ${node}`, sentences: sentences.filter((one) => one !== false) };
 }
@@ -129,11 +129,11 @@ function roleSentence({ role, term, leader }: ReplicaState): string {
       return `It leads, because a majority voted for it in term ${term}. It puts all writes in order. `
         + "It holds no lease: for every strong read a majority must confirm that it still leads.";
     case "follower":
-      return leader === 0 ? "It knows of no leader, and will stand for election unless it hears of one soon."
-        : `It follows node-${leader}: it copies that log, and answers eventually consistent reads from what it has.`;
-    case "pre-candidate": return "It misses a leader, and asks whether the others would vote for it.";
+      return leader === 0 ? "It knows of no leader, and will start an election unless it hears from one soon."
+        : `It follows node-${leader}: it replicates that log, and serves eventually consistent reads locally.`;
+    case "pre-candidate": return "It has lost its leader, and asks whether the others would vote for it.";
     case "candidate": return `It has begun term ${term} and asks for votes. With a majority it leads.`;
-    default: return "It is new and copies the partition. It gets a vote when it has caught up.";
+    default: return "It is a learner that is copying the partition. It can vote once it has caught up.";
   }
 }
 
@@ -143,62 +143,62 @@ function explainEntry(recording: Recording, replica: ReplicaState, index: number
   const term = index > stored ? replica.term : terms[stored - index];
   const entry = term === undefined ? undefined : recording.entries.get(entryName(group, index, term))?.entry;
   const state = index <= applied ? "It is committed and applied: reads at this replica see it."
-    : index <= commit ? "It is committed, so no election can take it back. This replica has yet to apply it."
+    : index <= commit ? "It is committed, so no election can undo it. This replica has yet to apply it."
     : index <= stored ? "It is on this disk, but not known here to be on a majority. A new leader may still replace it."
     : "It is only in memory, on its way to the disk. A power cut now may erase it.";
-  const content = entry === undefined ? [] : [`The leader of term ${term} made it. ${describeEntry(group, entry)}`];
+  const content = entry === undefined ? [] : [`The leader of term ${term} created it. ${describeEntry(group, entry)}`];
   return { title: `Entry ${index} of ${groupName(group)} on ${node}`, sentences: [...content, state] };
 }
 
 function explainMessage(message: Message, at: number): Explanation {
-  const fate = (message.lostAt ?? Infinity) <= at ? "is lost: the link is cut, or a process at its end is gone"
+  const fate = (message.lostAt ?? Infinity) <= at ? "is lost: the link is cut, or a process at one end is down"
     : `is due at ${seconds(message.arrivesAt)}`;
   return {
     title: `"${messageLabel(message)}" from ${message.from} to ${message.to}`,
-    sentences: [purposeOf(message), `It set out at ${seconds(message.at)} and ${fate}.`],
+    sentences: [purposeOf(message), `It was sent at ${seconds(message.at)} and ${fate}.`],
   };
 }
 
-function purposeOf({ kind, type, group, term, index, entries, refuses }: Message): string {
+function purposeOf({ kind, type, group, term, index, entries, isRejection }: Message): string {
   const of = groupName(group);
   switch (kind) {
     case "request": return `A router passes a client's request to the replica of ${of} that it expects to serve it.`;
-    case "answer":
-      return refuses ? "This node cannot serve the request, so the sender will try again." : "The outcome.";
+    case "response":
+      return isRejection ? "This node cannot serve the request, so the sender will retry." : "The result of a request.";
     case "append":
       return entries === 0 ? `The leader of ${of} tells a follower how far the log is committed.`
         : `The leader of ${of} sends its log up to entry ${index}, because a majority must store it before it counts.`;
     case "stored":
-      return refuses ? "What the leader sent does not fit this follower's log, so the leader will try further back."
-        : `A follower says that it has the log of ${of} on disk up to entry ${index}.`;
+      return isRejection ? "The entries do not match this follower's log, so the leader will send earlier ones."
+        : `A follower acknowledges that it has the log of ${of} on disk up to entry ${index}.`;
     case "vote":
-      if (type === "timeout-now") return `The leader of ${of} hands over: it tells a follower to stand at once.`;
-      return `Part of ${type.startsWith("pre") ? "a trial before " : ""}the election for term ${term} of ${of}. A `
-        + "replica says yes only to a candidate whose log is at least as new as its own.";
+      if (type === "timeout-now") return `The leader of ${of} transfers leadership: a follower must start an election.`;
+      return `Part of ${type.startsWith("pre") ? "the pre-vote before " : ""}the election for term ${term} of ${of}. A `
+        + "replica votes only for a candidate whose log is at least as up to date as its own.";
     case "confirm": return `A strong read waits until a majority confirms that the leader of ${of} still leads.`;
     case "copy":
-      return type === "snapshot" ? `Part of a whole copy of ${of}, for a replica that the log cannot bring up to date.`
+      return type === "snapshot" ? `Part of a snapshot of ${of}, for a replica that the log cannot bring up to date.`
         : `Changes of a table, from its queue to ${of} of a global index.`;
-    case "routine": return "Routine: processes show each other that they live, and keep their maps fresh.";
+    case "routine": return "Routine traffic: heartbeats and updates of the cluster map.";
   }
 }
 
 const outcomes = {
-  waiting: "The client waits for the answer.",
+  waiting: "The client is waiting for the response.",
   ok: "It succeeded.",
-  refused: "The database refused it, and nothing has changed.",
+  rejected: "The database rejected it, and nothing has changed.",
   failed: "It could not be served, and nothing has changed.",
-  unknown: "The client cannot know what became of it: a write may have happened, or may happen yet.",
+  unknown: "The outcome is unknown to the client: a write may have been applied, or may still be.",
 };
 
 function explainCall(recording: Recording, call: Call, at: number): Explanation {
   const end = endOf(call, at);
-  const answer: unknown = end && JSON.parse(end.body);
-  const parts = [call.request.input, ...(end === undefined ? [] : [answer])];
-  const reason = textAt(answer, "message") ?? textAt(answer, "Message");
+  const response: unknown = end && JSON.parse(end.body);
+  const parts = [call.request.input, ...(end === undefined ? [] : [response])];
+  const reason = textAt(response, "message") ?? textAt(response, "Message");
   return {
     title: requestLabel(call.request),
-    sentences: [outcomes[end?.outcome ?? "waiting"], ...(reason ? [`The answer says: ${reason}`] : [])],
+    sentences: [outcomes[end?.outcome ?? "waiting"], ...(reason ? [`The error message: ${reason}`] : [])],
     story: follow(recording, call, at),
     json: parts.map((part) => JSON.stringify(part, undefined, 1).slice(0, jsonLengthMax)).join("\n→\n"),
   };

@@ -1,5 +1,5 @@
-// Says why a run has stopped. The simulator's invariants name groups, replicas and checksums for the developers of
-// Raft; the ones that a planted bug breaks are put into the page's words here.
+// Explains why a run has stopped. The simulator's invariants name groups, replicas and checksums; this file rewords
+// those that a planted bug violates with the page's names.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { groupName } from "./words.ts";
 
@@ -12,7 +12,7 @@ const wordings: readonly (readonly [RegExp, (parts: readonly string[]) => string
       + `${groupName(Number(group))} in term ${term}. A term must never have two leaders`],
 ];
 
-/** Without the last full stop. */
+/** Returns the explanation, without its final full stop. */
 export function describeFailure({ message }: Error): string {
   for (const [form, say] of wordings) {
     const match = form.exec(message);

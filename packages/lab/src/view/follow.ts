@@ -1,19 +1,19 @@
-// Follows one call through the film: the router's requests and their answers, the log entries that it became and
-// their way to each disk, and the faults and elections meanwhile. Requests carry the call's id, and entries the
-// identity of the write.
+// Traces one call through the recording: the router's requests and their responses, the resulting log entries and their
+// replication to each disk, and the faults and elections in the meantime. Requests contain the call's id, and entries
+// the write's idempotency token.
 import { between, endOf, entryName, latest, type Call, type Recording, type Message } from "../recording/recording.ts";
 import { tokenOfEntry } from "./entries.ts";
-import { answerLabel, groupName, requestLabel } from "./words.ts";
+import { responseLabel, groupName, requestLabel } from "./words.ts";
 
 export interface Story {
   readonly lines: { readonly at: number; readonly text: string }[];
-  /** Ids of the messages that served the call. */
+  /** The ids of the messages that served the call. */
   readonly messages: number[];
   /** The partition that it went to first. */
   readonly group?: number | undefined;
 }
 
-/** A router that finds no leader asks again and again; the middle of such a story is left out. */
+/** The line limit of a trace. A router that finds no leader retries many times, so the middle is omitted. */
 const linesMax = 40;
 
 export function follow(recording: Recording, call: Call, at: number): Story {
@@ -21,7 +21,7 @@ export function follow(recording: Recording, call: Call, at: number): Story {
   const until = end?.at ?? at;
   const sent = `${requestLabel(call.request)} goes from ${call.client} to ${call.router ?? "no router"}`;
   const story: Story = { lines: [{ at: call.at, text: sent }], messages: [] };
-  const tell = (message: Message, text: string): void => {
+  const report = (message: Message, text: string): void => {
     story.messages.push(message.id);
     story.lines.push({ at: message.at, text: (message.lostAt ?? Infinity) <= at ? `${text} (lost)` : text });
   };
@@ -29,18 +29,18 @@ export function follow(recording: Recording, call: Call, at: number): Story {
   const requests = messages.filter((message) => message.call === call.id);
   for (const request of requests) {
     const { from, to, group, type } = request;
-    tell(request, `${from} sends "${type}" for ${groupName(group)} to ${to}`);
-    const answer = messages.find((one) => one.index === request.index && one.from === to && one.to === from);
-    const meanwhile = request.lostAt === request.at || answer?.refuses === true && answer.at === request.arrivesAt
-      ? [] : between(messages, request.arrivesAt, answer?.at ?? until).filter((one) => one.group === group);
-    if (type === "write") story.lines.push(...followEntry(recording, request, { meanwhile, until, tell }));
-    else if (answer?.at !== request.arrivesAt) followRead(to, meanwhile, tell);
-    if (answer !== undefined) tell(answer,
-      `${to} answers ${from}: ${answer.type}${whyNotLeader(recording, answer, group)}`);
+    report(request, `${from} sends "${type}" for ${groupName(group)} to ${to}`);
+    const response = messages.find((one) => one.index === request.index && one.from === to && one.to === from);
+    const meanwhile = request.lostAt === request.at || response?.isRejection === true && response.at === request.arrivesAt
+      ? [] : between(messages, request.arrivesAt, response?.at ?? until).filter((one) => one.group === group);
+    if (type === "write") story.lines.push(...followEntry(recording, request, { meanwhile, until, report }));
+    else if (response?.at !== request.arrivesAt) followRead(to, meanwhile, report);
+    if (response !== undefined) report(response,
+      `${to} responds to ${from}: ${response.type}${whyNotLeader(recording, response, group)}`);
   }
   story.lines.push(...between(recording.notes, call.at, until)
     .filter(({ group }) => group === undefined || requests.some((request) => request.group === group)));
-  if (end !== undefined) story.lines.push({ at: end.at, text: `The call ends: ${answerLabel(call.request, end)}` });
+  if (end !== undefined) story.lines.push({ at: end.at, text: `The call ends: ${responseLabel(call.request, end)}` });
   const lines = [...new Map(story.lines.map((line) => [`${line.at} ${line.text}`, line])).values()]
     .toSorted((one, other) => one.at - other.at);
   const [first, count] = [lines[linesMax / 2], lines.length - linesMax];
@@ -50,7 +50,7 @@ export function follow(recording: Recording, call: Call, at: number): Story {
   return { ...story, lines, group: requests[0]?.group };
 }
 
-/** Without this, "not-leader" from a node that has just been elected reads like a contradiction. */
+/** Explains a "not-leader" from a newly elected node, which would otherwise look like a contradiction. */
 function whyNotLeader(recording: Recording, { type, from, at }: Message, group: number): string {
   const state = latest(recording.replicas.get(from)?.get(group) ?? [], at);
   if (type !== "not-leader" || state?.role !== "leader") return "";
@@ -58,23 +58,23 @@ function whyNotLeader(recording: Recording, { type, from, at }: Message, group: 
   return isReady ? "" : " (it is elected, but serves only when an entry of its term is committed)";
 }
 
-type Tell = (message: Message, text: string) => void;
+type Report = (message: Message, text: string) => void;
 
-function followRead(leader: string, meanwhile: readonly Message[], tell: Tell): void {
+function followRead(leader: string, meanwhile: readonly Message[], report: Report): void {
   const asked = meanwhile.filter(({ type, from }) => type === "confirm" && from === leader).slice(0, 2);
   for (const question of asked) {
-    tell(question, `${leader} asks ${question.to} whether it still leads`);
+    report(question, `${leader} asks ${question.to} whether it still leads`);
     const reply = meanwhile.find(({ type, from, at }) =>
       type === "confirmed" && from === question.to && at >= question.arrivesAt);
-    if (reply !== undefined) tell(reply, `${reply.from} confirms it`);
+    if (reply !== undefined) report(reply, `${reply.from} confirms it`);
   }
 }
 
-/** Tells of the messages, and returns the line on the commit. */
+/** Reports the entry's messages, and returns the line about its commit. */
 function followEntry(
-  recording: Recording, request: Message, parts: { meanwhile: readonly Message[]; until: number; tell: Tell },
+  recording: Recording, request: Message, parts: { meanwhile: readonly Message[]; until: number; report: Report },
 ): Story["lines"] {
-  const { meanwhile, until, tell } = parts;
+  const { meanwhile, until, report } = parts;
   const { to: leader, group } = request;
   const followers = new Set<string>();
   let own: { readonly index: number; readonly term: number } | undefined;
@@ -85,11 +85,11 @@ function followEntry(
       if (entry === undefined || tokenOfEntry(group, entry) !== request.token) continue;
       own = entry;
       followers.add(append.to);
-      tell(append, `${leader} sends it to ${append.to} as entry ${index}`);
+      report(append, `${leader} sends it to ${append.to} as entry ${index}`);
       const stored = meanwhile.find((one) =>
         one.kind === "stored" && one.from === append.to && one.term === append.term
-          && one.index >= index && !one.refuses);
-      if (stored !== undefined) tell(stored, `${stored.from} acknowledges entry ${index}`);
+          && one.index >= index && !one.isRejection);
+      if (stored !== undefined) report(stored, `${stored.from} acknowledges entry ${index}`);
     }
   }
   if (own === undefined) return [];

@@ -1,5 +1,5 @@
-// The picture of one moment of the film: what the page draws. It tells nothing of what came later, so it is the same
-// whether the run has just come to that moment or the reader has gone back to it.
+// A snapshot of the recording at one point in time: what the page draws. It contains nothing from later, so it is the
+// same whether the run has just reached that time or the user has gone back to it.
 import {
   between, countUntil, endOf, latest,
   type Call, type FaultState, type Recording, type Message, type Note, type PartitionState, type Power,
@@ -7,19 +7,19 @@ import {
   type Stop,
 } from "../recording/recording.ts";
 import type { LabProcess } from "../run/processes.ts";
-import type { Answer } from "../run/send-call.ts";
-import { answerLabel, requestLabel } from "./words.ts";
+import type { CallResult } from "../run/send-call.ts";
+import { responseLabel, requestLabel } from "./words.ts";
 
 export interface Picture {
   readonly at: number;
   readonly fingerprint: string;
   readonly power: Readonly<Record<string, Power>>;
-  /** Of a node without power: as they last were. */
+  /** The replicas. Those on a node without power have their last state. */
   readonly replicas: readonly ReplicaState[];
   readonly partitions: readonly PartitionState[];
   readonly faults: readonly FaultState[];
   readonly messages: readonly Message[];
-  readonly ownCalls: readonly (Bar & { readonly label: string; readonly answer: string })[];
+  readonly ownCalls: readonly (Bar & { readonly label: string; readonly response: string })[];
   /** The load's calls of the last `loadWindowMs`. */
   readonly loadCalls: readonly Bar[];
   readonly notes: readonly Note[];
@@ -32,17 +32,17 @@ export interface Bar {
   readonly zone: string;
   readonly from: number;
   readonly to: number;
-  readonly outcome: Answer["outcome"] | "waiting";
+  readonly outcome: CallResult["outcome"] | "waiting";
 }
 
 export const loadWindowMs = 2000;
-/** Longer than any client waits. */
+/** An upper bound on the duration of a call. */
 const callMsMax = 10_000;
 const messagesMax = 120;
 const ownCallsMax = 6;
 const notesMax = 30;
 
-/** `trailMs`: messages that set out so shortly before are in the picture though they have arrived. */
+/** Builds the snapshot. Messages sent within the last `trailMs` are included even if they have arrived. */
 export function pictureAt(recording: Recording, at: number, trailMs = 0): Picture {
   const lastOf = <Item extends { readonly at: number }>(list: readonly Item[], most: number): Item[] => {
     const count = countUntil(list, at);
@@ -65,7 +65,7 @@ export function pictureAt(recording: Recording, at: number, trailMs = 0): Pictur
     faults: latest(recording.faults, at)?.faults ?? [],
     messages: messagesAt(recording, at, trailMs),
     ownCalls: lastOf(recording.ownCalls, ownCallsMax).map((call) =>
-      ({ ...barOf(call), label: requestLabel(call.request), answer: answerLabel(call.request, endOf(call, at)) })),
+      ({ ...barOf(call), label: requestLabel(call.request), response: responseLabel(call.request, endOf(call, at)) })),
     loadCalls: between(recording.calls, at - callMsMax, at)
       .filter((call) => (call.end?.at ?? at) > at - loadWindowMs && !own.has(call)).map(barOf),
     notes: lastOf(recording.notes, notesMax),
@@ -73,7 +73,7 @@ export function pictureAt(recording: Recording, at: number, trailMs = 0): Pictur
   };
 }
 
-/** The faults of the network between two processes. */
+/** Returns the network faults between two processes. */
 export function faultsOnLink({ faults }: Picture, ends: readonly LabProcess[]): Picture["faults"] {
   return faults.filter(({ fault, names }) => {
     if (fault.kind !== "cut" && fault.kind !== "delay" && fault.kind !== "loss") return false;
@@ -82,13 +82,15 @@ export function faultsOnLink({ faults }: Picture, ends: readonly LabProcess[]): 
   });
 }
 
-/** Of two that take themselves for the leader, the one of the later term. */
+/** Returns the group's leader. If two replicas believe that they lead, it is the one with the later term. */
 export function leaderOf({ replicas, power }: Picture, group: number): ReplicaState | undefined {
   return replicas.filter((one) => one.group === group && one.role === "leader" && power[one.node] !== "off")
     .toSorted((one, other) => other.term - one.term)[0];
 }
 
-/** Of too many, a sample by their ids, so that the same ones are in the next picture. */
+/**
+ * Returns the messages in flight. If there are too many, it samples by id, so that the next snapshot has the same ones.
+ */
 function messagesAt(recording: Recording, at: number, trailMs: number): readonly Message[] {
   const all = between(recording.messages, at - Math.max(recording.flightMsMax, trailMs), at)
     .filter((message) => message.arrivesAt > at || message.at > at - trailMs);

@@ -44,7 +44,7 @@ export class DrillFaults {
     let before = 0;
     for (const { atMs = before, fault } of steps) {
       before = atMs + (fault.kind === "restart" ? restartMs + caughtUpMs : fault.forMs ?? 0);
-      this.#world.time.after(atMs, () => this.strike(fault));
+      this.#world.time.after(atMs, () => this.inject(fault));
     }
   }
 
@@ -55,7 +55,7 @@ export class DrillFaults {
   }
 
   /** Begins a fault now, and calls `ended` at its end. Undefined when it finds no process to strike. */
-  strike({ forMs, ...fault }: FaultSpec, ended?: () => void): InjectedFault | undefined {
+  inject({ forMs, ...fault }: FaultSpec, ended?: () => void): InjectedFault | undefined {
     const { time } = this.#world;
     const names = this.#within(fault.target).filter((name) => canInject(fault, name));
     if (this.#stopped || names.length === 0) return undefined;

@@ -100,7 +100,7 @@ export class Nemesis {
     if (this.#stopped) return;
     this.#world.time.after(this.#exponential(this.#plan.pauseMeanMs), () => {
       const mayInject = !this.#stopped && this.#active.size < this.#plan.concurrentMax;
-      if (mayInject && !this.needsQuiet) this.#strike(this.#random.pick(this.#plan.kinds));
+      if (mayInject && !this.needsQuiet) this.#inject(this.#random.pick(this.#plan.kinds));
       this.#next();
     });
   }
@@ -108,12 +108,12 @@ export class Nemesis {
   #turnOver(random: Random): void {
     this.#world.time.after(-Math.log(1 - random.next()) * this.#plan.turnoverMeanMs, () => {
       if (this.#stopped) return;
-      if (!this.needsQuiet) this.#strike(random.pick(["add-node", "remove-node"]));
+      if (!this.needsQuiet) this.#inject(random.pick(["add-node", "remove-node"]));
       this.#turnOver(random);
     });
   }
 
-  #strike(kind: FaultKind): void {
+  #inject(kind: FaultKind): void {
     this.#chosen = [];
     const undo = this.#begin(kind);
     if (undo !== undefined) this.#struck(kind, this.#chosen, undo);

@@ -1,7 +1,7 @@
 // The panel that injects and heals faults. Its form is built from the fault catalog.
 import { catalogEntries, findCatalogEntry, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { Parameter } from "@azimuth/faults/fault-definition.ts";
-import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
+import { describeFault, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { useState } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
@@ -12,7 +12,7 @@ import { tableName } from "../src/run/requests.ts";
 import { Choice, Field, Form, type Typed } from "./form.tsx";
 import { act, change } from "./store.ts";
 
-export function BreakPanel({ view }: { view: View }) {
+export function FaultsPanel({ view }: { view: View }) {
   const [kind, setKind] = useState("kill");
   const { eligible, description, parameters } = findCatalogEntry(kind) as CatalogEntry;
   const fields = Object.entries(parameters);
@@ -53,8 +53,8 @@ export function BreakPanel({ view }: { view: View }) {
     <h3>Active faults</h3>
     {view.faults.map(({ fault }) => <p class="row">
       {describeFault(fault)}
-      <button aria-label={`Heal ${nameOf(fault)}`}
-        onClick={() => act({ kind: "heal", name: nameOf(fault) })}>Heal</button>
+      <button aria-label={`Heal ${standardNameOf(fault)}`}
+        onClick={() => act({ kind: "heal", name: standardNameOf(fault) })}>Heal</button>
     </p>)}
     {view.faults.length === 0 ? <p class="quiet">None.</p>
       : <p><button onClick={() => act({ kind: "heal", name: "all" })}>Heal all</button></p>}

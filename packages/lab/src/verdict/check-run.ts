@@ -1,6 +1,5 @@
-// The verdict on what the clients had seen by a moment, by the checkers that judge the simulator's runs: each item
-// must be linearizable, an eventual read must show a state that its item has had, and the load's transactions must be
-// strictly serializable.
+// Checks what the clients had seen by a given time, with the simulator's checkers: each item must be linearizable, an
+// eventual read must return a state that its item has had, and the load's transactions must be strictly serializable.
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import { explainAsText } from "@azimuth/history/explain-text.ts";
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
@@ -13,7 +12,7 @@ import { itemHistories, listHistory, type ItemHistory } from "./histories.ts";
 import { modelFor, type ItemOperation } from "./item-model.ts";
 import { KnownTables } from "./known-tables.ts";
 
-export interface Judgement {
+export interface RunVerdict {
   readonly at: number;
   readonly verdict: Verdict["verdict"];
   readonly sentences: readonly string[];
@@ -21,13 +20,13 @@ export interface Judgement {
   readonly proof?: { readonly svg: string; readonly text: string; readonly at: number };
 }
 
-/** For each item, so that a verdict takes seconds at most. */
+/** The search limit for each item, so that a verdict takes seconds at most. */
 const stepsMax = 300_000;
 
-export function judge(recording: Recording, at: number): Judgement {
+export function checkRun(recording: Recording, at: number): RunVerdict {
   const { verdicts, sentences } = checkHistories(recording, at);
   const broken = between(recording.notes, 0, at).find(({ kind }) => kind === "broken");
-  if (broken !== undefined) sentences.unshift(`At ${seconds(broken.at)} an invariant broke: ${broken.text}.`);
+  if (broken !== undefined) sentences.unshift(`At ${seconds(broken.at)} an invariant was violated: ${broken.text}.`);
   const [smallest] = verdicts.flatMap(({ anomalies }) => anomalies)
     .toSorted((one, other) => one.operations.length - other.operations.length);
   if (smallest === undefined) {
@@ -50,7 +49,7 @@ function checkHistories(recording: Recording, at: number): { verdicts: Verdict[]
   const sentences =
     [`Checked: ${counted(calls("strong"), "call")} that wrote or strongly read ${counted(items.length, "item")}.`];
   if (calls("eventual") > 0) {
-    sentences.push(`Checked: ${counted(calls("eventual"), "eventual read")}, which may be stale but not made up.`);
+    sentences.push(`Checked: ${counted(calls("eventual"), "eventual read")}, which may be stale but not fabricated.`);
   }
   for (const { name } of items.filter((_, position) => verdicts[position]?.verdict === "unknown")) {
     sentences.push(`Not decided: ${name}, because too many of its calls overlap. Spread the calls over more items.`);
@@ -72,13 +71,13 @@ function checkItem({ strong, eventual }: ItemHistory): Verdict {
   };
   const verdict = check(strong);
   if (verdict.verdict !== "ok" || eventual.length === 0) return verdict;
-  // An eventual read may show whatever a strong one could that had begun before all other calls.
+  // An eventual read may return anything that a strong read could if it had begun before all other calls.
   return check([...strong, ...eventual.map((read) => ({ ...read, invokeIndex: -1 }))]);
 }
 
 /**
- * A plain write fits every state. One that began after all other kinds of calls had returned can therefore be put at
- * the end of any order, and need not be searched for. The load "one hot item" consists of such writes.
+ * Drops the writes that no call can have observed. A plain write is valid in every state, so one that began after all
+ * other kinds of calls had returned can go at the end of any order. The load "one hot item" consists of such writes.
  */
 function withoutUnseenWrites(operations: readonly ItemOperation[]): readonly ItemOperation[] {
   const seenUntil = operations.filter(({ f, outcome }) => f !== "write" && outcome !== "failed")

@@ -14,7 +14,7 @@ import type { Drill } from "@azimuth/drills/drill.ts";
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import { formatHistory } from "@azimuth/history/jepsen-format.ts";
 import { FlagError } from "@azimuth/foundation/flags.ts";
-import { formatCoverage } from "@azimuth/simulation/judges/coverage.ts";
+import { formatCoverage } from "@azimuth/simulation/checks/coverage.ts";
 import { parseCorpus } from "@azimuth/simulation/corpus.ts";
 import { scenarios } from "@azimuth/simulation/faults/fault-plan.ts";
 import {

@@ -9,7 +9,7 @@ import * as sdk from "@aws-sdk/client-dynamodb";
 import { createRealFolderStore } from "@azimuth/archive/real-folder-store.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { HistoryRecorder } from "@azimuth/history/recorder.ts";
-import { archivedItems } from "@azimuth/simulation/judges/archived-items.ts";
+import { archivedItems } from "@azimuth/simulation/checks/archived-items.ts";
 import type { CallResult } from "@azimuth/workloads/client.ts";
 import { createRecoveryWorkload } from "@azimuth/workloads/archives/recovery.ts";
 import type { WorkloadContext } from "@azimuth/workloads/workload.ts";

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { CallResult } from "@azimuth/workloads/client.ts";
 import { SimulatedClient } from "@azimuth/simulation/world/simulated-client.ts";
-import { within } from "@azimuth/simulation/judges/within.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 

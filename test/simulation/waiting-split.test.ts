@@ -5,11 +5,11 @@ import { test } from "node:test";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
-import { checkCopies, waitForCopies } from "@azimuth/simulation/judges/final-checks.ts";
-import { whatIsMissing } from "@azimuth/simulation/judges/health.ts";
+import { checkCopies, waitForCopies } from "@azimuth/simulation/checks/final-checks.ts";
+import { whatIsMissing } from "@azimuth/simulation/checks/health.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import { SimulatedClient } from "@azimuth/simulation/world/simulated-client.ts";
-import { within } from "@azimuth/simulation/judges/within.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 
 const zones = ["az-1", "az-2", "az-3"];

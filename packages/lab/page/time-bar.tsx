@@ -32,7 +32,8 @@ export function TimeBar({ view }: { view: View }) {
       <button class="primary" aria-label={view.isPlaying ? "Pause" : "Play"} title="Play or pause (K)"
         onClick={() => sendCommand({ kind: toggle })}><Icon name={toggle} /></button>
       {stepper("forward", ".")}
-      <select aria-label="Speed" onChange={({ currentTarget }) => sendCommand({ kind: "speed", speed: +currentTarget.value })}>
+      <select aria-label="Speed"
+        onChange={({ currentTarget }) => sendCommand({ kind: "speed", speed: +currentTarget.value })}>
         {speeds.map((speed) => <option value={speed} selected={speed === view.speed}>{speedName(speed)}</option>)}
       </select>
     </div>

@@ -57,6 +57,8 @@ function BugDetails({ bug, isShown }: { bug: Bug; isShown: boolean }) {
   return <>
     <p>{bug.title}.</p>
     <pre>{bug.file}{"\n"}<del>− {bug.right}</del>{"\n"}<ins>+ {bug.wrong}</ins></pre>
-    {isShown || <p><button onClick={() => sendCommand({ kind: "open-lesson", text })}>Show a run that exposes it</button></p>}
+    {isShown || <p>
+      <button onClick={() => sendCommand({ kind: "open-lesson", text })}>Show a run that exposes it</button>
+    </p>}
   </>;
 }

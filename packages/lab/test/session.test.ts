@@ -106,7 +106,8 @@ test("a write is followed to its entry, its commit and the index, and a strong r
 
 test("a rejected call says why, and so does a new leader that cannot serve yet", async () => {
   const session = await open();
-  const explained = (id: number) => JSON.stringify(explain(session.recording, pictureAt(session.recording, session.at), { kind: "call", id }));
+  const explained = (id: number) =>
+    JSON.stringify(explain(session.recording, pictureAt(session.recording, session.at), { kind: "call", id }));
   await send(session, put("cart", "abc"));
   assert.match(explained(0), /The error message: [^"]*abc/);
   await session.act({ kind: "load", load: "one hot item", perSecond: 300 });

@@ -1,9 +1,9 @@
 // Parses test/simulation/seeds.txt, the seeds of the simulator that every test run replays. Each found a bug once,
-// or reaches a state worth visiting. One line each:
+// or reaches a rare state. One line each:
 //
 //   seed [until=MS] [scenario=NAME] [workloads=a,b]   # why
 //
-// When the code changes, a seed may lead to a different run. It is kept all the same, because it guards against
+// When the code changes, a seed may lead to a different run. It is kept anyway, because it guards against
 // similar faults.
 
 export interface CorpusEntry {

@@ -1,6 +1,6 @@
-// Draws the options of a run from its seed: the cluster, its disks and network, limits far from the production ones,
-// the faults and the workloads, whose list is here. This is swarm testing: each run has only some of everything, each
-// in a strength drawn for it, so that it reaches rare states that a run with everything would hide.
+// Generates the options of a run from its seed: the cluster, its disks and network, limits far from the production
+// ones, the faults, and the workloads, which are listed here. This is swarm testing: each run has a random subset of
+// everything, at a random intensity, so that it reaches rare states that a run with everything would hide.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
 import { drawFaultPlan, type FaultPlan } from "./faults/fault-plan.ts";
@@ -50,7 +50,7 @@ const workloadMakers: Readonly<Record<string, () => Workload>> = {
 };
 
 export const workloadNames: readonly string[] = Object.keys(workloadMakers);
-/** No seed draws these: the committed ones would have another load than the one that they are kept for. */
+/** The workloads that no seed chooses, because that would change the load of the seeds in the corpus. */
 const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "functions"]);
 
 export interface DrawnOptions {
@@ -72,44 +72,44 @@ export interface DrawnOptions {
   readonly clientsPerWorkload: number;
   readonly thinkMeanMs: number;
   readonly faults: FaultPlan;
-  /** Share of the rare legal paths (seeded-buggify.ts) that this run forces now and then. */
+  /** The share of the buggify sites (seeded-buggify.ts) that are active in this run. */
   readonly mischief: number;
-  /** Mean time between splits of partitions; 0: none. */
+  /** The mean time between partition splits, or 0 for none. */
   readonly splitMeanMs: number;
   /** The zone that stays down in the liveness phase, if it may; 0 for none. */
   readonly zoneLeftDown: number;
 }
 
 export interface DrawRequest {
-  /** Which faults may be drawn; see faults.ts. */
+  /** The scenario, which decides the kinds of faults; see fault-plan.ts. */
   readonly scenario: string;
-  /** Virtual milliseconds of load under faults. */
+  /** The duration of the load under faults, in virtual milliseconds. */
   readonly loadMs: number;
-  /** Instead of those that the seed draws. */
+  /** The workloads to run instead of those that the seed chooses. */
   readonly workloads?: readonly string[] | undefined;
 }
 
-/** Scenarios whose faults are to meet splits. */
+/** The mean times between splits in the scenarios that combine faults with splits. */
 const splitMeansMs: Readonly<Record<string, readonly number[]>> = { splits: [200, 1000], nodes: [500, 2000] };
 const slowSyncMs = 20;
 const smallBatchBytes = 2000;
 
-/** Calls in one run if none had to wait; a run makes fewer by the time that its calls take. */
+/** The choices for the number of calls in a run, assuming zero latency. An actual run makes fewer. */
 const callsAimedAt = [1500, 1500, 1500, 2000, 2000, 4000];
 
 export function drawOptions(random: Random, request: DrawRequest): DrawnOptions {
   const drawn = drawAll(random, request.scenario);
   const { workloads = drawn.workloads, loadMs } = request;
-  // A long run is worth its time for its faults: the same calls, spread over all of it, meet more of them.
+  // A long run is valuable for its faults, so spread the same number of calls over all of it.
   const spreadMs = (workloads.length * drawn.clientsPerWorkload * loadMs) / random.split("calls").pick(callsAimedAt);
-  // A recognised retry is never refused for want of capacity, so there a table has no limit to be measured.
+  // A deduplicated retry is never throttled, so the table's limit could not be measured.
   const recognisesRetries = drawn.recognisesRetries && !workloads.includes("metered-writes");
   return withUsableLog({ ...drawn, workloads, recognisesRetries, thinkMeanMs: Math.max(drawn.thinkMeanMs, spreadMs) });
 }
 
 /**
- * A log that takes one group at a time on a slow disk is slower than the elections of all groups at once: they never
- * end, and that tells nothing of the code.
+ * Avoids a log that syncs one group at a time on a slow disk. Concurrent elections of all groups would never finish,
+ * which says nothing about the code.
  */
 function withUsableLog(drawn: DrawnOptions): DrawnOptions {
   const { syncMeanMs, replication } = drawn;
@@ -118,10 +118,10 @@ function withUsableLog(drawn: DrawnOptions): DrawnOptions {
 }
 
 function drawAll(random: Random, scenario: string): DrawnOptions {
-  // From streams of their own: one workload more leaves the clusters of all seeds as they are.
+  // Use separate random streams, so that adding a workload does not change any seed's cluster.
   const choosing = random.split("workloads");
   const chosen = drawWorkloads(choosing);
-  // Tables come and go, too.
+  // This scenario also creates and deletes tables.
   const workloads = scenario === "nodes" ? [...new Set([...chosen.slice(0, 3), "tables"])] : chosen;
   return {
     nodesPerZone: random.pick([1, 1, 2]),
@@ -148,7 +148,7 @@ function drawAll(random: Random, scenario: string): DrawnOptions {
   };
 }
 
-/** Half of the runs meet no limit; where nothing may fail, nothing is refused. */
+/** Chooses capacity limits. Half of the runs have none, and neither do runs in which nothing may fail. */
 function drawCapacity(random: Random, scenario: string): SimulatedCapacity | undefined {
   const [readUnits, heatWindowMs] = [random.pick([30, 90]), random.pick([1000, 5000])];
   const capacity = scenario === "calm" ? "count" : random.pick(["count", "enforce"] as const);
@@ -158,8 +158,8 @@ function drawCapacity(random: Random, scenario: string): SimulatedCapacity | und
 }
 
 /**
- * Draws a separate random number for each workload and takes the two to four workloads with the lowest. So a workload
- * that is added to the list changes only the runs of those seeds that choose it.
+ * Generates a random number for each workload and takes the two to four with the lowest. So adding a workload to the
+ * list changes only the runs of the seeds that choose it.
  */
 function drawWorkloads(random: Random): readonly string[] {
   const count = random.between(2, 4);
@@ -174,7 +174,7 @@ export function createWorkload(name: string): Workload {
   return make();
 }
 
-/** Each limit is left as it is in production more often than not. */
+/** Chooses replication limits. Each usually keeps its production value. */
 function drawReplicationLimits(random: Random): Partial<ReplicationLimits> {
   const choices: { readonly [Name in keyof ReplicationLimits]?: readonly number[] } = {
     heartbeatTicks: [1, 4],

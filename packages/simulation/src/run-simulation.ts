@@ -1,7 +1,7 @@
-// Runs one simulation, for `npm run sim` and for the tests. A seed draws a cluster, its network, its faults and its
-// load; the load runs through the faults (safety), then a quorum or everything is healed and must make progress
-// within a bounded time (liveness), and the workloads judge what their clients saw. In the end all copies of
-// everything must be there and be the same, and the cluster must be at peace (convergence.ts).
+// Runs one simulation, for `npm run sim` and for the tests. A seed generates a cluster, its network, its faults and its
+// load. The load runs under the faults (safety), then a quorum or everything is healed and must make progress within a
+// bounded time (liveness), and the workloads check what their clients saw. Finally, all replicas must be present and
+// identical, and the cluster must converge (convergence.ts).
 import type { DrillStep } from "@azimuth/drills/drill.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { setBuggifyDecider } from "@azimuth/foundation/buggify.ts";
@@ -10,34 +10,34 @@ import { explainAsText, explainVerdictAsText } from "@azimuth/history/explain-te
 import type { HistoryEvent } from "@azimuth/history/history.ts";
 import { HistoryRecorder, type OpenOperation } from "@azimuth/history/recorder.ts";
 import { anomaliesMax, type Anomaly, type Verdict } from "@azimuth/history/verdict.ts";
-import { checkCopies, waitForCopies } from "./judges/final-checks.ts";
+import { checkCopies, waitForCopies } from "./checks/final-checks.ts";
 import { createWorkload, drawOptions, type DrawnOptions } from "./random-options.ts";
 import { Splits } from "./faults/splits.ts";
 import { Nemesis } from "./faults/faults.ts";
 import { DrillFaults } from "./faults/drill-faults.ts";
-import { canDoWithout, describeReplicas, isFullyReplicated } from "./judges/health.ts";
-import { Invariants } from "./judges/invariants.ts";
+import { canDoWithout, describeReplicas, isFullyReplicated } from "./checks/health.ts";
+import { Invariants } from "./checks/invariants.ts";
 import { createBuggify } from "./faults/seeded-buggify.ts";
 import type { Operator } from "./world/operator.ts";
 import { checkConvergence } from "./faults/convergence.ts";
 import { SimulatedClient } from "./world/simulated-client.ts";
 import { Trace } from "./world/trace.ts";
-import { within } from "./judges/within.ts";
-import { archivedItems } from "./judges/archived-items.ts";
+import { within } from "./checks/within.ts";
+import { archivedItems } from "./checks/archived-items.ts";
 import type { Workload, WorkloadContext } from "@azimuth/workloads/workload.ts";
 import { World } from "./world/world.ts";
 
 export interface SimulationOptions {
   readonly seed: string;
-  /** Virtual milliseconds of load under faults. */
+  /** The duration of the load under faults, in virtual milliseconds. */
   readonly loadMs: number;
   /** Ends the load at this virtual time. Up to there the run is the same, which with a smaller `loadMs` it is not. */
   readonly stopAtMs?: number | undefined;
-  /** Which faults may be drawn; see faults.ts. */
+  /** The scenario, which decides the kinds of faults; see fault-plan.ts. */
   readonly scenario: string;
-  /** Faults to be struck at their moments, instead of those that the seed draws: the scenario is then "calm". */
+  /** The faults to inject at fixed times instead of random ones. The scenario is then "calm". */
   readonly steps?: readonly DrillStep[] | undefined;
-  /** Instead of those that the seed draws. */
+  /** The workloads to run instead of those that the seed chooses. */
   readonly workloads?: readonly string[] | undefined;
   readonly trace?: ((line: string) => void) | undefined;
 }
@@ -46,7 +46,7 @@ export interface SimulationResult {
   readonly seed: string;
   readonly verdict: "ok" | "violated";
   readonly violations: readonly string[];
-  /** Checkers that came to no verdict. */
+  /** The checkers whose result was inconclusive. */
   readonly undecided: readonly string[];
   readonly options: DrawnOptions;
   readonly virtualMs: number;
@@ -54,11 +54,11 @@ export interface SimulationResult {
   readonly calls: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly probes: Readonly<Record<string, number>>;
-  /** What happened around the first counter-example. */
+  /** The trace around the first counterexample. */
   readonly linesAround: readonly string[];
-  /** Last lines of what happened. */
+  /** The last lines of the trace. */
   readonly lastLines: readonly string[];
-  /** Where every replica stood when the run was given up, if it was. */
+  /** The state of every replica, if the run was aborted. */
   readonly state: readonly string[];
 }
 
@@ -94,7 +94,7 @@ export async function runSimulation(options: SimulationOptions): Promise<Simulat
   return run.outcome();
 }
 
-/** What a seed loads its cluster with. */
+/** Returns the workloads that a seed chooses. */
 export function drawnWorkloads(seed: string, scenario: string): readonly string[] {
   return drawOptions(createSeededRandom(seed).split("options"), { scenario, loadMs: 0 }).workloads;
 }
@@ -159,9 +159,9 @@ class Run {
     const zoneLeftDown = this.#zoneToLeaveDown(nemesis, operator);
     this.#heal(zoneLeftDown);
     this.#stopped = true;
-    await within(world, livenessLimitMs, running, "clients got no answers after a quorum was healed");
+    await within(world, livenessLimitMs, running, "clients got no responses after a quorum was healed");
     const checked = Promise.all(this.#loads.map(({ workload, context }) => workload.check(context)));
-    await within(world, livenessLimitMs, checked, "the final reads got no answers after a quorum was healed");
+    await within(world, livenessLimitMs, checked, "the final reads got no responses after a quorum was healed");
     const missing = await waitForCopies(world, operator, zoneLeftDown > 0);
     for (const what of missing) this.violated(what);
     if (missing.length > 0) this.describe();
@@ -192,7 +192,7 @@ class Run {
     return { result, historyByWorkload, anomaliesByWorkload: this.#anomaliesByWorkload };
   }
 
-  /** Where everything stood when the run was given up. */
+  /** Records the state of the cluster when the run is aborted. */
   describe(): void {
     this.#state = describeReplicas(this.#world);
   }
@@ -209,7 +209,7 @@ class Run {
     this.violated(`${name}: ${explainVerdictAsText(verdict)}`);
   }
 
-  /** A violation that a workload found, with a picture of the operations that it names. */
+  /** Records a violation that a workload found, with a diagram of the operations involved. */
   #found(name: string, history: HistoryRecorder, what: string, shownBy: readonly (OpenOperation | undefined)[]): void {
     const ids = new Set(shownBy.map((open) => open?.index));
     const operations = ids.size === 0 ? [] : history.operations().filter(({ id }) => ids.has(id));
@@ -241,13 +241,16 @@ class Run {
       mayFail })) this.violated(what);
   }
 
-  /** Where the draw leaves a request a second, or the nodes room for few messages, some fail without any fault. */
+  /**
+   * Returns whether the limits are generous. With a short deadline or small queues, some requests fail without any
+   * fault.
+   */
   #isRoomy(): boolean {
     const { routerDeadlineMs, replication } = this.#drawn;
     return routerDeadlineMs >= roomyDeadlineMs && replication.inboxMessagesMax === undefined;
   }
 
-  /** Where nothing goes wrong nothing may fail. */
+  /** Makes every failed attempt a violation, for runs without faults. */
   #expectNoFailures(): void {
     for (const client of this.#clients) client.onFailedAttempt = (what) => this.violated(`without any fault: ${what}`);
   }
@@ -299,7 +302,7 @@ class Run {
     return isWhole && canDoWithout(operator, `az-${zoneLeftDown}`) ? zoneLeftDown : 0;
   }
 
-  /** Everything runs and nothing is in the way any more, but for one zone perhaps, which stays down. */
+  /** Ends all faults, except that one zone may stay down. */
   #heal(zoneLeftDown: number): void {
     const world = this.#world;
     world.note("nemesis", `heals all${zoneLeftDown === 0 ? "" : ` but az-${zoneLeftDown}, which stays down`}`);

@@ -1,8 +1,8 @@
-// What a second attempt of an SDK does when the first one was carried out and its answer was lost: by default what it
-// does on DynamoDB, with the router's flag --deduplicate-retries nothing.
+// Tests an SDK's retry after the first attempt was executed and its response was lost: by default it is executed again,
+// as on DynamoDB; with the router's flag --deduplicate-retries it is not.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { within } from "../src/judges/within.ts";
+import { within } from "../src/checks/within.ts";
 import { type SmallCluster, startSmallCluster } from "./small-cluster.ts";
 
 interface Answer {
@@ -11,7 +11,7 @@ interface Answer {
   readonly body: Record<string, unknown>;
 }
 
-/** Sends the attempts of one call as an SDK would that hears nothing of all but the last one, and tells that. */
+/** Sends the attempts of one call as an SDK would that loses all responses but the last, and returns that one. */
 async function attempts({ world }: SmallCluster, target: string, input: object, count = 2): Promise<Answer> {
   let last: Answer | undefined;
   for (let attempt = 1; attempt <= count; attempt++) {
@@ -47,13 +47,13 @@ test("each attempt of an SDK is a request of its own, as on DynamoDB", async () 
   assert.equal(await amountAfter(cluster, "TransactWriteItems", transaction), "4");
 });
 
-test("a transaction with a client token is carried out once over all its attempts", async () => {
+test("a transaction with a client token is executed once over all its attempts", async () => {
   const cluster = await startSmallCluster();
   assert.equal(await amountAfter(cluster, "TransactWriteItems", { ...transaction, ClientRequestToken: "order-1" }), "1");
   assert.equal(await amountAfter(cluster, "TransactWriteItems", { ...transaction, ClientRequestToken: "order-2" }), "2");
 });
 
-test("a router that recognises retries carries out a call once", async () => {
+test("a router that deduplicates retries executes a call once", async () => {
   const cluster = await startSmallCluster(undefined, { recognisesRetries: true });
   assert.equal(await amountAfter(cluster, "UpdateItem", add), "1");
   assert.equal((await attempts(cluster, "PutItem", create)).status, 200);

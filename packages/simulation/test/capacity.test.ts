@@ -1,7 +1,7 @@
 // Tests a table's capacity from end to end: routers, nodes and the control plane of a simulated cluster.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { within } from "../src/judges/within.ts";
+import { within } from "../src/checks/within.ts";
 import { startSmallCluster, type SmallCluster } from "./small-cluster.ts";
 
 const secondMs = 1000;

@@ -1,8 +1,8 @@
-// Tests of the nemesis: the end of one fault undoes no other, and a fault that did not strike is not counted.
+// Tests of the nemesis: the end of one fault undoes no other, and a fault that was not injected is not counted.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { expectedProbes, formatCoverage } from "../src/judges/coverage.ts";
+import { expectedProbes, formatCoverage } from "../src/checks/coverage.ts";
 import { Holds } from "../src/faults/holds.ts";
 import { runSimulation } from "../src/run-simulation.ts";
 import { calmNetwork, worstOf } from "../src/world/simulated-network.ts";
@@ -44,7 +44,7 @@ test("the coverage names what was never reached, rare states and faults alike", 
   assert.ok(less.text.endsWith(`never reached: ${state}; pause\n`));
 });
 
-test("each fault that people can ask for strikes simulated processes, and ends", { timeout: 60_000 }, async () => {
+test("each fault of the catalog affects simulated processes, and ends", { timeout: 60_000 }, async () => {
   const wishes: readonly FaultSpec[] = [
     { kind: "kill", target: "az-1" }, { kind: "pause", target: "leader of Orders" }, { kind: "restart", target: "router-1" },
     { kind: "cut", target: "node-2", oneWay: true }, { kind: "delay", target: "az-3", ms: 30, jitterMs: 10 },

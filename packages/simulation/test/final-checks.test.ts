@@ -12,14 +12,14 @@ import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { indexQueueKey } from "@azimuth/storage/keys/index-queue-key.ts";
 import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
 import { lockSpace } from "@azimuth/storage/keys/spaces.ts";
-import { checkCopies, waitForCopies } from "../src/judges/final-checks.ts";
-import { gapsOf } from "../src/judges/health.ts";
+import { checkCopies, waitForCopies } from "../src/checks/final-checks.ts";
+import { gapsOf } from "../src/checks/health.ts";
 import { checkConvergence } from "../src/faults/convergence.ts";
 import type { CallResult } from "@azimuth/workloads/client.ts";
 import type { SimulatedClient } from "../src/world/simulated-client.ts";
-import { findOrphans } from "../src/judges/orphans.ts";
-import { within } from "../src/judges/within.ts";
-import { writeEverywhere } from "../src/judges/write-probes.ts";
+import { findOrphans } from "../src/checks/orphans.ts";
+import { within } from "../src/checks/within.ts";
+import { writeEverywhere } from "../src/checks/write-probes.ts";
 import { lifeOf, plant, type SmallCluster, startSmallCluster } from "./small-cluster.ts";
 
 const nodes = ["node-1", "node-2", "node-3"];
@@ -37,7 +37,7 @@ function orphans(cluster: SmallCluster, map = cluster.operator.map(), withRecord
   return within(cluster.world, 10_000, findOrphans(cluster.world, map, withRecords), "no look at the nodes");
 }
 
-/** Draws the rare checks that are named, and the first of every choice. */
+/** Returns a Random that selects the named rare checks, and the first option of every choice. */
 function choosing(...checks: readonly string[]): Random {
   return {
     split: (name: string) => ({ chance: () => checks.includes(name) }),
@@ -54,13 +54,13 @@ test("in a cluster in which nothing is wrong nothing is found", async () => {
   assert.deepEqual(await checkConvergence({ world, operator, client, random, zoneIsDown: false, mayFail: false }), []);
 });
 
-test("a copy that lacks an item, has another value or has an item of its own is told of", async () => {
+test("a copy that lacks an item, has another value or has an item of its own is reported", async () => {
   for (const [id, kind] of [["thing-1", "delete"], ["thing-1", "put"], ["thing-100", "put"]] as const) {
     const cluster = await startSmallCluster();
     const key = itemKeyOf(cluster, id);
     await plant(cluster, ["node-2"], kind === "put" ? { kind, key, value } : { kind, key });
     const [found, ...others] = await checkCopies(cluster.world, cluster.operator);
-    assert.match(found ?? "", /^the copies of group \d+ differ at entry \d+: /);
+    assert.match(found ?? "", /^the replicas of group \d+ differ at entry \d+: /);
     const digests = nodes.map((node) => new RegExp(`${node} (\\w+)`).exec(found as string)?.[1]);
     assert.equal(digests[0], digests[2]);
     assert.notEqual(digests[0], digests[1]);
@@ -68,7 +68,7 @@ test("a copy that lacks an item, has another value or has an item of its own is 
   }
 });
 
-test("what all copies hold and none counts is told of", async () => {
+test("what all copies hold and none counts is reported", async () => {
   const cluster = await startSmallCluster();
   await plant(cluster, nodes, { kind: "put", key: itemKeyOf(cluster, "thing-100"), value });
   const found = await checkCopies(cluster.world, cluster.operator);
@@ -77,7 +77,7 @@ test("what all copies hold and none counts is told of", async () => {
 });
 
 // Seed 826050 counted a partition between its split and the control plane's record of it.
-test("a partition that has split is counted once the map knows, and told of if the map never does", async () => {
+test("a partition that has split is counted once the map knows, and reported if the map never does", async () => {
   const { world, operator, tableId } = await startSmallCluster();
   const map = operator.map();
   const partitions = map.partitions.filter((each) => each.tableId !== tableId || each.firstToken === "0".repeat(16))
@@ -90,14 +90,14 @@ test("a partition that has split is counted once the map knows, and told of if t
   assert.match(String(await checkCopies(world, lateBy(Infinity))), /^partition \d+ counts/);
 });
 
-test("a copy that does not come is told of", async () => {
+test("a copy that does not come is reported", async () => {
   const { world, operator } = await startSmallCluster();
   world.crashNode("node-3");
   const [missing] = await waitForCopies(world, operator, false);
   assert.match(missing ?? "", /has copies on node-1 node-2 only/);
 });
 
-test("a map whose partitions leave a gap, overlap or begin or end too late is told of", async () => {
+test("a map whose partitions leave a gap, overlap or begin or end too late is reported", async () => {
   const { operator } = await startSmallCluster();
   const map = operator.map();
   assert.deepEqual(gapsOf(map), []);
@@ -114,7 +114,7 @@ test("a map whose partitions leave a gap, overlap or begin or end too late is to
   for (const [each, expected] of wrong) assert.match(gapsOf(each).join(), expected);
 });
 
-test("keys of no replica and work that nobody ends are told of, each by its kind", async () => {
+test("keys of no replica and work that nobody ends are reported, each by its kind", async () => {
   const cluster = await startSmallCluster();
   const { tableId, operator } = cluster;
   const [record] = operator.map().partitions.filter((each) => each.tableId === tableId);
@@ -124,7 +124,7 @@ test("keys of no replica and work that nobody ends are told of, each by its kind
     [tablePrefix(tableId + 50), /^node-2 holds a key of no replica, 1 times/],
     [appliedKey(77), /a key of no replica/],
     [idempotencyKey(tableId, 1000, firstToken, new Uint8Array(16)), /a key of no replica/],
-    [pendingChildKey(77), /a key of no replica|a child that is to be born/],
+    [pendingChildKey(77), /a key of no replica|a pending split child/],
     [lock, /^node-2 holds a lock, 1 times/],
     [indexQueueKey(partition, { index: 5, ordinal: 0 }), /a change for an index/],
   ];
@@ -140,7 +140,7 @@ test("keys of no replica and work that nobody ends are told of, each by its kind
   assert.deepEqual(await orphans(cluster, map), nodes.map((node) => `${node} holds a replica of group ${partition}`));
 });
 
-test("a transaction that nobody settles is told of, one that has ended is not", async () => {
+test("a transaction that nobody settles is reported, one that has ended is not", async () => {
   const cluster = await startSmallCluster();
   const { world, client, operator } = cluster;
   const Item = { id: { S: "thing-1" } };
@@ -160,17 +160,17 @@ test("a transaction that nobody settles is told of, one that has ended is not", 
   }
 });
 
-test("records of answered writes are told of when their time is over", async () => {
+test("idempotency records are reported when their time is over", async () => {
   const cluster = await startSmallCluster();
   const { world } = cluster;
   assert.deepEqual(await orphans(cluster), []);
   const found = await orphans(cluster, undefined, true);
-  assert.match(found.join(), /the record of a write answered long ago/);
+  assert.match(found.join(), /an expired idempotency record/);
   await world.advance(world.time.now() + recordsKeptMs + 30_000);
   assert.deepEqual(await orphans(cluster, undefined, true), []);
 });
 
-test("a partition that takes no writes is told of, and a transaction that is never done", async () => {
+test("a partition that takes no writes is reported, and a transaction that is never done", async () => {
   const cluster = await startSmallCluster();
   const { world, operator, client } = cluster;
   const write = (by: SimulatedClient) =>
@@ -187,7 +187,7 @@ test("a partition that takes no writes is told of, and a transaction that is nev
   } as unknown as SimulatedClient;
   const never = await write(cancelling);
   assert.equal(never.length, 1);
-  assert.match(never[0] as string, /^TransactWriteItems of .* was not taken within 3000 ms/);
+  assert.match(never[0] as string, /^TransactWriteItems of .* did not succeed within 3000 ms/);
   const type = "ResourceNotFoundException";
   const denying = {
     call: (): Promise<CallResult> => Promise.resolve({ kind: "refused", type, message: "", item: undefined }),
@@ -203,14 +203,14 @@ test("a partition that takes no writes is told of, and a transaction that is nev
   for (const node of ["node-2", "node-3"]) world.pause(node);
   const stuck = await write(client);
   assert.equal(stuck.length, 3, "both partitions and the transaction");
-  assert.match(stuck[0] as string, /^PutItem of .* was not taken within 3000 ms/);
+  assert.match(stuck[0] as string, /^PutItem of .* did not succeed within 3000 ms/);
 });
 
-test("an attempt that fails in peace is told of, and a failover that takes its time", async () => {
+test("an attempt that fails in a healthy cluster is reported, and a failover that is slow", async () => {
   const slow = await startSmallCluster({ electionTimeoutTicks: 400 });
   const { world, operator, client } = slow;
   const late = await checkConvergence({ world, operator, client, random: choosing("failover"), zoneIsDown: false, mayFail: false });
-  assert.match(late[0] ?? "", /was not taken within/);
+  assert.match(late[0] ?? "", /did not succeed within/);
 
   const cluster = await startSmallCluster();
   const failing = cluster.client;
@@ -221,7 +221,7 @@ test("an attempt that fails in peace is told of, and a failover that takes its t
   };
   const peace = { world: cluster.world, operator: cluster.operator, client: failing, random: choosing() };
   const found = await checkConvergence({ ...peace, zoneIsDown: false, mayFail: false });
-  assert.deepEqual([...new Set(found)], ["failed though nothing is wrong: PutItem: HTTP 500"]);
+  assert.deepEqual([...new Set(found)], ["failed in a healthy cluster: PutItem: HTTP 500"]);
   assert.deepEqual(await checkConvergence({ ...peace, zoneIsDown: false, mayFail: true }), []);
 });
 

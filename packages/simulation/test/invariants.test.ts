@@ -1,9 +1,9 @@
-// Tests the invariants that are checked during a run. The inspector is given made-up processes that break
+// Tests the invariants that are checked during a run. The inspector is given fake processes that break
 // one, and must report each.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry } from "@azimuth/raft/types.ts";
-import { Invariants } from "../src/judges/invariants.ts";
+import { Invariants } from "../src/checks/invariants.ts";
 import type { World } from "../src/world/world.ts";
 
 interface Replica {
@@ -85,7 +85,7 @@ test("a replica goes on from where it was, or begins again from nothing", () => 
   assert.throws(() => invariants.inspect(worldOf(node)), /went back from entry 3 to 2 of 1/);
 });
 
-test("what a node finds wrong with itself is not kept back", () => {
+test("what a node finds wrong with itself is reported", () => {
   const node = new Node(11);
   node.isSound = false;
   assert.throws(() => new Invariants().inspect(worldOf(new Node(12), node)), /the node is not sound/);

@@ -1,14 +1,14 @@
-// CloudWatch's API over several routers on a simulated cluster: one answer for all, over restarts, and nothing kept
-// before somebody asks.
+// Tests CloudWatch's API with several routers on a simulated cluster: metrics are combined, survive restarts, and are
+// stored only after the first query.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { within } from "../src/judges/within.ts";
+import { within } from "../src/checks/within.ts";
 import { type SmallCluster, startSmallCluster } from "./small-cluster.ts";
 
 const minuteMs = 60_000;
 const routers = ["router-1", "router-2"] as const;
 
-/** The router's answer to a CloudWatch request, as JSON. */
+/** Returns the router's response to a CloudWatch request, as JSON. */
 async function ask({ world }: SmallCluster, router: string, operation: string, input: object) {
   const life = world.routers.get(router)?.life;
   assert.ok(life !== undefined);
@@ -61,7 +61,7 @@ test("metrics are those of all routers, survive them, and are kept only once som
   for (const router of routers) assert.equal(await unitsSince(cluster, router, start), 11, `${router} after a restart`);
 });
 
-test("an alarm is judged each minute by one router, and every router tells its state", async () => {
+test("an alarm is evaluated each minute by one router, and every router reports its state", async () => {
   const cluster = await startSmallCluster(undefined, { routers: 2 });
   await sleepMinutes(cluster, 2);
   const alarm = {

@@ -1,8 +1,9 @@
-// How old eventually consistent reads are in each manner of `--reads`, on a simulated cluster with a global index.
+// Tests the staleness of eventually consistent reads in each mode of `--reads`, on a simulated cluster with a global
+// index.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
-import { within } from "../src/judges/within.ts";
+import { within } from "../src/checks/within.ts";
 import { type SmallCluster, startSmallCluster } from "./small-cluster.ts";
 
 const TableName = "orders";
@@ -23,7 +24,7 @@ async function ask({ world, client }: SmallCluster, target: string, input: objec
   return (result as { readonly body: Record<string, unknown> }).body;
 }
 
-/** Of reads right after a write by the same client: how many did not show it. */
+/** Counts the reads that missed a write which the same client had just made. */
 async function countOld(reads: ReadMode): Promise<{ readonly items: number; readonly entries: number; readonly cluster: SmallCluster }> {
   const cluster = await startSmallCluster(undefined, { reads, syncLatencyMs: () => 10 });
   await ask(cluster, "CreateTable", define);

@@ -5,7 +5,7 @@ import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
 import type { WriteOperation } from "@azimuth/storage/engine.ts";
 import type { Operator } from "../src/world/operator.ts";
 import { SimulatedClient } from "../src/world/simulated-client.ts";
-import { within } from "../src/judges/within.ts";
+import { within } from "../src/checks/within.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
 import type { NodeLife } from "../src/world/region.ts";
 import { World, type WorldOptions } from "../src/world/world.ts";
@@ -48,7 +48,7 @@ export function lifeOf({ world }: SmallCluster, node: string): NodeLife {
   return life;
 }
 
-/** Writes behind the back of everybody into these nodes' engines. */
+/** Writes directly into these nodes' engines, bypassing replication. */
 export async function plant(cluster: SmallCluster, nodes: readonly string[], operation: WriteOperation): Promise<void> {
   for (const node of nodes) {
     const { clock, engine } = lifeOf(cluster, node);

@@ -1,4 +1,4 @@
-// Tests the order of events in virtual time: by time, and at one instant in the order in which they were asked for.
+// Tests the order of events in virtual time: by time, and at one instant in the order in which they were scheduled.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -8,7 +8,7 @@ function runAll(time: VirtualTime): void {
   while (time.nextAt() !== undefined) time.step();
 }
 
-test("what is asked for the present instant comes after what was asked for it before, and before anything later", () => {
+test("an event for the current instant runs after those scheduled for it earlier, and before anything later", () => {
   const time = new VirtualTime();
   const ran: string[] = [];
   time.at(10, () => {
@@ -41,7 +41,7 @@ test("a cancelled event never runs and no time passes for it", () => {
   assert.equal(time.now(), 5);
 });
 
-test("events that ask for others run in the order of a sorted list", () => {
+test("events that schedule others run in the order of a sorted list", () => {
   const delays = fc.array(fc.tuple(fc.integer({ min: 0, max: 4 }), fc.array(fc.integer({ min: 0, max: 3 }))));
   fc.assert(fc.property(delays, (plan) => {
     const time = new VirtualTime();

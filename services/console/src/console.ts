@@ -162,7 +162,7 @@ async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: 
   if (typeof forMs === "number") {
     return { status: 200, body: { problems: await keepRequests(fetchJson, sources, "full", forMs) } };
   }
-  if (typeof after !== "object" || after === null) return failure(400, 'The body must be like { "after": { "router-1": 17 } }.');
+  if (typeof after !== "object" || after === null) return failure(400, 'Expected { "after": { "router-1": 17 } }.');
   const records = await collectRequests(fetchJson, sources, after as Readonly<Record<string, number>>);
   return { status: 200, body: { records } };
 }

@@ -1,6 +1,6 @@
-// Lets the console send requests as applications do: for tables that are opened on the page, and for built-in loads. It
-// asks a router that runs, on the router's own host, and signs with the cluster's root access key, which a router tells
-// to its own user and to callers with a certificate. It asks for the key anew each time, as it may have been replaced.
+// Lets the console send requests as applications do, for the table browser and for built-in loads. It uses a running
+// router and signs with the cluster's root access key, which a router discloses only to its own user and to callers
+// with a certificate. It fetches the key each time, because it may have been rotated.
 import { authorizationOf, callHeader, sha256, type Credentials } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -18,7 +18,7 @@ export interface AccessDeps {
 }
 
 const askMs = 5_000;
-/** A router gives up on a request sooner, by its own limit. */
+/** The request timeout. A router's own timeout is shorter. */
 const requestMs = 60_000;
 
 export class ServiceAccess {
@@ -34,11 +34,11 @@ export class ServiceAccess {
     this.#endpointPort = endpointPort;
   }
 
-  /** A service whose endpoint is that of a router that ran at the last look; or a sentence on why there is none. */
+  /** Returns the endpoint and credentials of a running router, or an error message if there is none. */
   async open(): Promise<Service | string> {
     const status = await this.#deps.status();
     this.follow(status);
-    if (this.#endpoint === "") return "No router runs, so no request gets in.";
+    if (this.#endpoint === "") return "No router is running.";
     const credentials = await this.#readCredentials(status);
     if (typeof credentials === "string") return credentials;
     const region = status.routers.find((router) => router.region !== null)?.region ?? "us-east-1";
@@ -46,7 +46,7 @@ export class ServiceAccess {
     return { get endpoint() { return endpoint(); }, region, credentials };
   }
 
-  /** Turns to another router when the one that was asked does not run any more. */
+  /** Switches to another router when the current one is no longer running. */
   follow({ routers }: ClusterStatus): void {
     const endpoints = routers.flatMap(({ name, state, endpoint }) => {
       const member = this.#routers.find((router) => router.name === name);
@@ -56,7 +56,7 @@ export class ServiceAccess {
     if (!endpoints.includes(this.#endpoint)) this.#endpoint = endpoints[0] ?? this.#endpoint;
   }
 
-  /** One request, signed; the answer is DynamoDB's own. */
+  /** Sends one signed request and returns DynamoDB's response. */
   async call(operation: string, input: object): Promise<HttpReply> {
     const service = await this.open();
     if (typeof service === "string") return failure(503, service);
@@ -66,7 +66,7 @@ export class ServiceAccess {
     const request = { operation, input, invocationId, userAgent: consoleAgent, now, timeoutMs: requestMs };
     const send = operation === "ListEventSourceMappings" ? listMappings : sendSigned;
     const result = await send(fetchJson, service, request);
-    if (result.kind === "unreachable") return failure(502, `The router does not answer: ${result.reason}.`);
+    if (result.kind === "unreachable") return failure(502, `The router does not respond: ${result.reason}.`);
     if (result.kind === "ok") return { status: 200, body: result.body };
     return { status: result.status, body: { error: `${result.type}: ${result.message}`, answer: result.body } };
   }
@@ -74,7 +74,7 @@ export class ServiceAccess {
   async #readCredentials({ routers }: ClusterStatus): Promise<Credentials | string> {
     const running = this.#routers.filter(({ name }) =>
       routers.some((router) => router.name === name && router.state === "running"));
-    let why = "No router runs.";
+    let why = "No router is running.";
     for (const { name, http } of running) {
       const url = `http://${http}/bootstrap-credentials`;
       const reply = await this.#deps.fetchJson(url, { timeoutMs: askMs });
@@ -82,7 +82,7 @@ export class ServiceAccess {
       const accessKeyId = stringAt(reply.body, "accessKeyId");
       const secretAccessKey = stringAt(reply.body, "secretAccessKey");
       if (accessKeyId !== null && secretAccessKey !== null) return { accessKeyId, secretAccessKey };
-      why = `${name} does not tell this console its access key: ${stringAt(reply.body, "error") ?? reply.status}.`;
+      why = `${name} does not give this console its access key: ${stringAt(reply.body, "error") ?? reply.status}.`;
     }
     return why;
   }
@@ -103,7 +103,7 @@ async function listMappings(fetchJson: FetchJson, { endpoint, region, credential
   return classifyResponse(await fetchJson(url.href, { method: "GET", headers: sent, timeoutMs, isPublic: true }));
 }
 
-/** What the page needs. */
+/** The operations that the page may send. */
 const operations = [
   "DescribeContinuousBackups", "UpdateContinuousBackups", "RestoreTableToPointInTime",
   "CreateBackup", "DescribeBackup", "ListBackups", "RestoreTableFromBackup",
@@ -117,13 +117,15 @@ const operations = [
 export async function sendRequest(access: ServiceAccess, body: unknown): Promise<HttpReply> {
   const { operation, input } = (body ?? {}) as { readonly operation?: unknown; readonly input?: unknown };
   if (typeof operation !== "string" || !operations.includes(operation)) {
-    return failure(400, `"operation" is one of ${operations.join(", ")}.`);
+    return failure(400, `"operation" must be one of ${operations.join(", ")}.`);
   }
-  if (typeof input !== "object" || input === null) return failure(400, '"input" is an object.');
+  if (typeof input !== "object" || input === null) return failure(400, '"input" must be an object.');
   return access.call(operation, input);
 }
 
-/** What a router calls its endpoint may be an address of its own host, such as 127.0.0.1 in a container. */
+/**
+ * Returns a reachable endpoint. The one that a router advertises may be local to it, such as 127.0.0.1 in a container.
+ */
 function endpointAt({ http }: Member, port: number | string): string {
   const host = http.slice(0, http.lastIndexOf(":"));
   return `http://${host}:${port}`;

@@ -1,4 +1,4 @@
-// Tests the console's HTTP interface, with agents that answer as the test says.
+// Tests the console's HTTP interface, with scripted agents.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
@@ -32,7 +32,7 @@ function setUp() {
   return { asked, handler, post };
 }
 
-test("a zone's command goes to every agent and gathers what each did", async () => {
+test("a zone's command goes to every agent and merges their results", async () => {
   const { post } = setUp();
   const reply = await post(["one:1", "two:1"], "/api/kill", "az-1");
   assert.equal(reply.status, 200);
@@ -83,7 +83,7 @@ test("nothing but the known commands reaches an agent", async () => {
   assert.deepEqual(asked, []);
 });
 
-test("a split goes to one node that is well, and its answer comes back as it is", async () => {
+test("a split goes to one node that is healthy, and its response is returned unchanged", async () => {
   const asked: string[] = [];
   const answers: Readonly<Record<string, FetchResult>> = {
     "http://ill:1/health": { kind: "reply", status: 503, body: {} },
@@ -109,7 +109,7 @@ test("a split goes to one node that is well, and its answer comes back as it is"
   assert.deepEqual(asked, ["http://well:1/split?partition=7", "http://well:1/split?partition=7&at=8%26"]);
 });
 
-test("a node that falls silent over a split is named, and no other is asked", async () => {
+test("a node that stops responding during a split is named, and no other is asked", async () => {
   let posts = 0;
   const fetchJson: FetchJson = async (_url, { method }) => {
     if (method !== "POST") return { kind: "reply", status: 200, body: {} };
@@ -134,7 +134,7 @@ test("the page's files are served and nothing above them", async () => {
   assert.equal((await handler([])({ method: "PUT", path: "/", headers: {}, body: undefined })).status, 405);
 });
 
-test("members are read back as they were written, and mistakes are named", () => {
+test("members are read back as they were written, and errors are reported", () => {
   const text = "node-1=az-1=127.0.0.1:7201,router-1==router-1:7400";
   assert.equal(formatMembers(parseMembers(text)), text);
   assert.deepEqual(parseMembers(""), []);
@@ -143,7 +143,7 @@ test("members are read back as they were written, and mistakes are named", () =>
   }
 });
 
-test("a drill by hand runs until its verdict is asked for, one at a time, and its report is a page of its own", async () => {
+test("a manual drill runs until its verdict is asked for, one at a time, and its report is a page of its own", async () => {
   const kept: string[] = [];
   const fetchJson: FetchJson = async (url, { method }) => {
     const reply = (body: unknown, status = 200) => ({ kind: "reply", status, body }) as const;
@@ -177,7 +177,7 @@ test("a drill by hand runs until its verdict is asked for, one at a time, and it
   assert.match(report.headers?.["content-security-policy"] ?? "", /^default-src 'none'/);
 });
 
-test("a drill elsewhere reads the record of all routers here, and has them keep whole requests", async () => {
+test("a drill elsewhere reads the record of all routers here, and makes them record full requests", async () => {
   const asked: string[] = [];
   const fetchJson: FetchJson = async (url) => {
     asked.push(url);
@@ -195,7 +195,7 @@ test("a drill elsewhere reads the record of all routers here, and has them keep 
   assert.match(asked[2] ?? "", /detail=full&forMs=5000/);
 });
 
-test("a request on a table is signed and sent to a router that runs; others are refused", async () => {
+test("a request on a table is signed and sent to a router that runs; others are rejected", async () => {
   const sent: { url: string; options: FetchOptions }[] = [];
   const fetchJson: FetchJson = async (url, options) => {
     const reply = (body: unknown, status = 200) => ({ kind: "reply", status, body }) as const;

@@ -1,4 +1,4 @@
-// The sentences of the console's log, from statuses and faults as the test makes them up.
+// Tests the messages of the console's event log, with synthetic statuses and faults.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
@@ -8,7 +8,7 @@ import { EventLog } from "../src/event-log.ts";
 const quiet = { answered: 0, failed: 0, retries: 0, longestMs: null };
 const names = ["node-1", "node-2", "node-3"] as const;
 
-/** `leaders`: of the partitions, from number 1. */
+/** Builds a status. `leaders` lists the leaders of the partitions, from number 1. */
 function status(at: number, leaders: readonly (string | null)[], states: Partial<Record<string, NodeState>> = {}) {
   const process = { kind: "", since: 0, pid: 1, controllable: true, problem: null, cutOffFrom: [], isCut: false };
   const partitions = leaders.map((leader, at): PartitionView => ({
@@ -30,7 +30,7 @@ function current(fault: Fault, since: number, processes: readonly string[]): Cur
 
 const sentences = (log: EventLog): readonly string[] => log.events.map(({ sentence }) => sentence);
 
-test("a killed node's event grows: leaders that are sought, the time it took, and what applications saw", () => {
+test("a killed node's event is extended with the missing leaders, the failover time, and what applications saw", () => {
   const log = new EventLog();
   const faults = [current({ kind: "kill", target: "az-2" }, 10_000, ["node-2"])];
   const traffic = () => ({ answered: 90, failed: 0, retries: 4, longestMs: 812 });
@@ -44,11 +44,11 @@ test("a killed node's event grows: leaders that are sought, the time it took, an
   assert.equal(log.isAwaiting, false);
   log.observe({ status: status(14_000, ["node-1", "node-3", "node-3"], dead), faults, traffic });
   assert.deepEqual(sentences(log), [
-    "az-2 is killed; 2 leaders moved in 0.9 s; none of 90 calls failed, 4 had to be tried again, the slowest took 0.8 s",
+    "az-2 is killed; 2 leaders moved in 0.9 s; none of 90 calls failed, 4 retried, the slowest took 0.8 s",
   ]);
   log.observe({ status: status(20_000, ["node-1", "node-3", "node-3"], { "node-2": "silent" }), faults: [], traffic });
   log.observe({ status: status(21_000, ["node-1", "node-3", "node-3"]), faults: [], traffic });
-  assert.equal(sentences(log)[0], "node-2 runs again");
+  assert.equal(sentences(log)[0], "node-2 is running again");
   assert.deepEqual(log.faults, [{ sentence: "az-2 is killed", since: 10_000, ended: 20_000 }]);
 });
 
@@ -68,27 +68,27 @@ test("without a majority the log says how much has no leader, and when all have 
   ]);
 });
 
-test("a fault that leaves processes running is told at its end too, and a process that ended by itself is told", () => {
+test("a fault that leaves processes running is logged at its end too, and a process that exits unexpectedly is logged", () => {
   const log = new EventLog();
   const slow = current({ kind: "slow-disk", target: "node-1", ms: 50 }, 1_000, ["node-1"]);
   log.observe({ status: status(2_000, ["node-1"]), faults: [slow], traffic: () => quiet });
   log.observe({ status: status(31_000, ["node-1"], { "node-3": "exited" }), faults: [], traffic: () => quiet });
   assert.deepEqual(sentences(log), [
-    "node-3 ended by itself",
-    "Over after 30 s: each write to the disk of node-1 takes 50 ms longer",
+    "node-3 exited unexpectedly",
+    "Ended after 30 s: each write to the disk of node-1 takes 50 ms longer",
     "each write to the disk of node-1 takes 50 ms longer",
   ]);
 });
 
-test("what happened while nobody looked has the time that the cluster knows, and stands in that order", () => {
+test("what happened between polls has the cluster's timestamp, and is sorted by it", () => {
   const log = new EventLog();
   const slow = { ...current({ kind: "slow-disk", target: "node-1", ms: 50 }, 1_000, ["node-1"]), until: 31_000 };
   log.observe({ status: status(5_000, ["node-1"]), faults: [slow], traffic: () => quiet });
   const later = { ...status(900_000, ["node-1"]), tables: ["Orders", "Carts"] };
   log.observe({ status: later, faults: [], traffic: () => quiet, createdAt: new Map([["Carts", 20_000]]) });
   assert.deepEqual(log.events.map(({ at, sentence }) => [at, sentence]), [
-    [31_000, "Over after 30 s: each write to the disk of node-1 takes 50 ms longer"],
-    [20_000, "Table Carts is new"],
+    [31_000, "Ended after 30 s: each write to the disk of node-1 takes 50 ms longer"],
+    [20_000, "Table Carts was created"],
     [1_000, "each write to the disk of node-1 takes 50 ms longer"],
   ]);
 });

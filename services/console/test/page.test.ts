@@ -1,4 +1,4 @@
-// The page in a real browser, on a console whose cluster is made up. Skipped where there is no Chromium.
+// The page in a real browser, on a console with a fake cluster. Skipped where there is no Chromium.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -103,20 +103,20 @@ async function openPage(context: TestContext) {
 test("the page shows zones, nodes and partitions, and takes names as text", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   await page.waitForSelector(".zone");
-  assert.equal(await page.textContent("#summary"), "3 of 3 nodes run; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running; the one partition has a leader.");
   assert.equal(await page.locator(".zone").count(), 3);
   assert.equal(await page.textContent("#partitions .table-name"), "<img src=x onerror=alert(1)>");
   assert.equal(await page.locator("#ring path").count(), 1);
   assert.deepEqual(errors, []);
 });
 
-test("a press on Kill kills, the page tells, and the other buttons follow", needsBrowser, async (context) => {
+test("a press on Kill kills, the page reports it, and the other buttons follow", needsBrowser, async (context) => {
   const { page, states, errors } = await openPage(context);
   await page.focus('[aria-label="Kill az-2"]');
   await page.keyboard.press("Enter");
   await page.waitForSelector(".zone.down");
   assert.equal(states.get("node-2"), "killed");
-  assert.equal(await page.textContent("#summary"), "2 of 3 nodes run; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "2 of 3 nodes are running; the one partition has a leader.");
   await page.waitForSelector('[aria-label="Restart az-2"]:focus');
   assert.equal(await page.isDisabled('[aria-label="Kill node-2"]'), true);
   assert.equal(await page.isEnabled('[aria-label="Restart node-2"]'), true);
@@ -130,11 +130,11 @@ test("a press on Cut off cuts the zone off, and one on Heal joins it again", nee
   await page.waitForSelector(".zone.cut-off");
   assert.equal(await page.textContent(".zone.cut-off > .problem"), "Cut off from az-1, az-3, router-1");
   assert.equal(await page.textContent(".zone.cut-off .process .state"), "cut off");
-  assert.equal(await page.textContent("#summary"), "3 of 3 nodes run, az-2 is cut off; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running, az-2 is cut off; the one partition has a leader.");
   assert.equal(await page.locator('[aria-label="Heal az-2"]:focus').count(), 1, "the same button is at hand");
   await page.click('[aria-label="Heal az-2"]');
   await page.waitForSelector(".zone.cut-off", { state: "detached" });
-  assert.equal(await page.textContent("#summary"), "3 of 3 nodes run; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running; the one partition has a leader.");
   assert.deepEqual(errors, []);
 });
 
@@ -154,7 +154,7 @@ test("a press on Split shows the split under way and then both halves", needsBro
   assert.deepEqual(errors, []);
 });
 
-test("a fault is chosen with its strength and end, stands in the list and the log, and is healed", needsBrowser, async (context) => {
+test("a fault is chosen with its parameters and duration, appears in the list and the log, and is healed", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   await page.selectOption('[name="kind"]', "delay");
   await page.selectOption('[name="target"]', "az-2");
@@ -172,7 +172,7 @@ test("a fault is chosen with its strength and end, stands in the list and the lo
   assert.deepEqual(errors, []);
 });
 
-test("a statement that changes items is done, and one that fails has no answer below it", needsBrowser, async (context) => {
+test("a statement that changes items is done, and one that fails has no result below it", needsBrowser, async (context) => {
   const { page } = await openPage(context);
   await page.route("**/api/requests", async (route) => {
     const { operation, input } = route.request().postDataJSON() as { operation: string; input: { Statement?: string } };

@@ -1,4 +1,4 @@
-// What the page derives from one answer of /api/now.
+// Tests the view model that the page derives from one response of /api/now.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterStatus, NodeState, PartitionView } from "@azimuth/operator/cluster-status.ts";
@@ -33,17 +33,17 @@ const shop = [
   partition(3, "Orders/ByCustomer", "node-2", 7), partition(4, "Carts", "node-3"),
 ];
 
-test("partitions stand by table, with those of the table's indexes, whose items are not counted twice", () => {
+test("partitions are grouped by table, with those of the table's indexes, whose items are not counted twice", () => {
   const { tables } = pictureOf(now(shop));
   assert.deepEqual(tables.map(({ name, partitions, items, isControl }) => [name, partitions.length, items, isControl]),
     [["control plane", 1, 10, true], ["Orders", 3, 20, false], ["Carts", 1, 10, false]]);
   assert.deepEqual(tables[1]?.partitions.map(({ index }) => index), [null, null, "ByCustomer"]);
 });
 
-test("header, groups and ring tell the same when two of three zones are gone", () => {
+test("header, groups and ring agree when two of three zones are down", () => {
   const without = shop.map((one) => ({ ...one, leader: null, quorum: false }));
   const { summary, tables, zones, accentOf } = pictureOf(now(without, ["running", "killed", "killed"]));
-  assert.deepEqual(summary, { text: "1 of 3 nodes run; 5 of 5 partitions have no leader.", severity: "bad" });
+  assert.deepEqual(summary, { text: "1 of 3 nodes are running; 5 of 5 partitions have no leader.", severity: "bad" });
   assert.equal(tables.reduce((sum, { leaderless }) => sum + leaderless, 0), 5);
   assert.ok(tables.every(({ partitions }) => partitions.every(({ accent }) => accent === accentOf(null))));
   assert.deepEqual(zones.map(({ state }) => state), ["up", "down", "down"]);
@@ -51,7 +51,7 @@ test("header, groups and ring tell the same when two of three zones are gone", (
 
 test("the header warns while a node is down, although all partitions are led", () => {
   const { summary } = pictureOf(now(shop.slice(0, 1), ["running", "killed", "running"]));
-  assert.deepEqual(summary, { text: "2 of 3 nodes run; the one partition has a leader.", severity: "warn" });
+  assert.deepEqual(summary, { text: "2 of 3 nodes are running; the one partition has a leader.", severity: "warn" });
 });
 
 test("a filter keeps tables by name, and of the others the partitions by index, leader or number", () => {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { attributeOf, parseItem, plainItem, plainValue } from "../page/plain-items.js";
 
-test("plain JSON says strings, numbers, lists and maps; sets, bytes and long numbers stay in DynamoDB's form", () => {
+test("plain JSON expresses strings, numbers, lists and maps; sets, bytes and long numbers stay in DynamoDB's form", () => {
   const item = {
     id: { S: "a" }, total: { N: "12.5" }, paid: { BOOL: true }, note: { NULL: true }, tags: { SS: ["x", "y"] },
     lines: { L: [{ M: { sku: { S: "tea" }, n: { N: "2" } } }] }, exact: { N: "12345678901234567890" }, raw: { B: "AAE=" },
@@ -42,6 +42,6 @@ test("what was read is written back unchanged, whatever it is", () => {
   }));
 });
 
-test("what is no item is refused in a sentence", () => {
-  assert.throws(() => parseItem("[1]"), /An item is an object/);
+test("text that is not an item is rejected with a message", () => {
+  assert.throws(() => parseItem("[1]"), /An item must be an object/);
 });

@@ -15,7 +15,7 @@ function request(number: number, ended: number, more: Partial<RequestRecord> = {
 const answer = (run: string, now: number, ...requests: readonly RequestRecord[]) =>
   ({ router: "router-1", run, detail: "outline", now, missed: 0, requests }) as const;
 
-test("a failed attempt counts as failed when no other follows for seconds, and as tried again once one does", () => {
+test("a failed attempt counts as failed when no other follows for seconds, and as retried once one does", () => {
   const line = new TrafficLine();
   line.take(answer("a", 10_000, request(1, 9_100), request(2, 9_200, { status: 500, error: "InternalServerError" })), 10_000);
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
@@ -30,7 +30,7 @@ test("a failed attempt counts as failed when no other follows for seconds, and a
     [[9_000, 1, 1], [10_000, 1, 0]]);
 });
 
-test("refusals that the application asked for are answers, and requests of the console and the judge are not counted", () => {
+test("client errors count as responses, and requests of the console and the checker are not counted", () => {
   const line = new TrafficLine();
   const refused = { status: 400, error: "ConditionalCheckFailedException" };
   line.take(answer("a", 5_000, request(1, 4_000, refused), request(2, 4_000, { client: consoleAgent }),
@@ -38,7 +38,7 @@ test("refusals that the application asked for are answers, and requests of the c
   assert.deepEqual(line.sum(4_000, 4_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
 });
 
-test("a router that was started again is read from its first request, and its clock is set right", () => {
+test("a restarted router is read from its first request, and its clock offset is corrected", () => {
   const line = new TrafficLine();
   line.take(answer("a", 5_000, request(70, 4_000)), 5_000);
   assert.equal(line.after["router-1"], 70);
@@ -49,7 +49,7 @@ test("a router that was started again is read from its first request, and its cl
   assert.equal(line.sum(5_000, 5_000).answered, 1);
 });
 
-test("an answer that took long does not make the router's clock wrong", () => {
+test("a slow response does not distort the router's clock offset", () => {
   const line = new TrafficLine();
   line.take(answer("a", 10_000, request(1, 9_900)), 11_000, 9_990);
   assert.equal(line.sum(9_000, 9_000).answered, 1);

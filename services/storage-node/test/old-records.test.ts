@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { recordsKeptMs } from "@azimuth/partition/limits.ts";
 import { SimulatedClient } from "@azimuth/simulation/world/simulated-client.ts";
-import { within } from "@azimuth/simulation/judges/within.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 import { idempotencySpace } from "@azimuth/storage/keys/spaces.ts";

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { waitForCopies } from "@azimuth/simulation/judges/final-checks.ts";
+import { waitForCopies } from "@azimuth/simulation/checks/final-checks.ts";
 import { SimulatedClient } from "@azimuth/simulation/world/simulated-client.ts";
-import { within } from "@azimuth/simulation/judges/within.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 

@@ -132,5 +132,6 @@ function parseRequest(text: string): Request {
     const match = form.exec(text);
     if (match !== null) return make(match.slice(1));
   }
-  throw new ExperimentError(`"${text}" is not a request like "put cart = 1" or "get cart strongly", and has no "input".`);
+  throw new ExperimentError(
+    `"${text}" is not a request like "put cart = 1" or "get cart strongly", and has no "input".`);
 }

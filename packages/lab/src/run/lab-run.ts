@@ -6,7 +6,7 @@
 import { describeFault, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { DrillFaults, type InjectedFault } from "@azimuth/simulation/faults/drill-faults.ts";
-import { Invariants } from "@azimuth/simulation/judges/invariants.ts";
+import { Invariants } from "@azimuth/simulation/checks/invariants.ts";
 import { drainMicrotasks } from "@azimuth/simulation/world/drain-microtasks.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
@@ -123,7 +123,8 @@ export class LabRun {
 
   #inject(requested: FaultSpec): void {
     // Resolve the target to a node; otherwise killing the next leader would replace the fault and revive the last one.
-    const fault = requested.target === undefined ? requested : { ...requested, target: this.#faults.placeNow(requested.target) };
+    const { target } = requested;
+    const fault = target === undefined ? requested : { ...requested, target: this.#faults.placeNow(target) };
     const name = nameOf(fault);
     this.#faultsByName.get(name)?.end();
     const changed = (kind: "fault" | "healed", text: string): void => {

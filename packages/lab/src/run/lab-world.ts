@@ -4,7 +4,7 @@
 // time. Their durations are whole milliseconds, generated without Math.log, whose last digit may differ between
 // browsers.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { within } from "@azimuth/simulation/judges/within.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import { calmNetwork } from "@azimuth/simulation/world/simulated-network.ts";
 import { World } from "@azimuth/simulation/world/world.ts";

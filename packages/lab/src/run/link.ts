@@ -13,7 +13,8 @@ export interface Link extends Experiment {
 
 const jsonBytesMax = 1 << 20;
 const depthMax = 100;
-export const differentRun = "This link was made by another version of Azimuth: the same actions give a different run here.";
+export const differentRun =
+  "This link was made by another version of Azimuth: the same actions give a different run here.";
 
 /** Returns the URL fragment of a link, "#" included. */
 export function formatLink(link: Link): string {

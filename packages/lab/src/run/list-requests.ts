@@ -25,7 +25,8 @@ export function listSteps({ input }: Request, response: unknown): readonly unkno
     if (Get === undefined) {
       return ["append", idIn(Update), Number(textAt(Update, "ExpressionAttributeValues", ":n", "L", "0", "N"))];
     }
-    const read = valueAt(response, "Responses", String(position), "Item", "numbers", "L") as { N: string }[] | undefined;
+    const read =
+      valueAt(response, "Responses", String(position), "Item", "numbers", "L") as { N: string }[] | undefined;
     return ["r", idIn(Get), response === undefined ? null : (read ?? []).map(({ N }) => Number(N))];
   });
 }

@@ -30,7 +30,9 @@ export function itemWrites(tables: KnownTables, plan: Plan, response: CallResult
   switch (plan.kind) {
     case "write": {
       if (response === undefined) return [write(plan.command, "unknown")];
-      if (itemStateErrors.test(response.error)) return [write(plan.command, "refused", (outcome) => !isAccepted(outcome))];
+      if (itemStateErrors.test(response.error)) {
+        return [write(plan.command, "refused", (outcome) => !isAccepted(outcome))];
+      }
       if (response.outcome !== "ok") return [];
       const returned = returnedIn(response.body);
       const fits = (outcome: Outcome): boolean =>

@@ -21,7 +21,9 @@ export function describeEntry(group: number, { kind, data }: Entry): string {
 }
 
 function describeEffect(effect: EntryEffect): readonly string[] {
-  if (effect.key[0] === lockSpace) return [effect.kind === "put" ? "locks an item for a transaction" : "releases a lock"];
+  if (effect.key[0] === lockSpace) {
+    return [effect.kind === "put" ? "locks an item for a transaction" : "releases a lock"];
+  }
   if (effect.key[0] !== itemSpace) return [];
   if (effect.kind === "delete") return ["deletes an item"];
   try {

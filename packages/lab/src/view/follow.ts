@@ -31,7 +31,8 @@ export function follow(recording: Recording, call: Call, at: number): Story {
     const { from, to, group, type } = request;
     report(request, `${from} sends "${type}" for ${groupName(group)} to ${to}`);
     const response = messages.find((one) => one.index === request.index && one.from === to && one.to === from);
-    const meanwhile = request.lostAt === request.at || response?.isRejection === true && response.at === request.arrivesAt
+    const isRejectedOnArrival = response?.isRejection === true && response.at === request.arrivesAt;
+    const meanwhile = request.lostAt === request.at || isRejectedOnArrival
       ? [] : between(messages, request.arrivesAt, response?.at ?? until).filter((one) => one.group === group);
     if (type === "write") story.lines.push(...followEntry(recording, request, { meanwhile, until, report }));
     else if (response?.at !== request.arrivesAt) followRead(to, meanwhile, report);

@@ -1,10 +1,10 @@
-// The faults that destroy something for good: a lost disk, a damaged log. They strike only when the cluster can bear
-// them, so that one good copy of everything always remains; until then they wait. Other faults could keep that moment
-// from ever coming. So after a while all other faults pause until it has come.
+// The faults that destroy data permanently: a lost disk, a corrupted log. They are injected only when the cluster can
+// tolerate them, so that one good replica of everything always remains; until then they wait. Other faults could delay
+// that indefinitely, so after a while they are suspended until the cluster is fully replicated.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { scanFrames } from "@azimuth/storage/log-format.ts";
 import type { FaultKind } from "./fault-plan.ts";
-import { isFullyReplicated } from "../judges/health.ts";
+import { isFullyReplicated } from "../checks/health.ts";
 import type { Undo } from "./holds.ts";
 import type { Operator } from "../world/operator.ts";
 import type { World } from "../world/world.ts";
@@ -13,8 +13,8 @@ export type Destruction = "lose-disk" | "damage-log";
 
 const lookPeriodMs = 200;
 /**
- * Both are measured from when a destruction was drawn: other faults pause after the first, and it is given up after
- * the second.
+ * Both times count from when a destructive fault was chosen: other faults are suspended after the first, and it is
+ * abandoned after the second.
  */
 const patienceMs = 2000;
 const waitMsMax = 8000;
@@ -23,11 +23,11 @@ export interface AttritionParts {
   readonly world: World;
   readonly operator: Operator;
   readonly random: Random;
-  /** Keeps a node down until it is called. */
+  /** Keeps a node down until the returned function is called. */
   readonly keepDown: (name: string) => Undo;
-  /** Nodes that nothing may be destroyed on. */
+  /** Returns whether a node is exempt from destructive faults. */
   readonly isSpared: (name: string) => boolean;
-  /** To be told of every fault when it has come to pass, and how it ends. */
+  /** Reports each fault once it has been injected, with the function that ends it. */
   readonly struck: (kind: FaultKind, name: string, undo: Undo) => void;
 }
 
@@ -41,13 +41,13 @@ export class Attrition {
     this.#parts = parts;
   }
 
-  /** True while some copy that was destroyed has not been replaced yet. */
+  /** Whether a destroyed replica has not been replaced yet. */
   get isDamaged(): boolean {
     if (this.#isDamaged && this.#isWhole()) this.#isDamaged = false;
     return this.#isDamaged;
   }
 
-  /** Everything else is to hold still, so that the cluster becomes whole. */
+  /** Whether other faults should be suspended, so that the cluster becomes fully replicated. */
   get needsQuiet(): boolean {
     return this.#wanted !== undefined && this.#parts.world.time.now() - this.#wanted.since >= patienceMs;
   }
@@ -56,7 +56,7 @@ export class Attrition {
     this.#stopped = true;
   }
 
-  /** Costs a copy of everything on some node, once all copies are there. */
+  /** Destroys the data of some node, as soon as the cluster is fully replicated. */
   destroy(kind: Destruction): void {
     if (this.#wanted !== undefined) return;
     this.#wanted = { kind, since: this.#parts.world.time.now() };

@@ -7,21 +7,23 @@ interface Span {
   readonly aheadMs: number;
 }
 
-/** Errors below this are not worth remembering. */
+/** The smallest clock error that is recorded. */
 const negligibleMs = 1;
 
 export class ClockErrors {
   readonly #spans: Span[] = [];
-  /** The most that any clock ever was behind virtual time, of all that was noted. */
+  /** The largest recorded amount by which any clock was behind virtual time. */
   behindMsMax = 0;
 
-  /** Some clock was ahead of virtual time by at most `aheadMs`, and behind by `behindMs`, all the time in between. */
+  /**
+   * Records that, between `from` and `to`, a clock was at most `aheadMs` ahead of virtual time and `behindMs` behind.
+   */
   note(from: number, to: number, aheadMs: number, behindMs: number): void {
     this.behindMsMax = Math.max(this.behindMsMax, behindMs);
     if (aheadMs > negligibleMs) this.#spans.push({ from, to, aheadMs });
   }
 
-  /** The most that any clock was ahead of virtual time, of all that was noted, at any moment since `since`. */
+  /** Returns the largest recorded amount by which any clock was ahead of virtual time since `since`. */
   aheadMsMax(since: number): number {
     let most = negligibleMs;
     for (const { to, aheadMs } of this.#spans) if (to >= since && aheadMs > most) most = aheadMs;

@@ -1,26 +1,25 @@
-// Checks a healed cluster at the end of a run. Once nothing is wrong with it any more, it must finish and clear away
-// what the load has left (orphans.ts), drop the records of answered writes when their time is over, take writes
-// everywhere at the first attempt, and go on soon after the loss of a node. Each check is told what it may take; what
-// takes longer is a violation.
+// Checks that a healed cluster converges at the end of a run. It must clean up what the load has left (orphans.ts),
+// drop expired idempotency records, accept writes everywhere at the first attempt, and fail over quickly when a node is
+// lost. Each check has a time limit, and exceeding it is a violation.
 //
-// The rare and long checks run with some seeds only, because each costs minutes in which nothing else happens.
+// The long checks run only with some seeds, because each costs minutes of virtual time in which nothing else happens.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { recordsKeptMs } from "@azimuth/partition/limits.ts";
 import type { Operator } from "../world/operator.ts";
 import type { SimulatedClient } from "../world/simulated-client.ts";
-import { findOrphans } from "../judges/orphans.ts";
-import { within } from "../judges/within.ts";
+import { findOrphans } from "../checks/orphans.ts";
+import { within } from "../checks/within.ts";
 import type { World } from "../world/world.ts";
-import { writeEverywhere } from "../judges/write-probes.ts";
+import { writeEverywhere } from "../checks/write-probes.ts";
 
 /**
- * From the end of load and faults until nothing unfinished is left. An abandoned transaction takes longest: the first
- * ledger sweep that finds it older than 30 s settles it.
+ * The time after load and faults within which all unfinished work must be gone. An abandoned transaction takes longest:
+ * the first ledger sweep that finds it older than 30 s resolves it.
  */
 const orphanLimitMs = 120_000;
 const lookPeriodMs = 1000;
 const lookLimitMs = 10_000;
-/** Added to the lifetime of records: the time until the next sweep, and that of the deletion. */
+/** The slack added to the lifetime of records, for the next sweep and the deletion. */
 const recordSlackMs = 30_000;
 const calmWriteLimitMs = 20_000;
 const failoverLimitMs = 12_000;
@@ -30,9 +29,9 @@ export interface ConvergenceOptions {
   readonly operator: Operator;
   readonly random: Random;
   readonly client: SimulatedClient;
-  /** A zone is down for good. */
+  /** Whether a zone is permanently down. */
   readonly zoneIsDown: boolean;
-  /** Writes need only be taken in the end, perhaps at a later attempt. */
+  /** Whether writes may fail at first, provided that a retry succeeds. */
   readonly mayFail: boolean;
 }
 
@@ -46,7 +45,7 @@ export async function checkConvergence(options: ConvergenceOptions): Promise<rea
     if (records.length > 0) return records;
   }
   const failed: string[] = [];
-  if (!mayFail) client.onFailedAttempt = (what) => failed.push(`failed though nothing is wrong: ${what}`);
+  if (!mayFail) client.onFailedAttempt = (what) => failed.push(`failed in a healthy cluster: ${what}`);
   const refused = await write(options, calmWriteLimitMs);
   client.onFailedAttempt = () => {};
   if (failed.length > 0 || refused.length > 0) return [...failed, ...refused];
@@ -59,19 +58,19 @@ async function waitForNoOrphans(
   const deadline = world.time.now() + limitMs;
   for (;;) {
     const looking = findOrphans(world, operator.map(), withRecords);
-    const orphans = await within(world, lookLimitMs, looking, "reading what the nodes hold ended not");
+    const orphans = await within(world, lookLimitMs, looking, "reading the nodes' data did not finish");
     if (orphans.length === 0) return [];
-    if (world.time.now() >= deadline) return orphans.map((stray) => `after ${limitMs} ms of peace ${stray}`);
+    if (world.time.now() >= deadline) return orphans.map((stray) => `after ${limitMs} ms without faults ${stray}`);
     await world.advance(world.time.now() + lookPeriodMs);
   }
 }
 
 function write({ world, operator, client }: ConvergenceOptions, limitMs: number): Promise<readonly string[]> {
   const writing = writeEverywhere(world, operator, client, limitMs);
-  return within(world, 4 * limitMs, writing, "a write was not answered");
+  return within(world, 4 * limitMs, writing, "a write got no response");
 }
 
-/** A node that leads falls silent and its connections stay, so that only time tells. */
+/** Makes a leader unresponsive while its connections stay open, so that only a timeout can detect it. */
 function checkFailover(options: ConvergenceOptions): Promise<readonly string[]> {
   const { world, random } = options;
   const leading = [...world.nodes].filter(([, { life }]) =>

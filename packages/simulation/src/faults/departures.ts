@@ -1,13 +1,13 @@
-// Takes nodes out of the cluster by the product's own commands, as `npx azimuth drain` and `remove-node` do: a node is
-// drained, and once nothing is on it, it is removed. Some drains are taken back half-way, and some removals are asked
-// for too early, which the control plane must refuse.
+// Removes nodes from the cluster with the product's own commands, as `npx azimuth drain` and `remove-node` do: a node
+// is drained, and removed once it is empty. Some drains are cancelled half-way, and some removals are requested too
+// early, which the control plane must reject.
 //
-// The process of a removed node ends a little later. Some are started again with their old disk, as a person might do
-// by mistake: the cluster must not take them back.
+// The process of a removed node exits a little later. Some are restarted with their old disk, as an operator might do
+// by accident; the cluster must not readmit them.
 import type { ControlOutcome, NodeAction } from "@azimuth/cluster/control/commands.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { mentions } from "../judges/health.ts";
+import { mentions } from "../checks/health.ts";
 import type { Operator } from "../world/operator.ts";
 import type { World } from "../world/world.ts";
 
@@ -21,10 +21,10 @@ const returnShare = 0.5;
 interface Departure {
   readonly name: string;
   readonly number: number;
-  /** Infinity: the node is to be removed. */
+  /** The time at which the drain is cancelled, or Infinity if the node is to be removed. */
   readonly undoneAt: number;
   isAsking: boolean;
-  /** It was asked for; whether it came to pass is perhaps known only from the map. */
+  /** Whether the removal was requested. Its outcome may be known only from the map. */
   isRemovalAsked: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface DepartureParts {
   readonly world: World;
   readonly operator: Operator;
   readonly random: Random;
-  /** Some copy that was destroyed has not been replaced yet. */
+  /** Returns whether a destroyed replica has not been replaced yet. */
   readonly isDamaged: () => boolean;
   readonly struck: (name: string) => void;
 }
@@ -47,14 +47,14 @@ export class Departures {
     this.#parts = parts;
   }
 
-  /** The node that is on its way out: it must keep its disk until then. */
+  /** The node that is being removed. It must keep its disk until then. */
   get going(): string | undefined {
     return this.#going?.name;
   }
 
   /**
-   * Begins with a node that its zone can do without, unless another one is on its way. Two founders stay, so that even
-   * one that loses its disk finds another to ask where the cluster is.
+   * Starts removing a node that its zone can spare, unless another removal is in progress. Two founders stay, so that
+   * one that loses its disk can still ask the other where the cluster is.
    */
   begin(name: string): void {
     const { world, operator, random } = this.#parts;
@@ -74,7 +74,7 @@ export class Departures {
     if (this.#going !== undefined) this.#useAgain(this.#going.name);
   }
 
-  /** The nodes that were removed and are members again. */
+  /** Returns a violation for each removed node that is a member again. */
   findReturned(map: ClusterMap): readonly string[] {
     const back = this.#removed.filter(({ name, number }) =>
       map.nodes.some((node) => node.number === number || node.name === name));
@@ -99,7 +99,7 @@ export class Departures {
         if (refused !== undefined) this.#giveUp();
       });
     }
-    // One that is down may have lost its disk before: as a new node it would be welcome.
+    // A node that is down may have lost its disk, and would then rightly be admitted as a new node.
     const isItself = world.nodes.get(name)?.life?.node.status().node === number && !isDamaged();
     if (!isItself || (mentions(map, number) && !random.chance(tooEarlyShare))) return;
     going.isRemovalAsked = true;
@@ -134,7 +134,7 @@ export class Departures {
     });
   }
 
-  /** Until it is known to be done: a node forgotten in its drained state would be missed for ever. */
+  /** Returns a node to service, retrying until that is confirmed; otherwise it would stay drained forever. */
   #useAgain(name: string): void {
     this.#parts.operator.send({ operation: "NodeWish", name, wish: "use" }, (outcome) => {
       if (outcome === undefined) this.#useAgain(name);
@@ -142,7 +142,7 @@ export class Departures {
   }
 }
 
-/** The number of a node that is a member and has not lost it with its disk. */
+/** Returns the number of a node that is a member and has not lost its identity with its disk. */
 export function numberOf(map: ClusterMap, name: string): number | undefined {
   return map.nodes.find((node) => node.name === name && node.retired !== true)?.number;
 }

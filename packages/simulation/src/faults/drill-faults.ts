@@ -1,11 +1,11 @@
-// Carries out the faults of a drill in the simulator, in the words that the command line and drill files have for them
-// (packages/faults). What a real process does to its own doors a simulated one does, too, by the same code; processes
-// and the network belong to the world. The tables of a drill's load are not here, so the leader of a table that does
-// not exist is the node that leads most partitions.
+// Injects the faults of the catalog (packages/faults) into the simulator, for drills and the lab. The world applies
+// process, network, clock and sync faults. Any other is delivered to the simulated process, which injects it with the
+// same code as a real one. The tables of a drill's load do not exist here, so the leader of an unknown table is the
+// node that leads most partitions.
 import type { DrillStep } from "@azimuth/drills/drill.ts";
 import type { ToldFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
-import { isEligible, nameOf } from "@azimuth/faults/fault-names.ts";
+import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "../world/world.ts";
 import { Holds, type Undo } from "./holds.ts";
@@ -13,15 +13,15 @@ import { Holds, type Undo } from "./holds.ts";
 type NetworkFault = Extract<Fault, { readonly kind: "cut" | "delay" | "loss" }>;
 
 export interface InjectedFault {
-  /** Of the processes that it strikes. */
+  /** The names of the affected processes. */
   readonly names: readonly string[];
   readonly end: Undo;
 }
 
 const restartMs = 300;
-/** Until a process that was started again has caught up, and the next step may begin. */
+/** The time that a restarted process gets to catch up before the next step. */
 const caughtUpMs = 3_000;
-/** As the real transport has them (rpc, faulty-network.ts). */
+/** The retransmission parameters, the same as in the real transport (rpc, faulty-network.ts). */
 const firstRepeatMs = 200;
 const repeatsMax = 4;
 
@@ -32,7 +32,7 @@ export class DrillFaults {
   readonly #active = new Set<Undo>();
   readonly #told = new Map<string, readonly ToldFault[]>();
   #stopped = false;
-  /** How often each kind struck. */
+  /** The number of injected faults of each kind. */
   readonly counts = new Map<string, number>();
 
   constructor(world: World, random: Random) {
@@ -48,23 +48,23 @@ export class DrillFaults {
     }
   }
 
-  /** Ends everything under way and begins nothing more. */
+  /** Ends all active faults and injects no more. */
   stop(): void {
     this.#stopped = true;
     for (const end of [...this.#active]) end();
   }
 
-  /** Begins a fault now, and calls `ended` at its end. Undefined when it finds no process to strike. */
+  /** Injects a fault now, and calls `ended` when it ends. Returns undefined if no process is eligible. */
   inject({ forMs, ...fault }: FaultSpec, ended?: () => void): InjectedFault | undefined {
     const { time } = this.#world;
     const names = this.#within(fault.target).filter((name) => canInject(fault, name));
     if (this.#stopped || names.length === 0) return undefined;
     this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
-    this.#world.note("drill", `begins ${nameOf(fault)}: ${names.join(" ")}`);
+    this.#world.note("drill", `begins ${standardNameOf(fault)}: ${names.join(" ")}`);
     const undos = names.map((name) => this.#begin(fault, name, names));
     const end = (): void => {
       if (!this.#active.delete(end)) return;
-      this.#world.note("drill", `ends ${nameOf(fault)}`);
+      this.#world.note("drill", `ends ${standardNameOf(fault)}`);
       for (const undo of undos) undo();
       ended?.();
     };
@@ -87,7 +87,7 @@ export class DrillFaults {
         return () => undos.forEach((undo) => undo());
       }
       case "failed-sync":
-        world.nodes.get(name)?.disk.failNextSync("EIO: a sync failed, as a fault has asked for");
+        world.nodes.get(name)?.disk.failNextSync("EIO: a sync failed, as an injected fault");
         return () => {};
       case "clock-jump": case "clock-drift": {
         const set = (by: number) => (): void => {
@@ -120,7 +120,7 @@ export class DrillFaults {
     });
   }
 
-  /** How much longer a message takes. */
+  /** Returns the extra delay of one message. */
   #extraMs(fault: Exclude<NetworkFault, { readonly kind: "cut" }>): number {
     if (fault.kind === "delay") {
       return Math.max(0, fault.ms + (2 * this.#random.next() - 1) * (fault.jitterMs ?? 0));
@@ -141,7 +141,7 @@ export class DrillFaults {
     return () => change((this.#told.get(name) ?? []).filter((other) => other !== told));
   }
 
-  /** Names of the nodes and routers there; all when no place is given. */
+  /** Returns the names of the nodes and routers that match a target, or all if there is none. */
   #within(place: string | undefined): readonly string[] {
     const { nodes, routers } = this.#world;
     const all = [
@@ -153,7 +153,7 @@ export class DrillFaults {
       .map(({ name }) => name);
   }
 
-  /** For "leader of TABLE" the node that is meant at this moment; any other place as it is. */
+  /** Resolves "leader of TABLE" to the current node. Any other target is returned unchanged. */
   placeNow(place: string): string {
     const [, table] = /^leader of (.+)$/.exec(place) ?? [];
     return table === undefined ? place : this.#leaderOf(table);

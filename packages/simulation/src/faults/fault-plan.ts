@@ -1,6 +1,6 @@
-// Lists the kinds of faults and which of them belong together, and draws a run's plan from its seed. This is
-// swarm testing: a run with few kinds of faults gets further into their effects than one with all. A fault that
-// people can ask for, too, has the name that it has in packages/faults, and behind it what is struck.
+// Lists the kinds of faults and their scenarios, and generates a run's plan from its seed. This is swarm testing: a run
+// with few kinds of faults explores their effects more deeply than one with all. A kind that is also in the fault
+// catalog (packages/faults) has the same name there, here followed by its target.
 import type { Random } from "@azimuth/foundation/random.ts";
 
 export const faultKinds = [
@@ -15,7 +15,7 @@ export const faultKinds = [
   "swizzle",
   "reset",
   "loss",
-  "lost-answers",
+  "lost-responses",
   "slow-disk",
   "full-disk",
   "failed-sync",
@@ -34,8 +34,7 @@ export const faultKinds = [
 ] as const;
 
 /**
- * `sleep` occurs only in a scenario made for it, because a client that waits for an answer meanwhile has waited for
- * days.
+ * A kind of fault. `sleep` occurs only in its own scenario, because a client with an open request would wait for days.
  */
 export type FaultKind = (typeof faultKinds)[number] | "sleep";
 
@@ -43,14 +42,14 @@ const clockJumpsMsMax = [5000, 5000, 240_000];
 
 export interface FaultPlan {
   readonly kinds: readonly FaultKind[];
-  /** Mean time from the end of one fault to the beginning of the next. */
+  /** The mean time from the end of one fault to the start of the next. */
   readonly pauseMeanMs: number;
   readonly lengthMeanMs: number;
-  /** A clock that jumps is off by up to this, either way. */
+  /** The largest clock jump, in either direction. */
   readonly clockJumpMsMax: number;
-  /** Faults under way at once. */
+  /** The most faults that are active concurrently. */
   readonly concurrentMax: number;
-  /** Mean time between nodes that come or go, whatever else is under way; 0: only as a kind of fault. */
+  /** The mean time between membership changes, independent of other faults. With 0, they occur only as faults. */
   readonly turnoverMeanMs: number;
 }
 
@@ -67,22 +66,22 @@ export function drawFaultPlan(random: Random, scenario: string): FaultPlan {
   };
 }
 
-/** Kinds that belong together, for `--scenario`. */
+/** The groups of related kinds, for `--scenario`. */
 export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   swarm: faultKinds,
   calm: [],
   crashes: ["kill-node", "kill-zone", "kill-all", "kill-router", "rolling-restart", "pause"],
-  network: ["cut-zone", "cut-node", "cut-one-way", "delay", "swizzle", "reset", "loss", "lost-answers"],
+  network: ["cut-zone", "cut-node", "cut-one-way", "delay", "swizzle", "reset", "loss", "lost-responses"],
   disks: [
     "slow-disk", "full-disk", "failed-sync", "full-engine-disk", "failed-engine-write", "lose-disk", "damage-log",
     "kill-node", "kill-all",
   ],
-  // With faults that make clients retry: what wrong clocks may break is that a retry is recognised.
-  clocks: ["clock-jump", "clock-drift", "pause", "lost-answers", "reset", "kill-node"],
-  // From day to day, over midnights, months and years, in which nothing else goes wrong.
+  // Includes faults that make clients retry, because clock skew could break the deduplication of retries.
+  clocks: ["clock-jump", "clock-drift", "pause", "lost-responses", "reset", "kill-node"],
+  // Time jumps across midnights, months and years, with no other faults.
   days: ["sleep"],
   splits: ["kill-node", "kill-all", "pause", "cut-node", "loss", "lose-disk", "add-node", "control-outage"],
-  // Nodes come and go all the time, while zones fail.
+  // Nodes are constantly added and removed while zones fail.
   nodes: [
     "kill-zone", "cut-zone", "kill-node", "kill-router", "pause", "loss", "lose-disk", "control-outage", "drain-node",
   ],

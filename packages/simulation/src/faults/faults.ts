@@ -1,11 +1,11 @@
-// The nemesis: it causes the faults of a run, in the kinds and strength that the seed has drawn (fault-plan.ts). A
-// fault has a beginning and an end. When two faults do the same to one thing, the effect lasts until the second one
-// ends (holds.ts).
+// The nemesis: it injects the faults of a run, of the kinds and intensity that the seed has chosen (fault-plan.ts). A
+// fault has a start and an end. When two faults have the same effect on one thing, it lasts until both have ended
+// (holds.ts).
 //
-// The nemesis never destroys more than the cluster promises to survive, so that every violation is a bug: a disk is
-// lost or damaged only while everything has all its copies, and the next one only once all copies are there again
-// (attrition.ts, health.ts). Clocks jump by seconds, in some runs by minutes: no two are ever ten minutes apart,
-// because the outcomes of transactions are remembered for ten minutes of wall clocks (decision 7).
+// The nemesis never destroys more than the cluster guarantees to survive, so every violation is a bug: a disk is lost
+// or corrupted only while the cluster is fully replicated (attrition.ts, health.ts). Clocks jump by seconds, in some
+// runs by minutes, but no two are ever ten minutes apart, because the outcomes of transactions are kept for ten minutes
+// of wall-clock time (decision 7).
 import type { Random } from "@azimuth/foundation/random.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { Attrition } from "./attrition.ts";
@@ -18,11 +18,11 @@ import type { NodeMachine } from "../world/region.ts";
 import type { World } from "../world/world.ts";
 
 const nodesAddedMax = 2;
-/** Where nodes come and go all the time. */
+/** The limit on added nodes in runs with constant membership changes. */
 const nodesAddedInTurnoverMax = 6;
 const slowDrift = -0.75;
 const mistakenMs = 3000;
-/** How long all machines sleep at once, as when a laptop is closed. */
+/** The durations for which all machines are suspended together, as when a laptop is closed. */
 const sleepHours = [1, 8, 24, 31 * 24];
 const hourMs = 3_600_000;
 
@@ -30,8 +30,8 @@ export class Nemesis {
   readonly #world: World;
   readonly #random: Random;
   /**
-   * Decides on which side of a partition the routers are and whether its leaders notice it late; a separate stream,
-   * so that these draws change no others.
+   * Decides on which side of a network partition the routers are, and whether its leaders notice it late. It is a
+   * separate random stream, so that these choices change no others.
    */
   readonly #sides: Random;
   readonly #plan: FaultPlan;
@@ -40,13 +40,13 @@ export class Nemesis {
   readonly #holds = new Holds();
   readonly #attrition: Attrition;
   readonly departures: Departures;
-  /** What makes the network worse at present. */
+  /** The active degradations of the network. */
   readonly #worse = new Set<Partial<NetworkConditions>>();
   #stopped = false;
   #nodesAdded = 0;
-  /** The processes that the fault which begins was drawn for; the trace names them. */
+  /** The processes chosen for the fault that is starting, for the trace. */
   #chosen: readonly string[] = [];
-  /** How often each kind struck: came to pass, and not merely was drawn. */
+  /** The number of faults of each kind that were injected, not merely chosen. */
   readonly counts = new Map<FaultKind, number>();
 
   constructor(world: World, operator: Operator, random: Random, plan: FaultPlan) {
@@ -78,7 +78,7 @@ export class Nemesis {
     if (this.#plan.turnoverMeanMs > 0) this.#turnOver(this.#random.split("turnover"));
   }
 
-  /** Ends everything under way and begins nothing more. */
+  /** Ends all active faults and injects no more. */
   stop(): void {
     this.#stopped = true;
     this.#attrition.stop();
@@ -86,12 +86,12 @@ export class Nemesis {
     for (const undo of [...this.#active]) undo();
   }
 
-  /** True while some copy that was destroyed has not been replaced yet. */
+  /** Whether a destroyed replica has not been replaced yet. */
   get isDamaged(): boolean {
     return this.#attrition.isDamaged;
   }
 
-  /** Nothing else should be begun for a while. */
+  /** Whether no other fault should start for a while. */
   get needsQuiet(): boolean {
     return this.#attrition.needsQuiet;
   }
@@ -169,7 +169,7 @@ export class Nemesis {
           lossProbability: random.next() * 0.1,
           duplicateProbability: random.next() * 0.1,
         });
-      case "lost-answers":
+      case "lost-responses":
         return this.#worsen({ responseLossProbability: random.next() * 0.5 });
       case "slow-disk":
         return this.#stall(this.#one(nodes));
@@ -224,7 +224,7 @@ export class Nemesis {
     return () => this.#revive(name);
   }
 
-  /** The wall clock of a process shows another time. */
+  /** Makes the wall clock of a process jump. */
   #jump(name: string): Undo | undefined {
     const clock = this.#world.clockOf(name);
     if (clock === undefined) return undefined;
@@ -236,7 +236,7 @@ export class Nemesis {
     });
   }
 
-  /** All machines sleep at once. */
+  /** Suspends all machines together. */
   #sleep(hours: number): Undo {
     this.#chosen = [`for ${hours} hours`];
     this.#world.time.sleep(hours * hourMs);
@@ -300,7 +300,7 @@ export class Nemesis {
     return this.#holds.hold(`${name} stalls`, stall(until), stall(0));
   }
 
-  /** Nothing more fits on the disk of the node's log or of its engine: the process ends with the next write. */
+  /** Fills the disk of the node's log or engine. The process exits at its next write. */
   #fill(name: string, which: "disk" | "engineDisk"): Undo {
     const fill = (full: boolean) => () => this.#world.nodes.get(name)?.[which].setFull(full);
     return this.#holds.hold(`${name} ${which} full`, fill(true), () => {
@@ -335,8 +335,8 @@ export class Nemesis {
   }
 
   /**
-   * Cuts nodes off from the others, and each router, with the clients near it, off from one of the sides or none: so
-   * a router may still ask a leader that the others have replaced.
+   * Partitions some nodes from the others. Each router, with its clients, is cut off from one side or from neither, so
+   * it may still reach a deposed leader.
    */
   #cutOff(some: readonly string[], nodes: readonly string[]): Undo {
     const others = nodes.filter((name) => !some.includes(name));
@@ -352,8 +352,8 @@ export class Nemesis {
   }
 
   /**
-   * Slows the clocks of nodes that are cut off: leaders among them go on believing that they lead long after the
-   * others have chosen new ones. That takes a while, so `end` runs no earlier, unless the whole run ends.
+   * Slows the clocks of partitioned nodes, so that their leaders still believe that they lead long after they were
+   * replaced. That takes a while, so `end` is delayed accordingly, unless the whole run ends.
    */
   #mistaken(nodes: readonly string[], end: Undo): Undo {
     const { time } = this.#world;
@@ -424,7 +424,7 @@ export class Nemesis {
   }
 }
 
-/** The operator does not give up: a node forgotten in its drained state would be missed for ever. */
+/** Returns a node to service, retrying until that succeeds; otherwise it would stay drained forever. */
 function putBack(operator: Operator, number: number): void {
   operator.send({ operation: "SetNodeState", node: number, state: "up" }, (outcome) => {
     if (outcome === undefined) putBack(operator, number);

@@ -1,15 +1,14 @@
-// Combines faults that do the same to one thing, such as two crashes that keep one node down, or two partitions that
-// cut one link. The effect lasts until the last of them ends, because the end of one fault must not undo another.
+// Reference-counts faults with the same effect, such as two crashes that keep one node down, or two network partitions
+// that cut one link. The effect lasts until the last of them ends, because the end of one fault must not undo another.
 
-/** Ends what was begun; further calls do nothing. */
+/** Ends an effect. It is idempotent. */
 export type Undo = () => void;
 
 export class Holds {
   readonly #counts = new Map<string, number>();
 
   /**
-   * Begins `what`, which may be under way already. The returned function ends it, but only when no other fault holds
-   * it any more.
+   * Starts the effect `what`, unless it is already active. The returned function ends it once no other fault holds it.
    */
   hold(what: string, begin: () => void, end: () => void): Undo {
     this.#counts.set(what, this.count(what) + 1);

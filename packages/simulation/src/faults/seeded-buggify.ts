@@ -1,11 +1,11 @@
-// Decides which rare legal paths a run forces (foundation/buggify.ts). A seed activates some of the sites,
-// and an active site fires each time with a probability of its own, drawn from a separate random stream, so
-// that one site more changes no other draw. How often each fired is counted as a rare state (coverage.ts).
+// Decides which rare but legal code paths a run forces (foundation/buggify.ts). A seed activates some of the sites, and
+// an active site fires with its own probability, from its own random stream, so that adding a site changes no other
+// choice. Each firing is counted as a rare state (coverage.ts).
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 
-/** Probability with which an active site fires, by how often the code comes by and what it costs when it does. */
+/** The probability with which each active site fires, tuned to how often it is reached and what firing costs. */
 const probabilityBySite: Readonly<Record<string, number>> = {
   "a batch is applied late": 0.01,
   "a coordinator leaves what it has committed to others": 0.2,
@@ -33,7 +33,7 @@ const probabilityBySite: Readonly<Record<string, number>> = {
 
 export const buggifySites: readonly string[] = Object.keys(probabilityBySite);
 
-/** What to give to setBuggifyDecider; `activation` is the share of the sites that are active in this run. */
+/** Returns the argument for setBuggifyDecider. `activation` is the share of the sites that are active in this run. */
 export function createBuggify(random: Random, activation: number): (site: string) => boolean {
   const active = new Map<string, { readonly random: Random; readonly probability: number }>();
   for (const [site, probability] of Object.entries(probabilityBySite)) {

@@ -1,5 +1,5 @@
-// Splits random partitions while everything else goes on: those of tables, of indexes and of the ledger of
-// transactions, in the middle or anywhere. A split is no fault, but the cluster has to carry it out under any fault.
+// Splits random partitions during a run: those of tables, of indexes and of the transaction ledger, in the middle or
+// anywhere. A split is not a fault, but the cluster must complete it under any fault.
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { numberToToken, tokenToNumber } from "@azimuth/placement/token.ts";
@@ -11,7 +11,7 @@ import type { World } from "../world/world.ts";
  * its own heartbeats.
  */
 const partitionsMax = 28;
-/** Splits anywhere are a fraction of the range in this many steps. */
+/** The number of positions in a range from which a random split point is chosen. */
 const steps = 1000;
 
 export class Splits {
@@ -22,7 +22,7 @@ export class Splits {
   readonly #needsQuiet: () => boolean;
   #stopped = false;
 
-  /** `meanMs`: between one split and the next; 0: none. None begins while `needsQuiet`. */
+  /** `meanMs` is the mean time between splits, or 0 for none. No split starts while `needsQuiet` returns true. */
   constructor(world: World, operator: Operator, random: Random, meanMs: number, needsQuiet: () => boolean) {
     this.#world = world;
     this.#operator = operator;

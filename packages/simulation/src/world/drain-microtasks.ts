@@ -1,10 +1,9 @@
-// Runs all promise callbacks that are ready. Virtual time must not advance before: the order of micro-tasks
-// is the same on every run, but they are not events of the simulated world. Counting `await`s instead would
-// break with the next `await` that is added to the code.
+// Runs all promise callbacks that are ready. Virtual time must not advance before that: microtasks run in the same
+// order every time, but they are not events of the simulated world. Counting `await`s instead would break whenever one
+// is added to the code.
 //
-// A tick callback asked for from within a micro-task runs once the queue of micro-tasks is empty. That is
-// what is needed here, at a fraction of the cost of a turn of the event loop. Now and then a whole turn is
-// taken all the same, so that the process can write its output.
+// A tick callback scheduled from a microtask runs once the microtask queue is empty, at a fraction of the cost of an
+// event loop turn. Occasionally a full turn is taken anyway, so that the process can write its output.
 const drainsPerTurn = 5000;
 let drains = 0;
 

@@ -1,5 +1,5 @@
-// The simulated operator: a process on the simulated network that gives the control plane commands which no
-// client can give (take a node out of service, put it back), and follows the cluster map as all processes do.
+// The simulated operator: a process on the simulated network that sends administrative commands to the control plane
+// (drain a node, return it to service), and follows the cluster map as all processes do.
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
@@ -11,9 +11,9 @@ import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { ProcessClock } from "./virtual-time.ts";
 
 export interface Operator {
-  /** The map as far as the operator has heard. */
+  /** Returns the latest map that the operator has received. */
   map(): ClusterMap;
-  /** `done` is given what was decided; undefined when that is not known. */
+  /** Sends a command. `done` receives its outcome, or undefined if that is unknown. */
   send(command: ControlCommand, done?: (outcome: ControlOutcome | undefined) => void): void;
 }
 
@@ -23,7 +23,7 @@ export function startOperator(parts: {
   readonly clock: ProcessClock;
   readonly random: Random;
   readonly transport: Transport;
-  /** Names of all storage nodes, those added later too. */
+  /** Returns the names of all storage nodes, including those added later. */
   readonly nodes: () => readonly string[];
 }): Operator {
   const { clock, random, transport, nodes } = parts;

@@ -1,5 +1,5 @@
-// Simulated clients call every operation by its name, also those of Lambda's REST API. This turns such a call into the
-// request that an SDK would send, and the answer into the form that the others have.
+// Simulated clients call every operation by name, including those of Lambda's REST API. This file turns such a call
+// into the request that an SDK would send, and its response into the form of the other operations.
 import type { ServiceRequest } from "@azimuth/aws-protocol/aws-service.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 
@@ -12,7 +12,7 @@ interface Refusal {
   readonly message?: string;
 }
 
-/** Undefined for an operation of DynamoDB. */
+/** Returns the REST request, or undefined for a DynamoDB operation. */
 export function restRequest(id: string, target: string, input: unknown): ServiceRequest | undefined {
   const method = methods[/^(\w+)EventSourceMappings?$/.exec(target)?.[1] ?? ""];
   if (method === undefined) return undefined;

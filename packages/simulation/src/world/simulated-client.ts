@@ -1,10 +1,9 @@
-// A client of the simulated cluster that behaves like an AWS SDK: sends a request to a router, gives up waiting after
-// a while, and tries again up to three times on connection errors, timeouts and HTTP 500, with the same invocation
-// id.
+// A client of the simulated cluster that behaves like an AWS SDK: it sends a request to a router, times out after a
+// while, and retries up to three times on connection errors, timeouts and HTTP 500, with the same invocation id.
 //
-// Where a second attempt could be carried out as well, the client makes none: each attempt is then a call of its own in
-// the history, with an unknown outcome, and the workloads count it as one. That is so for all writes but transactions
-// with a ClientRequestToken, as on DynamoDB. With the router's flag --deduplicate-retries it is so for none.
+// It does not retry a request that is not idempotent: each attempt is then a separate call in the history, with an
+// unknown outcome. As on DynamoDB, that applies to all writes except transactions with a ClientRequestToken. With the
+// router's flag --deduplicate-retries, every request is idempotent.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import { conditionErrors, type CallResult, type Client, type Dialect } from "@azimuth/workloads/client.ts";
@@ -27,7 +26,7 @@ export class SimulatedClient implements Client {
   calls = 0;
   dialect: Dialect = (invocation, attempt) =>
     ({ "amz-sdk-invocation-id": invocation, "amz-sdk-request": `attempt=${attempt}; max=${attemptsMax}` });
-  /** Is told of each attempt that found no router, got no answer or HTTP 500. */
+  /** Called for each attempt that found no router, got no response, or got HTTP 500. */
   onFailedAttempt: (what: string) => void = () => {};
 
   constructor(world: World, random: Random, name: string, zone: number) {
@@ -53,7 +52,7 @@ export class SimulatedClient implements Client {
         this.onFailedAttempt(`${target} ${JSON.stringify(input)}: ${what}`);
         if (answer.kind === "refused-connection") continue;
         reason = what;
-        // The cluster stands by that: an attempt that takes effect all the same is found out by the history.
+        // The cluster guarantees this; if the attempt takes effect anyway, the history check detects it.
         if (what.includes(nothingChanged)) continue;
         mayHaveHappened = true;
         if (!isRepeatable) break;
@@ -84,9 +83,9 @@ export class SimulatedClient implements Client {
   }
 
   /**
-   * A process that starts again serves what its engine has kept, which may be less than what it served before. So the
-   * life of the process is part of the name; if the process ended while the request was under way, it is unknown
-   * which life answered.
+   * Names the replica that responded. A restarted process serves what its engine persisted, which may be less than it
+   * served before, so the name includes the incarnation. If the process ended during the request, the incarnation is
+   * unknown.
    */
   #nameReplica(replicas: string | undefined, livesBefore: ReadonlyMap<string, number>): string | undefined {
     const parts = /^([^;,]+); partition=(\d+); replica=(\d+); role=\w+$/.exec(replicas ?? "");
@@ -97,7 +96,7 @@ export class SimulatedClient implements Client {
     return `${node}/${partition}/${replica}, life ${lives}`;
   }
 
-  /** The own zone's router when it runs, else any. */
+  /** Returns the router of the client's zone if it is running, or else any. */
   #router(): string | undefined {
     const running = [...this.#world.routers.values()].filter((router) => router.life !== undefined);
     const near = running.filter((router) => router.zone === `az-${this.#zone}`);
@@ -106,12 +105,12 @@ export class SimulatedClient implements Client {
   }
 }
 
-/** Nothing was done, and the SDKs try again. */
+/** Returns whether the request was throttled. It then changed nothing, and SDKs retry it. */
 function isThrottled(body: Record<string, unknown>): boolean {
   return /#(ProvisionedThroughputExceeded|Throttling)Exception$|#RequestLimitExceeded$/.test(String(body["__type"]));
 }
 
-/** The SDKs add a token to these, by which the ledger knows all attempts of a call. */
+/** The operations to which SDKs add a token, by which the ledger identifies all attempts of a call. */
 const takesToken: ReadonlySet<string> = new Set(["TransactWriteItems", "ExecuteTransaction"]);
 const repeatable: ReadonlySet<string> = new Set([
   ...takesToken, "GetItem", "Query", "Scan", "BatchGetItem", "TransactGetItems", "DescribeTable", "ListTables",
@@ -119,12 +118,14 @@ const repeatable: ReadonlySet<string> = new Set([
   "UpdateEventSourceMapping", "DeleteEventSourceMapping",
 ]);
 
-/** The control plane and the ledger of transactions know the attempts of one call, so their answer is about all. */
+/**
+ * The operations whose attempts the control plane or the ledger deduplicates, so that a response covers all of them.
+ */
 const recognised: ReadonlySet<string> = new Set(["CreateTable", "DeleteTable", "UpdateTable", "TransactWriteItems"]);
 
 /**
- * A failed condition is an answer about the write itself, over all its attempts: the cluster recognises those before
- * by the invocation id. Any other refusal says nothing of an earlier attempt that may have happened.
+ * Classifies an error. A failed condition covers all attempts of the write, because the cluster recognises earlier ones
+ * by the invocation id. Any other error says nothing about an earlier attempt that may have been applied.
  */
 function refusal(body: Record<string, unknown>, mayHaveHappened: boolean): CallResult {
   const type = String(body["__type"]).split("#").at(-1) as string;

@@ -1,6 +1,6 @@
-// Functions that the simulated routers can call, as they call HTTP addresses and modules in production. A call takes
-// a while; it may get lost on its way, or its answer may, after the function has run. A function also runs when its
-// router has died meanwhile.
+// Functions that the simulated routers can invoke, as they invoke HTTP addresses and modules in production. An
+// invocation takes time. The request may be lost, or the response after the function has run. A function also runs if
+// its router has crashed in the meantime.
 import type { FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { ProcessClock, VirtualTime } from "./virtual-time.ts";
@@ -9,14 +9,14 @@ const meanMs = 20;
 const lossProbability = 0.02;
 const slowProbability = 0.02;
 const slowMs = 8000;
-/** A router gives up waiting for an answer. */
+/** How long a router waits for a function's response. */
 const timeoutMs = 5000;
 
 export class SimulatedFunctions {
   readonly #time: VirtualTime;
   readonly #random: Random;
   readonly #handlers = new Map<string, (event: unknown) => unknown>();
-  /** True: nothing gets lost any more, and no call takes long. */
+  /** Whether invocations are reliable and fast from now on. */
   isHealthy = false;
 
   constructor(time: VirtualTime, random: Random) {
@@ -28,7 +28,7 @@ export class SimulatedFunctions {
     this.#handlers.set(name, handler);
   }
 
-  /** For one life of a router. */
+  /** Returns the invoker for one incarnation of a router. */
   invokerOf(clock: ProcessClock): FunctionInvoker {
     const handlers = this.#handlers;
     return {
@@ -42,7 +42,7 @@ export class SimulatedFunctions {
         const fails = (probability: number): boolean => random.chance(probability) && !this.isHealthy;
         const isLost = fails(lossProbability);
         const delay = (): number => random.next() * 2 * meanMs + (fails(slowProbability) ? slowMs : 0);
-        clock.after(timeoutMs, () => resolve({ kind: "failed", error: "it takes too long" }));
+        clock.after(timeoutMs, () => resolve({ kind: "failed", error: "it timed out" }));
         if (isLost) return;
         this.#time.after(delay(), () => {
           const answer = this.#run(name, event);

@@ -1,10 +1,10 @@
-// The simulated network: connections between processes that keep order while they last, as gRPC's streams do, and
-// that break, stall, lose and delay as a seed or a fault decides.
+// The simulated network: connections between processes that preserve order while they last, like gRPC streams, and that
+// break, stall, lose and delay messages as a seed or a fault decides.
 //
-// One connection joins two processes; either may have opened it. Each direction is a queue with a delay of its
-// own; a direction may be clogged until a time, or cut (what is sent vanishes, and the connection breaks when
-// keep-alive notices). A dead process resets its connections at once. Messages between nodes may also be lost or
-// delivered twice without a break, which is harsher than TCP; requests may be lost, never doubled.
+// One connection joins two processes; either may have opened it. Each direction is a queue with its own delay. A
+// direction may be clogged until some time, or cut (messages are dropped, and the connection breaks when keep-alive
+// notices). A dead process resets its connections immediately. Messages between nodes may also be lost or duplicated
+// without a reset, which is harsher than TCP; requests may be lost, but never duplicated.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -15,14 +15,14 @@ import type { ProcessClock, VirtualTime } from "./virtual-time.ts";
 
 export interface NetworkConditions {
   readonly delayMinMs: number;
-  /** Mean of the exponential part of the delay. */
+  /** The mean of the exponential part of the delay. */
   readonly delayMeanMs: number;
-  /** Probability of a slow message, and its mean delay. */
+  /** The probability of a slow message, and its mean delay. */
   readonly slowProbability: number;
   readonly slowMeanMs: number;
   readonly lossProbability: number;
   readonly duplicateProbability: number;
-  /** Probability that a response vanishes after its request was carried out. */
+  /** The probability that a response is lost after its request was executed. */
   readonly responseLossProbability: number;
 }
 
@@ -36,7 +36,7 @@ export const calmNetwork: NetworkConditions = {
   responseLossProbability: 0,
 };
 
-/** The calm network with everything that makes it worse, each by the worst of them. */
+/** Returns the network's conditions: for each parameter, the worst of the given degradations and the calm network. */
 export function worstOf(worse: Iterable<Partial<NetworkConditions>>): NetworkConditions {
   const worst: { -readonly [Name in keyof NetworkConditions]: number } = { ...calmNetwork };
   for (const each of worse) {
@@ -60,24 +60,24 @@ interface Endpoint {
 interface Connection {
   readonly ends: readonly [Endpoint, Endpoint];
   open: boolean;
-  /** Delivery times never go back within a direction; the last to each of the ends. */
+  /** The last delivery time to each end. Delivery times never decrease within a direction. */
   readonly lastDeliveryAt: [number, number];
 }
 
 interface Direction {
-  /** Names the connection that it belongs to, which is the other direction's too. */
+  /** The key of its connection, which it shares with the opposite direction. */
   readonly pair: string;
   clogUntil: number;
   cut: boolean;
-  /** What waits for the clog to end, in order. */
+  /** The deliveries that wait for the clog to end, in order. */
   held: (() => void)[];
-  /** How much longer each message takes, by all that slow it down. */
+  /** The sources of extra delay for each message. */
   readonly extraMs: Set<() => number>;
 }
 
 /**
- * Is told of a message as it sets out, and how long it will take: undefined when it is dropped at once. What it returns
- * is called if the connection breaks before the message arrives.
+ * Called when a message is sent, with its delay, or undefined if it is dropped immediately. The returned function is
+ * called if the connection breaks before the message arrives.
  */
 export type MessageWatcher = (from: Address, to: Address, message: WireMessage, ms: number | undefined) => () => void;
 
@@ -88,12 +88,12 @@ export class SimulatedNetwork {
   readonly #endpoints = new Map<Address, Endpoint>();
   readonly #connections = new Map<string, Connection>();
   readonly #dialling = new Map<string, { from: Address; message: WireMessage; to: Address }[]>();
-  /** By the sender's name and the receiver's: looked at for every message, so no key is put together for it. */
+  /** The directions, by sender and receiver. The maps are nested to avoid building a key for every message. */
   readonly #directions = new Map<Address, Map<Address, Direction>>();
   conditions: NetworkConditions = calmNetwork;
-  /** While true the control plane's replicas hear nothing of each other; everything else goes on. */
+  /** Whether messages between the control plane's replicas are dropped. All others are delivered. */
   silencesControlPlane = false;
-  /** Messages delivered and dropped, for the run's statistics. */
+  /** The numbers of messages delivered and dropped, for the run's statistics. */
   delivered = 0;
   dropped = 0;
   watch: MessageWatcher | undefined;
@@ -104,7 +104,7 @@ export class SimulatedNetwork {
     this.#toClients = random.split("to-clients");
   }
 
-  /** The transport of one life of a process. */
+  /** Returns the transport for one incarnation of a process. */
   transport(name: Address, clock: ProcessClock): Transport {
     let endpoint: Endpoint | undefined;
     return {
@@ -126,7 +126,7 @@ export class SimulatedNetwork {
     };
   }
 
-  /** The process is gone: its connections are reset. */
+  /** Removes a process and resets its connections. */
   detach(name: Address): void {
     this.#endpoints.delete(name);
     for (const connection of [...this.#connections.values()]) {
@@ -147,7 +147,7 @@ export class SimulatedNetwork {
     this.#time.at(until, () => this.#release(from, to));
   }
 
-  /** Each message from one to the other takes longer by what `extraMs` says, until the returned function is called. */
+  /** Delays each message in one direction by `extraMs()`, until the returned function is called. */
   slow(from: Address, to: Address, extraMs: () => number): () => void {
     const direction = this.#direction(from, to);
     direction.extraMs.add(extraMs);
@@ -185,11 +185,14 @@ export class SimulatedNetwork {
     this.silencesControlPlane = false;
   }
 
-  /** What becomes of a router's answer to a client: mostly its loss is noticed, sometimes the client waits in vain. */
+  /**
+   * Decides the fate of a router's response to a client. A loss usually resets the connection, but sometimes the client
+   * times out.
+   */
   fateOfAnswer(): "arrives" | "reset" | "vanishes" {
     const { responseLossProbability } = this.conditions;
     if (responseLossProbability === 0 || !this.#toClients.chance(responseLossProbability)) return "arrives";
-    probe("a response to a client was lost after its request was carried out");
+    probe("a response to a client was lost after its request was executed");
     return this.#toClients.chance(resetShare) ? "reset" : "vanishes";
   }
 
@@ -316,7 +319,7 @@ export class SimulatedNetwork {
   }
 }
 
-/** Raft's messages of group 0 vanish; the beats of other groups that travel with its own go on. */
+/** Drops the Raft messages of group 0, but keeps other groups' heartbeats in the same batch. */
 function withoutControlPlane(message: WireMessage): WireMessage | undefined {
   if (message.kind === "raft") return message.group === controlGroup ? undefined : message;
   if (message.kind !== "heartbeats" || !message.beats.some((beat) => beat.group === controlGroup)) return message;

@@ -1,11 +1,11 @@
-// The trace of a run: one line for every event worth telling, with its virtual time. Lines are passed on as they
-// come, if the caller asked for that, and they are kept as well. A checker finds a violation only after the run, and
-// then the lines from around that moment are printed, among them what the clients of the workload did.
+// The trace of a run: one line for every notable event, with its virtual time. Lines are kept, and also streamed if the
+// caller asked for that. A checker finds a violation only after the run; the lines from around that time are then
+// printed, together with the operations of the workload's clients.
 import type { HistoryEvent } from "@azimuth/history/history.ts";
 import type { Anomaly } from "@azimuth/history/verdict.ts";
 
 export interface TraceLine {
-  /** Virtual milliseconds. */
+  /** The virtual time, in milliseconds. */
   readonly at: number;
   readonly text: string;
 }
@@ -36,7 +36,7 @@ export class Trace {
     if (this.#lines.length > 2 * linesKeptMax) this.#lines.splice(0, linesKeptMax);
   }
 
-  /** What a client did. It is not kept: its history has it. */
+  /** Streams a client's operation. It is not kept, because the history has it. */
   addOperation(event: HistoryEvent): void {
     this.#sink?.(describeEvent(event));
   }
@@ -45,7 +45,7 @@ export class Trace {
     return this.#lines.slice(-count).map(({ text }) => text);
   }
 
-  /** What happened around the operation that nothing explains, or the last of a counter-example. */
+  /** Returns the lines around the operation that no order explains, or around the last one of a counterexample. */
   around({ culprit, operations }: Anomaly, history: readonly HistoryEvent[]): readonly string[] {
     const operation = culprit ?? operations.at(-1);
     if (operation === undefined) return [];

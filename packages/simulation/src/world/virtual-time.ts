@@ -1,8 +1,8 @@
-// Virtual time: one queue of events for the whole simulated world, ordered by time and then by the order in which
-// they were asked for, so that a seed decides everything. Time passes only by taking the next event.
+// Virtual time: one event queue for the whole simulated world, ordered by time and then by scheduling order, so that a
+// seed determines everything. Time advances only by taking the next event.
 //
-// A process sees time through a ProcessClock of its own, which may be off, drift and jump, which stands still while
-// the process is paused, and which dies with it: timers of a dead process never fire.
+// A process sees time through its own ProcessClock, which may be offset, drift and jump. Its timers stall while the
+// process is paused, and never fire once it is dead.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ClockErrors } from "../faults/clock-errors.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -23,34 +23,33 @@ class TimedEvent implements Timer {
   }
 }
 
-/** Wall-clock time at virtual time 0: 2026-01-01T00:00:00Z. */
+/** The wall-clock time at virtual time 0: 2026-01-01T00:00:00Z. */
 const wallEpochMs = 1_767_225_600_000;
 /**
- * The most events at one instant of virtual time. Above it the run is ended, because it would probably go on for
- * ever.
+ * The most events at one instant of virtual time. Above it the run is aborted, because it is probably in a livelock.
  */
 const eventsPerInstantMax = 2_000_000;
 
 export class VirtualTime {
-  /** Events for a later time. */
+  /** The events scheduled for a later time. */
   readonly #heap: TimedEvent[] = [];
   /**
-   * What is asked for the present instant, which is every second event: all of it comes after what the heap holds for
-   * this instant, which was asked for earlier, and nothing of it needs sorting.
+   * The events scheduled for the current instant, which are half of all. They run after the heap's events for this
+   * instant, which were scheduled earlier, so they need no sorting.
    */
   readonly #present: TimedEvent[] = [];
   #presentTaken = 0;
   #sequence = 0;
   #now = 0;
   #eventsThisInstant = 0;
-  /** Events run so far. */
+  /** The number of events run so far. */
   events = 0;
-  /** How far the wall clocks of all processes were ever ahead. */
+  /** The recorded errors of all processes' wall clocks. */
   readonly clockErrors = new ClockErrors();
-  /** What a wall clock that is right would have shown at virtual time 0, if no machine had ever slept. */
+  /** The correct wall-clock time minus virtual time. It grows when the machines are suspended. */
   wallStartMs = wallEpochMs;
 
-  /** All machines sleep for so long at once: afterwards the wall clocks have gone on, and nothing else has. */
+  /** Suspends all machines together: the wall clocks advance, and nothing else does. */
   sleep(milliseconds: number): void {
     this.wallStartMs += milliseconds;
   }
@@ -70,7 +69,7 @@ export class VirtualTime {
     return this.at(this.#now + delayMs, run);
   }
 
-  /** Time of the next event; undefined when there is none. */
+  /** Returns the time of the next event, or undefined if there is none. */
   nextAt(): number | undefined {
     return this.#peek()?.at;
   }
@@ -89,7 +88,7 @@ export class VirtualTime {
     run();
   }
 
-  /** The next event that is not cancelled; cancelled ones before it are dropped. */
+  /** Returns the next event that is not cancelled, and drops the cancelled ones before it. */
   #peek(): TimedEvent | undefined {
     for (;;) {
       const later = this.#heap[0];
@@ -145,10 +144,10 @@ function isBefore(left: TimedEvent, right: TimedEvent): boolean {
   return left.at < right.at || (left.at === right.at && left.sequence < right.sequence);
 }
 
-/** The clock of one process's life. */
+/** The clock of one incarnation of a process. */
 export class ProcessClock implements Clock {
   readonly #time: VirtualTime;
-  /** Runs what a failed event of this process throws; the world ends the process or the run. */
+  /** Runs an event of this process and handles its exceptions: the world ends the process or the run. */
   readonly #guard: (run: () => void) => void;
   #dead = false;
   #pausedSince: number | undefined;
@@ -160,7 +159,7 @@ export class ProcessClock implements Clock {
   #worldBase = 0;
   #notedAt: number;
   #notedAheadMs = 0;
-  /** How often the process was given something to do; while it stays the same, so does the state of the process. */
+  /** The number of callbacks that the process has run. While it is unchanged, so is the process's state. */
   runs = 0;
 
   constructor(time: VirtualTime, guard: (run: () => void) => void) {
@@ -173,7 +172,7 @@ export class ProcessClock implements Clock {
     return this.#localBase + (this.#time.now() - this.#worldBase) * (1 + this.#drift);
   }
 
-  /** What the wall clock is off by, besides what it has drifted; may be changed at any time. */
+  /** The wall clock's offset, excluding drift. It may be changed at any time. */
   get offsetMs(): number {
     return this.#offsetMs;
   }
@@ -189,7 +188,7 @@ export class ProcessClock implements Clock {
     return this.now() + this.#offsetMs - this.#time.now();
   }
 
-  /** Tells `clockErrors` of the time since this was last done; between two changes the error grows evenly. */
+  /** Reports the interval since the last call to `clockErrors`. Between two changes, the error grows linearly. */
   noteError(): void {
     const now = this.#time.now();
     const [before, after] = [this.#notedAheadMs, this.aheadMs];

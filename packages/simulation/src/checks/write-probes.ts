@@ -1,5 +1,5 @@
-// Writes to every partition of every table once the cluster is healed, because reads may go on where writes
-// are held back for ever. Where there is a ledger, one transaction over many partitions must succeed, too.
+// Writes to every partition of every table once the cluster is healed, because reads can succeed while writes are
+// blocked forever. If there is a ledger, one transaction across many partitions must succeed too.
 import { ledgerTableName } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { positionOf } from "@azimuth/operations/request/position.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
@@ -10,7 +10,7 @@ import type { Operator } from "../world/operator.ts";
 import type { SimulatedClient } from "../world/simulated-client.ts";
 import type { World } from "../world/world.ts";
 
-/** The items of the one transaction; DynamoDB's limit is a hundred. */
+/** The number of items in the transaction. DynamoDB's limit is 100. */
 const transactionItemsMax = 25;
 const retryPauseMs = 100;
 const keysTriedMax = 300;
@@ -20,7 +20,7 @@ interface Probe {
   readonly Item: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
-/** Writes everywhere, all at once; says what was not taken within `limitMs`. */
+/** Writes to all partitions concurrently. Returns the writes that did not succeed within `limitMs`. */
 export async function writeEverywhere(
   world: World, { map: mapNow }: Pick<Operator, "map">, client: SimulatedClient, limitMs: number,
 ): Promise<readonly string[]> {
@@ -38,7 +38,7 @@ export async function writeEverywhere(
       const result = await client.call(target, input);
       if (result.kind === "ok" || written.some(isGoing)) return undefined;
       const [asked, answered] = [JSON.stringify(input), JSON.stringify(result)];
-      const told = `${target} of ${asked} was not taken within ${limitMs} ms: ${answered}`;
+      const told = `${target} of ${asked} did not succeed within ${limitMs} ms: ${answered}`;
       if (world.time.now() >= deadline) return told;
       await world.sleep(retryPauseMs);
     }
@@ -51,7 +51,7 @@ export async function writeEverywhere(
   return failures.filter((failure) => failure !== undefined);
 }
 
-/** An item in each partition of the table, but for those too narrow to be hit by chance. */
+/** Returns one item for each partition of the table, except those too narrow to be hit by chance. */
 function itemsIn({ key }: TableDefinition, partitions: readonly PartitionRecord[]): readonly Probe["Item"][] {
   const { type } = key.partition;
   const found: Probe["Item"][] = [];
@@ -69,7 +69,7 @@ function itemsIn({ key }: TableDefinition, partitions: readonly PartitionRecord[
   return found;
 }
 
-/** As JSON has it. */
+/** Returns a key value as it is written in DynamoDB's JSON. */
 function valueOf({ type }: KeyAttribute, number: number): string {
   switch (type) {
     case "S":

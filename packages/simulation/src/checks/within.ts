@@ -1,5 +1,5 @@
-// Lets a simulation's virtual time pass until a promise settles, and throws when that takes longer than a limit. The
-// checks of a run use it, because "it will be answered" can only be checked if it says within how many milliseconds.
+// Advances a simulation's virtual time until a promise settles, and throws if that exceeds a limit. Liveness checks use
+// it, because "there will be a response" can be checked only with a deadline.
 import type { World } from "../world/world.ts";
 
 const stepMs = 10;

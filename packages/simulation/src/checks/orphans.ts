@@ -1,7 +1,7 @@
-// Finds leftovers that a healed cluster must clear away within a while and that no client can see: a replica that the
-// map does not give its node, a key of no replica there, and unfinished work (a lock, a change queued for an index, a
-// child about to be born, a transaction that is not settled). Data that is never cleaned up fills the disks, and work
-// that is never finished blocks the next write to the item, or the next split.
+// Finds orphans, which no client can see and which a healed cluster must eventually clean up: a replica that the map
+// does not assign to its node, a key that belongs to no replica, and unfinished work (a lock, a change queued for an
+// index, a pending split child, an unresolved transaction). Data that is never cleaned up fills the disks, and
+// unfinished work blocks the next write to the item, or the next split.
 import { ledgerTableName, decodeLedgerRecord } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { controlGroup, type ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { compareBytes, toHex } from "@azimuth/foundation/bytes.ts";
@@ -24,12 +24,12 @@ const chunkBytes = 1 << 20;
 const keysToldMax = 2;
 
 const unfinishedBySpace: ReadonlyMap<number, string> = new Map([
-  [pendingChildSpace, "a child that is to be born"],
+  [pendingChildSpace, "a pending split child"],
   [lockSpace, "a lock"],
   [indexQueueSpace, "a change for an index"],
 ]);
 
-/** What there is of that now, on all nodes that run. `withRecords`: records of answered writes should be gone, too. */
+/** Returns the orphans on all running nodes. With `withRecords`, idempotency records count too. */
 export async function findOrphans(world: World, map: ClusterMap, withRecords: boolean): Promise<readonly string[]> {
   const found: string[] = [];
   for (const [name, { life }] of world.nodes) {
@@ -61,7 +61,7 @@ function groupsAt(map: ClusterMap, node: number | undefined): ReadonlySet<number
 
 function unfinished({ key, value }: KeyValue, map: ClusterMap, withRecords: boolean): string | undefined {
   const space = key[0] as number;
-  if (space === idempotencySpace) return withRecords ? "the record of a write answered long ago" : undefined;
+  if (space === idempotencySpace) return withRecords ? "an expired idempotency record" : undefined;
   const ledger = map.tables.find(({ name }) => name === ledgerTableName);
   if (ledger !== undefined && isBelow(key, tablePrefix(ledger.tableId))) {
     const { state } = decodeLedgerRecord(value).record;
@@ -74,7 +74,7 @@ function isBelow(key: Uint8Array, prefix: Uint8Array): boolean {
   return compareBytes(key.subarray(0, prefix.length), prefix) === 0;
 }
 
-/** Visits all that the engine holds, in order, and says of each key whether it belongs to one of these groups. */
+/** Visits every key in the engine, in order, and reports whether it belongs to one of these groups. */
 function walkOver(
   { engine, node }: NodeLife, groups: readonly number[], visit: (pair: KeyValue, isOwned: boolean) => void,
 ): Promise<void> {

@@ -1,5 +1,5 @@
-// The checks at the end of a run, once the load and the faults have ended: all replicas come back and catch
-// up, replicas of a group are the same byte for byte, and the cluster map is whole.
+// The checks at the end of a run, once the load and the faults have ended: all replicas come back and catch up, the
+// replicas of a group are byte-identical, and the cluster map has no gaps.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import { copiesOf, digestOf, gapsOf, countOf, groupsOf, whatIsMissing } from "./health.ts";
 import type { Operator } from "../world/operator.ts";
@@ -11,19 +11,19 @@ const lookPeriodMs = 200;
 const comparisonLimitMs = 10_000;
 const comparisonsMax = 20;
 
-/** Waits until every group has its copies (with a zone down: a majority) and none lags; says what does not come. */
+/** Waits until every group has all its replicas (a quorum if a zone is down) and none lags. Returns what is missing. */
 export async function waitForCopies(world: World, operator: Operator, zoneIsDown: boolean): Promise<readonly string[]> {
   const deadline = world.time.now() + settleLimitMs;
   for (;;) {
     const lacking = lackingCopies(world, operator, zoneIsDown);
     if (lacking.length === 0) return [];
     putBackDrained(operator);
-    if (world.time.now() >= deadline) return [`after ${settleLimitMs} ms of peace ${lacking.join("; ")}`];
+    if (world.time.now() >= deadline) return [`after ${settleLimitMs} ms without faults ${lacking.join("; ")}`];
     await world.advance(world.time.now() + lookPeriodMs);
   }
 }
 
-/** A command to drain may have been carried out long after the one that took it back: the operator looks again. */
+/** Returns drained nodes to service. A delayed drain command may have been applied after the one that cancelled it. */
 function putBackDrained(operator: Operator): void {
   for (const { number, state, retired } of operator.map().nodes) {
     if (state !== "draining" || retired === true) continue;
@@ -46,7 +46,7 @@ function lackingCopies(world: World, operator: Operator, zoneIsDown: boolean): r
   return lacking;
 }
 
-/** Compares all copies byte for byte and with what they count, and looks at the map. */
+/** Compares all replicas byte for byte and with their own statistics, and checks the map. */
 export async function checkCopies(world: World, operator: Operator): Promise<readonly string[]> {
   const map = operator.map();
   const found = [...gapsOf(map)];
@@ -59,14 +59,17 @@ export async function checkCopies(world: World, operator: Operator): Promise<rea
   return found;
 }
 
-/** The copies of a group as they are now. */
+/** Returns the current replicas of a group. */
 function lookAt(world: World, operator: Operator, group: number) {
   const map = operator.map();
   const record = groupsOf(map).find(({ partition }) => partition === group);
   return { record, copies: record === undefined ? [] : copiesOf(world, map, record) };
 }
 
-/** Replicas split before the map says so, and a range that the map gives meanwhile holds the child's data too. */
+/**
+ * Waits until the map has recorded a split. Replicas split first, and until then the map's range includes the child's
+ * data.
+ */
 async function lookOnceRecorded(world: World, operator: Operator, group: number) {
   const deadline = world.time.now() + comparisonLimitMs;
   for (;;) {
@@ -77,31 +80,31 @@ async function lookOnceRecorded(world: World, operator: Operator, group: number)
   }
 }
 
-/** Copies are compared at the same applied index; a group that moves on, or elsewhere, is looked at again. */
+/** Compares replicas at the same applied index, and retries if the group advances or moves. */
 async function compareCopies(world: World, operator: Operator, group: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
     const { record, copies: before } = await lookOnceRecorded(world, operator, group);
     if (record === undefined) return undefined;
     const digesting = Promise.all(before.map((copy) => digestOf(copy, record)));
-    const digests = await within(world, comparisonLimitMs, digesting, `reading group ${group} ended not`);
+    const digests = await within(world, comparisonLimitMs, digesting, `reading group ${group} did not finish`);
     const { record: now, copies: after } = lookAt(world, operator, group);
     const all = [...before, ...after].map((copy) => copy.status.applied);
     if (now !== record || after.length !== before.length || new Set(all).size > 1) continue;
     if (new Set(digests).size === 1) return undefined;
     const told = before.map((copy, position) => `${copy.node} ${(digests[position] as string).slice(0, 8)}`);
-    return `the copies of group ${group} differ at entry ${all[0]}: ${told.join(", ")}`;
+    return `the replicas of group ${group} differ at entry ${all[0]}: ${told.join(", ")}`;
   }
   return undefined;
 }
 
-/** A partition that is written to meanwhile is counted again. */
+/** Compares a partition's data with its statistics, and retries if it is written to in the meantime. */
 async function compareCount(world: World, operator: Operator, partition: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
     const { record, copies: [copy] } = await lookOnceRecorded(world, operator, partition);
     if (record === undefined || copy === undefined) return undefined;
     const { items, bytes, applied } = copy.status;
     const counting = countOf(copy, record);
-    const there = await within(world, comparisonLimitMs, counting, `counting group ${partition} ended not`);
+    const there = await within(world, comparisonLimitMs, counting, `counting group ${partition} did not finish`);
     const { record: now, copies } = lookAt(world, operator, partition);
     const same = copies.find(({ node }) => node === copy.node);
     if (now !== record || same?.status.applied !== applied) continue;

@@ -1,5 +1,5 @@
-// Counts the rare states that a batch of seeds must reach to be worth its time, and how often each kind of fault
-// struck, and prints both as tables. Each state has the name of a probe in the code (foundation/probe.ts).
+// Counts the rare states that a batch of seeds should reach, and how often each kind of fault was injected, and prints
+// both as tables. Each state is named after a probe in the code (foundation/probe.ts).
 import { buggifySites } from "../faults/seeded-buggify.ts";
 
 export const expectedProbes: readonly string[] = [
@@ -30,7 +30,7 @@ export const expectedProbes: readonly string[] = [
   "a replica was closed because its state cannot be trusted",
   "a retry met an earlier attempt that is not applied yet",
   "a retry was answered from the record of an earlier attempt",
-  "a response to a client was lost after its request was carried out",
+  "a response to a client was lost after its request was executed",
   "a router could not tell whether a write happened",
   "a router heard of a split from a replica",
   "a router was pointed to another leader",
@@ -57,7 +57,7 @@ type Counts = Readonly<Record<string, number>>;
 
 export function formatCoverage(
   counts: { readonly probes: Counts; readonly faults: Counts },
-  /** Kinds of faults that the seeds drew from. */
+  /** The kinds of faults that the seeds chose from. */
   kinds: readonly string[],
   seeds: number,
 ): { readonly text: string; readonly isComplete: boolean } {
@@ -65,7 +65,7 @@ export function formatCoverage(
   const strikes = formatTable(counts.faults, kinds);
   const missing = [...states.missing, ...strikes.missing];
   const verdict = missing.length === 0 ? "every one was reached" : `never reached: ${missing.join("; ")}`;
-  const text = `faults that struck in ${seeds} seeds\n${strikes.text}\nrare states\n${states.text}\n${verdict}\n`;
+  const text = `faults injected in ${seeds} seeds\n${strikes.text}\nrare states\n${states.text}\n${verdict}\n`;
   return { text, isComplete: missing.length === 0 };
 }
 

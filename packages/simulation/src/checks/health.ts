@@ -1,5 +1,5 @@
-// Looks at all processes of the cluster at once, which no real process can, to say whether every partition
-// has all its replicas, and whether they are the same byte for byte.
+// Inspects all processes of the cluster together, which no real process can do, to determine whether every partition
+// has all its replicas, and whether they are byte-identical.
 import { createHash } from "node:crypto";
 import { controlGroup, type ClusterMap, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
@@ -25,12 +25,12 @@ export interface Copy {
   readonly status: NodeGroupStatus;
 }
 
-/** All groups by the operator's map, the control plane's own included. */
+/** Returns all groups in the operator's map, including the control plane's. */
 export function groupsOf(map: ClusterMap): readonly PartitionRecord[] {
   return map.control === undefined ? [] : [map.control, ...map.partitions];
 }
 
-/** The replicas of a group that run and have a state; damaged ones do not count. */
+/** Returns the running replicas of a group that have state. Corrupted ones do not count. */
 export function copiesOf(world: World, map: ClusterMap, record: PartitionRecord): readonly Copy[] {
   const found: Copy[] = [];
   for (const replica of record.voters) {
@@ -44,12 +44,12 @@ export function copiesOf(world: World, map: ClusterMap, record: PartitionRecord)
   return found;
 }
 
-/** Every group has all its copies, none is being moved, and the operator's map is the newest. */
+/** Returns whether every group has all its replicas, none is moving, and the operator's map is current. */
 export function isFullyReplicated(world: World, operator: Operator): boolean {
   return whatIsMissing(world, operator) === undefined;
 }
 
-/** The first thing that keeps the cluster from being whole. */
+/** Returns the first reason why the cluster is not fully replicated. */
 export function whatIsMissing(world: World, operator: Operator): string | undefined {
   const map = operator.map();
   for (const [name, { life }] of world.nodes) {
@@ -64,9 +64,9 @@ export function whatIsMissing(world: World, operator: Operator): string | undefi
     if (replacing !== undefined) return `${what} replaces ${replacing.remove} by ${replacing.add}`;
     if (record.splitting !== undefined) return `${what} is being split into ${partition} and ${record.splitting.child}`;
     if (learners.length > 0) return `${what} has learners ${learners.join(" ")}`;
-    if (voters.length < copies) return `${what} lacks a copy, with nodes ${describeNodes(map)}`;
+    if (voters.length < copies) return `${what} lacks a replica, with nodes ${describeNodes(map)}`;
     const found = copiesOf(world, map, record);
-    if (found.length < voters.length) return `${what} has copies on ${found.map(({ node }) => node).join(" ")} only`;
+    if (found.length < voters.length) return `${what} has replicas on ${found.map(({ node }) => node).join(" ")} only`;
   }
   return undefined;
 }
@@ -77,8 +77,8 @@ function describeNodes(map: ClusterMap): string {
 }
 
 /**
- * One line for each replica that runs: its role, how far it has applied, and which members it knows. Printed for
- * failed runs.
+ * Returns one line for each running replica, for failed runs: its role, its applied index, and the members that it
+ * knows.
  */
 export function describeReplicas(world: World): readonly string[] {
   return [...world.nodes].flatMap(([name, { life }]) => (life?.node.status().groups ?? []).map((status) => {
@@ -89,7 +89,7 @@ export function describeReplicas(world: World): readonly string[] {
   })).toSorted();
 }
 
-/** A zone can be done without when no group has two replicas in it, nor is about to change its members. */
+/** Returns whether a zone can fail: no group has two replicas in it or is about to change its members. */
 export function canDoWithout(operator: Operator, zone: string): boolean {
   const map = operator.map();
   const zoneOf = (replica: number): string | undefined =>
@@ -105,7 +105,9 @@ export function mentions(map: ClusterMap, node: number): boolean {
       .some((replica) => nodeOfReplica(replica) === node));
 }
 
-/** What is wrong with the map's ranges: the partitions of a table or a global index cover all tokens exactly once. */
+/**
+ * Returns the errors in the map's ranges. The partitions of a table or global index must cover each token exactly once.
+ */
 export function gapsOf(map: ClusterMap): readonly string[] {
   const found: string[] = [];
   const indexes = map.tables.flatMap((table) =>
@@ -129,8 +131,8 @@ export function gapsOf(map: ClusterMap): readonly string[] {
 }
 
 /**
- * A digest of all data of a group in one copy. It covers the ranges that the node itself lists and those that the map
- * gives, in case the node's list lacks one.
+ * Returns a digest of one replica's data. It covers the ranges that the node lists and those in the map, in case the
+ * node's list lacks one.
  */
 export async function digestOf(copy: Copy, record: PartitionRecord): Promise<string> {
   const { partition, tableId, firstToken, lastToken } = record;
@@ -150,7 +152,7 @@ export async function digestOf(copy: Copy, record: PartitionRecord): Promise<str
   return hash.digest("hex");
 }
 
-/** What a partition's copy holds: to be compared with what it counts. */
+/** Counts the items and bytes in a replica, for comparison with its statistics. */
 export async function countOf(copy: Copy, record: PartitionRecord): Promise<{ items: number; bytes: number }> {
   const count = { items: 0, bytes: 0 };
   const range = partitionRange(record.tableId, record.firstToken, record.lastToken);

@@ -1,13 +1,13 @@
-// Checks the invariants that hold at every moment of a run, by looking at all processes at once:
+// Checks the invariants that hold throughout a run, by inspecting all processes together:
 //
 // - every replica's own invariants, and the control plane's;
 // - election safety: at most one replica leads a group in a term;
 // - state-machine agreement: an entry that any replica has applied is the same on every replica that applies it;
 // - the applied index of a replica never goes back while its process runs;
-// - the map that a router follows has a partition for every key, and one only, whatever it has heard of so far.
+// - the map that a router follows has a partition for every key, and only one, whichever updates it has received.
 //
 // The world calls `inspect` every thousand events or so. Entries are compared by term, kind and checksum, each
-// once per life of a process, so that the cost grows with what was applied and not with time.
+// once per incarnation of a process, so that the cost grows with what was applied and not with time.
 import { crc32 } from "node:zlib";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -16,11 +16,11 @@ import { gapsOf } from "./health.ts";
 import type { NodeLife } from "../world/region.ts";
 import type { World } from "../world/world.ts";
 
-/** Upper bound of replica ids, which consist of a node's number and of a count. No run gets near it. */
+/** An upper bound on replica ids, which consist of a node's number and a counter. No run gets near it. */
 const replicasMax = 2 ** 32;
 const entriesPerLookMax = 1 << 20;
 
-/** What must be the same of an entry wherever it is applied. */
+/** The properties of an entry that must be equal wherever it is applied. */
 interface AppliedEntry {
   readonly term: number;
   readonly kind: Entry["kind"];
@@ -30,13 +30,13 @@ interface AppliedEntry {
 export class Invariants {
   /** The replica that led, by group and term. */
   readonly #leaders = new Map<string, number>();
-  /** Groups that a running replica leads, as it believes, in the look under way. */
+  /** The groups that some running replica believes that it leads, in the current inspection. */
   readonly #led = new Set<number>();
-  /** What each group's log holds, by index, as far as any replica has applied it. */
+  /** The applied entries of each group, by index. */
   readonly #chains = new Map<number, Map<number, AppliedEntry>>();
-  /** How far each replica of a process's life was looked at. */
+  /** The last inspected index of each replica, for each incarnation of a process. */
   readonly #compared = new WeakMap<NodeLife, Map<number, number>>();
-  /** Entries compared so far. */
+  /** The number of entries compared so far. */
   entries = 0;
 
   inspect(world: World): void {
@@ -44,7 +44,7 @@ export class Invariants {
     for (const [name, { life }] of world.nodes) if (life !== undefined) this.#inspectNode(name, life);
     for (const [name, { life }] of world.routers) {
       const gaps = life === undefined ? [] : gapsOf(life.router.map());
-      assert(gaps.length === 0, `the map of ${name} is not whole: ${gaps.join("; ")}`);
+      assert(gaps.length === 0, `the map of ${name} is inconsistent: ${gaps.join("; ")}`);
     }
   }
 

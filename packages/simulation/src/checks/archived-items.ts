@@ -1,4 +1,4 @@
-// Reads a table's archive as of a moment, the way that restores do, as items in the JSON of requests.
+// Reads a table's archive at a point in time, as a restore does, and returns the items in DynamoDB's JSON.
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";

@@ -5,7 +5,7 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Fault, FaultKind } from "./fault.ts";
 
 /** A fault as the host agent delivers it to an affected process. */
-export interface ToldFault<Kind extends FaultKind = FaultKind> {
+export interface DeliveredFault<Kind extends FaultKind = FaultKind> {
   readonly id: string;
   readonly fault: Extract<Fault, { readonly kind: Kind }>;
   /** The names of the processes on the other side of a network fault. */
@@ -21,7 +21,7 @@ const none: readonly never[] = [];
 export class ActiveFaults {
   readonly #clock: Clock;
   readonly #listeners: (() => void)[] = [];
-  #faults: readonly ToldFault[] = none;
+  #faults: readonly DeliveredFault[] = none;
   #ends: readonly Timer[] = none;
 
   constructor(clock: Clock) {
@@ -34,7 +34,7 @@ export class ActiveFaults {
   }
 
   /** Replaces the whole list. */
-  set(faults: readonly ToldFault[]): void {
+  set(faults: readonly DeliveredFault[]): void {
     for (const end of this.#ends) end.cancel();
     this.#ends = faults.flatMap(({ id, restMs }) =>
       restMs === null ? [] : [this.#clock.after(Math.max(0, restMs), () => this.#end(id))]);
@@ -42,8 +42,9 @@ export class ActiveFaults {
   }
 
   /** Returns the faults of one kind, in the order of delivery. */
-  of<Kind extends FaultKind>(kind: Kind): readonly ToldFault<Kind>[] {
-    const isOfKind = (active: ToldFault): active is ToldFault<Kind> & ToldFault => active.fault.kind === kind;
+  of<Kind extends FaultKind>(kind: Kind): readonly DeliveredFault<Kind>[] {
+    const isOfKind = (active: DeliveredFault): active is DeliveredFault<Kind> & DeliveredFault =>
+      active.fault.kind === kind;
     return this.anyActive ? this.#faults.filter(isOfKind) : none;
   }
 
@@ -56,7 +57,7 @@ export class ActiveFaults {
     this.#replace(this.#faults.filter((fault) => fault.id !== id));
   }
 
-  #replace(faults: readonly ToldFault[]): void {
+  #replace(faults: readonly DeliveredFault[]): void {
     this.#faults = faults.length > 0 ? faults : none;
     for (const listener of this.#listeners) listener();
   }

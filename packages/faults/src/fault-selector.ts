@@ -1,21 +1,21 @@
 // Decides which of the requests that match a `responses` fault are affected. Calls are counted by their SDK invocation
 // id, so a retry is another attempt of the same call and not another call. With a seed, the same sequence of requests
 // gets the same decisions. Each router counts on its own.
-import type { ToldFault } from "./active-faults.ts";
+import type { DeliveredFault } from "./active-faults.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 
 /** The number of recent calls whose attempts are counted. */
 const callsMax = 10_000;
 
 export class FaultSelector {
-  readonly #fault: ToldFault<"answers">["fault"];
+  readonly #fault: DeliveredFault<"answers">["fault"];
   readonly #random: Random;
   readonly #callByInvocation = new Map<string, { readonly isChosen: boolean; attempts: number }>();
   #calls = 0;
   #chosen = 0;
 
   /** Uses `random` if the fault has no seed. */
-  constructor(fault: ToldFault<"answers">["fault"], random: Random) {
+  constructor(fault: DeliveredFault<"answers">["fault"], random: Random) {
     this.#fault = fault;
     this.#random = fault.seed === undefined ? random : createSeededRandom(fault.seed);
   }

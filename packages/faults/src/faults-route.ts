@@ -1,12 +1,12 @@
-// The HTTP route by which the host agent delivers faults to a process: POST /faults with { faults: ToldFault[] },
-// always the whole list. A new process finds the same text in the variable AZIMUTH_FAULTS.
+// The HTTP route by which the host agent delivers faults to a process: POST /faults with { faults: DeliveredFault[] },
+// always the whole list. A new process finds the same JSON in the variable AZIMUTH_FAULTS.
 import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
-import type { ActiveFaults, ToldFault } from "./active-faults.ts";
+import type { ActiveFaults, DeliveredFault } from "./active-faults.ts";
 import { parseFault } from "./parse-fault.ts";
 
 export function faultsRoute(faults: ActiveFaults) {
   return async ({ readJson }: AdminRequest): Promise<AdminAnswer> => {
-    const list = parseToldFaults(await readJson());
+    const list = parseDeliveredFaults(await readJson());
     if (typeof list === "string") return { status: 400, json: { error: list } };
     faults.set(list);
     return { status: 200, json: { faults: list.length } };
@@ -14,9 +14,9 @@ export function faultsRoute(faults: ActiveFaults) {
 }
 
 /** Parses the faults that a process is started with. Throws an Error of one sentence if the text is invalid. */
-export function faultsIn(text: string): readonly ToldFault[] {
+export function faultsIn(text: string): readonly DeliveredFault[] {
   if (text === "") return [];
-  const list = parseToldFaults(parseJson(text));
+  const list = parseDeliveredFaults(parseJson(text));
   if (typeof list === "string") throw new Error(`--faults: ${list}`);
   return list;
 }
@@ -30,11 +30,11 @@ function parseJson(text: string): unknown {
 }
 
 /** Returns the list, or an error message. */
-export function parseToldFaults(body: unknown): readonly ToldFault[] | string {
+export function parseDeliveredFaults(body: unknown): readonly DeliveredFault[] | string {
   const { faults } = (body ?? {}) as { readonly faults?: unknown };
   if (!Array.isArray(faults)) return 'The body must be { "faults": [...] }.';
-  const list: ToldFault[] = [];
-  for (const one of faults as readonly Partial<ToldFault>[]) {
+  const list: DeliveredFault[] = [];
+  for (const one of faults as readonly Partial<DeliveredFault>[]) {
     const parsed = parseFault(one?.fault);
     if (parsed.kind === "invalid") return parsed.message;
     const { id, restMs, peers } = one;

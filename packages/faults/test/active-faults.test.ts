@@ -1,14 +1,14 @@
 // Tests that a process knows its faults by kind and forgets each at its end, and what it accepts from its agent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 
-const late: ToldFault = {
+const late: DeliveredFault = {
   id: "1", restMs: 1_000, fault: { kind: "answers", disturbance: "late", ms: 100 },
 };
-const delay: ToldFault = {
+const delay: DeliveredFault = {
   id: "2", restMs: null, peers: ["node-2"], fault: { kind: "delay", target: "node-1", ms: 50 },
 };
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
-import { ActiveFaults, type ToldFault } from "../src/active-faults.ts";
+import { ActiveFaults, type DeliveredFault } from "../src/active-faults.ts";
 import { createFaultyClock } from "../src/faulty-clock.ts";
 
 test("the wall clock jumps, drifts from the beginning of the fault, and is right again at its end", () => {
@@ -10,8 +10,8 @@ test("the wall clock jumps, drifts from the beginning of the fault, and is right
   const faults = new ActiveFaults(real);
   const clock = createFaultyClock(real, faults);
   const aheadMs = (): number => clock.wallNow() - real.wallNow();
-  const jump: ToldFault = { id: "1", restMs: null, fault: { kind: "clock-jump", target: "node-1", ms: -5_000 } };
-  const drift: ToldFault = { id: "2", restMs: 3_000, fault: { kind: "clock-drift", target: "node-1", percent: 10 } };
+  const jump: DeliveredFault = { id: "1", restMs: null, fault: { kind: "clock-jump", target: "node-1", ms: -5_000 } };
+  const drift: DeliveredFault = { id: "2", restMs: 3_000, fault: { kind: "clock-drift", target: "node-1", percent: 10 } };
   real.advance(500);
   faults.set([drift]);
   real.advance(1_000);

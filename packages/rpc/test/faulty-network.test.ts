@@ -1,7 +1,7 @@
 // Tests how frames come through a network that faults make slow or lossy.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { FaultyNetwork } from "../src/faulty-network.ts";
@@ -16,7 +16,7 @@ function setUp() {
   return { clock, faults, arrived, lane, send };
 }
 
-const told = (fault: ToldFault["fault"], peer = "node-2"): ToldFault => ({ id: "1", restMs: null, fault, peers: [peer] });
+const told = (fault: DeliveredFault["fault"], peer = "node-2"): DeliveredFault => ({ id: "1", restMs: null, fault, peers: [peer] });
 
 test("frames to a peer that no fault concerns pass immediately", () => {
   const { faults, arrived, send } = setUp();

@@ -3,7 +3,7 @@
 // everything, at a random intensity, so that it reaches rare states that a run with everything would hide.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { ReplicationLimits } from "@azimuth/replication/limits.ts";
-import { drawFaultPlan, type FaultPlan } from "./faults/fault-plan.ts";
+import { randomFaultPlan, type FaultPlan } from "./faults/fault-plan.ts";
 import { createBankWorkload } from "@azimuth/workloads/bank.ts";
 import { createCountersWorkload } from "@azimuth/workloads/counters.ts";
 import { createDialectsWorkload } from "@azimuth/workloads/dialects.ts";
@@ -53,7 +53,7 @@ export const workloadNames: readonly string[] = Object.keys(workloadMakers);
 /** The workloads that no seed chooses, because that would change the load of the seeds in the corpus. */
 const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "functions"]);
 
-export interface DrawnOptions {
+export interface RandomOptions {
   readonly nodesPerZone: number;
   readonly routers: number;
   readonly syncMeanMs: number;
@@ -73,7 +73,7 @@ export interface DrawnOptions {
   readonly thinkMeanMs: number;
   readonly faults: FaultPlan;
   /** The share of the buggify sites (seeded-buggify.ts) that are active in this run. */
-  readonly mischief: number;
+  readonly buggifyShare: number;
   /** The mean time between partition splits, or 0 for none. */
   readonly splitMeanMs: number;
   /** The zone that stays down in the liveness phase, if it may; 0 for none. */
@@ -97,30 +97,32 @@ const smallBatchBytes = 2000;
 /** The choices for the number of calls in a run, assuming zero latency. An actual run makes fewer. */
 const callsAimedAt = [1500, 1500, 1500, 2000, 2000, 4000];
 
-export function drawOptions(random: Random, request: DrawRequest): DrawnOptions {
-  const drawn = drawAll(random, request.scenario);
-  const { workloads = drawn.workloads, loadMs } = request;
+export function randomOptions(random: Random, request: DrawRequest): RandomOptions {
+  const generated = drawAll(random, request.scenario);
+  const { workloads = generated.workloads, loadMs } = request;
   // A long run is valuable for its faults, so spread the same number of calls over all of it.
-  const spreadMs = (workloads.length * drawn.clientsPerWorkload * loadMs) / random.split("calls").pick(callsAimedAt);
+  const spreadMs =
+    (workloads.length * generated.clientsPerWorkload * loadMs) / random.split("calls").pick(callsAimedAt);
   // A deduplicated retry is never throttled, so the table's limit could not be measured.
-  const recognisesRetries = drawn.recognisesRetries && !workloads.includes("metered-writes");
-  return withUsableLog({ ...drawn, workloads, recognisesRetries, thinkMeanMs: Math.max(drawn.thinkMeanMs, spreadMs) });
+  const recognisesRetries = generated.recognisesRetries && !workloads.includes("metered-writes");
+  const thinkMeanMs = Math.max(generated.thinkMeanMs, spreadMs);
+  return withUsableLog({ ...generated, workloads, recognisesRetries, thinkMeanMs });
 }
 
 /**
  * Avoids a log that syncs one group at a time on a slow disk. Concurrent elections of all groups would never finish,
  * which says nothing about the code.
  */
-function withUsableLog(drawn: DrawnOptions): DrawnOptions {
-  const { syncMeanMs, replication } = drawn;
-  if (replication.appendBatchBytesMax !== 1 || syncMeanMs < slowSyncMs) return drawn;
-  return { ...drawn, replication: { ...replication, appendBatchBytesMax: smallBatchBytes } };
+function withUsableLog(generated: RandomOptions): RandomOptions {
+  const { syncMeanMs, replication } = generated;
+  if (replication.appendBatchBytesMax !== 1 || syncMeanMs < slowSyncMs) return generated;
+  return { ...generated, replication: { ...replication, appendBatchBytesMax: smallBatchBytes } };
 }
 
-function drawAll(random: Random, scenario: string): DrawnOptions {
+function drawAll(random: Random, scenario: string): RandomOptions {
   // Use separate random streams, so that adding a workload does not change any seed's cluster.
   const choosing = random.split("workloads");
-  const chosen = drawWorkloads(choosing);
+  const chosen = randomWorkloads(choosing);
   // This scenario also creates and deletes tables.
   const workloads = scenario === "nodes" ? [...new Set([...chosen.slice(0, 3), "tables"])] : chosen;
   return {
@@ -134,22 +136,22 @@ function drawAll(random: Random, scenario: string): DrawnOptions {
     partitionsPerTable: random.pick([1, 2, 4]),
     routerDeadlineMs: random.pick([1000, 5000]),
     recognisesRetries: random.split("retries").chance(0.3),
-    capacity: drawCapacity(random.split("capacity"), scenario),
+    capacity: randomCapacity(random.split("capacity"), scenario),
     ttlSweepMs: choosing.pick([100, 500, 2000]),
     recordSweepMs: choosing.pick([50, 10_000]),
-    replication: drawReplicationLimits(random),
+    replication: randomReplicationLimits(random),
     workloads,
     clientsPerWorkload: random.between(3, 8),
     thinkMeanMs: random.pick([100, 300]),
-    faults: drawFaultPlan(random.split("faults"), scenario),
-    mischief: scenario === "calm" ? 0 : random.split("mischief").pick([0, 0.2, 0.4]),
+    faults: randomFaultPlan(random.split("faults"), scenario),
+    buggifyShare: scenario === "calm" ? 0 : random.split("mischief").pick([0, 0.2, 0.4]),
     splitMeanMs: random.split("splits").pick(splitMeansMs[scenario] ?? [0, 0, 500, 2000, 8000]),
     zoneLeftDown: random.chance(0.3) ? random.between(1, 3) : 0,
   };
 }
 
 /** Chooses capacity limits. Half of the runs have none, and neither do runs in which nothing may fail. */
-function drawCapacity(random: Random, scenario: string): SimulatedCapacity | undefined {
+function randomCapacity(random: Random, scenario: string): SimulatedCapacity | undefined {
   const [readUnits, heatWindowMs] = [random.pick([30, 90]), random.pick([1000, 5000])];
   const capacity = scenario === "calm" ? "count" : random.pick(["count", "enforce"] as const);
   if (random.chance(0.5)) return undefined;
@@ -161,10 +163,10 @@ function drawCapacity(random: Random, scenario: string): SimulatedCapacity | und
  * Generates a random number for each workload and takes the two to four with the lowest. So adding a workload to the
  * list changes only the runs of the seeds that choose it.
  */
-function drawWorkloads(random: Random): readonly string[] {
+function randomWorkloads(random: Random): readonly string[] {
   const count = random.between(2, 4);
-  const drawable = workloadNames.filter((name) => !onlyByName.has(name));
-  const lots = drawable.map((name) => ({ name, lot: random.split(name).next() }));
+  const eligible = workloadNames.filter((name) => !onlyByName.has(name));
+  const lots = eligible.map((name) => ({ name, lot: random.split(name).next() }));
   return lots.sort((one, other) => one.lot - other.lot).slice(0, count).map(({ name }) => name);
 }
 
@@ -175,7 +177,7 @@ export function createWorkload(name: string): Workload {
 }
 
 /** Chooses replication limits. Each usually keeps its production value. */
-function drawReplicationLimits(random: Random): Partial<ReplicationLimits> {
+function randomReplicationLimits(random: Random): Partial<ReplicationLimits> {
   const choices: { readonly [Name in keyof ReplicationLimits]?: readonly number[] } = {
     heartbeatTicks: [1, 4],
     electionTimeoutTicks: [6, 20],
@@ -199,11 +201,11 @@ function drawReplicationLimits(random: Random): Partial<ReplicationLimits> {
     logEntriesMax: [10, 200],
     logBytesMax: [2000, 100_000],
   };
-  const drawn: Record<string, number> = {};
+  const generated: Record<string, number> = {};
   const eagerness = random.pick([0, 0.15, 0.4]);
   for (const [name, values] of Object.entries(choices)) {
     const value = random.pick(values as readonly number[]);
-    if (random.chance(eagerness)) drawn[name] = value;
+    if (random.chance(eagerness)) generated[name] = value;
   }
-  return drawn as Partial<ReplicationLimits>;
+  return generated as Partial<ReplicationLimits>;
 }

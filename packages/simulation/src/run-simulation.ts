@@ -11,7 +11,7 @@ import type { HistoryEvent } from "@azimuth/history/history.ts";
 import { HistoryRecorder, type OpenOperation } from "@azimuth/history/recorder.ts";
 import { anomaliesMax, type Anomaly, type Verdict } from "@azimuth/history/verdict.ts";
 import { checkCopies, waitForCopies } from "./checks/final-checks.ts";
-import { createWorkload, drawOptions, type DrawnOptions } from "./random-options.ts";
+import { createWorkload, randomOptions, type RandomOptions } from "./random-options.ts";
 import { Splits } from "./faults/splits.ts";
 import { Nemesis } from "./faults/faults.ts";
 import { DrillFaults } from "./faults/drill-faults.ts";
@@ -48,7 +48,7 @@ export interface SimulationResult {
   readonly violations: readonly string[];
   /** The checkers whose result was inconclusive. */
   readonly undecided: readonly string[];
-  readonly options: DrawnOptions;
+  readonly options: RandomOptions;
   readonly virtualMs: number;
   readonly events: number;
   readonly calls: number;
@@ -69,7 +69,7 @@ export interface SimulationRun {
 }
 
 const setUpLimitMs = 60_000;
-const roomyDeadlineMs = 5000;
+const generousDeadlineMs = 5000;
 const livenessLimitMs = 90_000;
 const linesKept = 60;
 
@@ -81,7 +81,7 @@ interface Load {
 export async function runSimulation(options: SimulationOptions): Promise<SimulationRun> {
   const run = new Run(options);
   setProbeSink((name) => run.probes.set(name, (run.probes.get(name) ?? 0) + 1));
-  setBuggifyDecider(run.mischief);
+  setBuggifyDecider(run.buggify);
   try {
     await run.execute();
   } catch (error) {
@@ -96,14 +96,14 @@ export async function runSimulation(options: SimulationOptions): Promise<Simulat
 
 /** Returns the workloads that a seed chooses. */
 export function drawnWorkloads(seed: string, scenario: string): readonly string[] {
-  return drawOptions(createSeededRandom(seed).split("options"), { scenario, loadMs: 0 }).workloads;
+  return randomOptions(createSeededRandom(seed).split("options"), { scenario, loadMs: 0 }).workloads;
 }
 
 class Run {
   readonly probes = new Map<string, number>();
-  readonly mischief: (site: string) => boolean;
+  readonly buggify: (site: string) => boolean;
   readonly #options: SimulationOptions;
-  readonly #drawn: DrawnOptions;
+  readonly #generated: RandomOptions;
   readonly #random: Random;
   readonly #violations: string[] = [];
   readonly #undecided: string[] = [];
@@ -114,7 +114,7 @@ class Run {
   readonly #clients: SimulatedClient[] = [];
   readonly #loads: Load[];
   readonly #world: World;
-  readonly #wished: DrillFaults;
+  readonly #drillFaults: DrillFaults;
   #nemesis: Nemesis | undefined;
   #stopped = false;
 
@@ -122,11 +122,12 @@ class Run {
     this.#options = options;
     this.#trace = new Trace(options.trace);
     this.#random = createSeededRandom(options.seed);
-    this.#drawn = drawOptions(this.#random.split("options"), options);
-    this.mischief = createBuggify(this.#random.split("mischief"), this.#drawn.mischief);
+    // The labels of random streams seed them: renaming one would change the run of every seed.
+    this.#generated = randomOptions(this.#random.split("options"), options);
+    this.buggify = createBuggify(this.#random.split("mischief"), this.#generated.buggifyShare);
     this.#world = this.#createWorld();
-    this.#wished = new DrillFaults(this.#world, this.#random.split("wished-faults"));
-    this.#loads = this.#drawn.workloads.map((name) => {
+    this.#drillFaults = new DrillFaults(this.#world, this.#random.split("wished-faults"));
+    this.#loads = this.#generated.workloads.map((name) => {
       const workload = createWorkload(name);
       return { workload, context: this.#contextOf(workload) };
     });
@@ -139,21 +140,21 @@ class Run {
     const setUp = Promise.all(this.#loads.map(({ workload, context }) => workload.setUp(context)));
     await within(world, setUpLimitMs, setUp, "the tables are not usable");
     const { steps = [] } = this.#options;
-    const isCalm = this.#drawn.faults.kinds.length === 0 && steps.length === 0;
-    if (isCalm && this.#isRoomy()) this.#expectNoFailures();
-    this.#wished.start(steps);
-    const nemesis = new Nemesis(world, operator, this.#random.split("nemesis"), this.#drawn.faults);
+    const isCalm = this.#generated.faults.kinds.length === 0 && steps.length === 0;
+    if (isCalm && this.#hasGenerousLimits()) this.#expectNoFailures();
+    this.#drillFaults.start(steps);
+    const nemesis = new Nemesis(world, operator, this.#random.split("nemesis"), this.#generated.faults);
     this.#nemesis = nemesis;
     nemesis.start();
     const splitting = this.#random.split("splits");
-    const splits = new Splits(world, operator, splitting, this.#drawn.splitMeanMs, () => nemesis.needsQuiet);
+    const splits = new Splits(world, operator, splitting, this.#generated.splitMeanMs, () => nemesis.needsQuiet);
     splits.start();
     const running = Promise.all(this.#loads.flatMap(({ workload, context }) =>
       context.clients.map((client, number) => workload.run(context, client, number))));
     const { loadMs, stopAtMs = Infinity } = this.#options;
     await world.advance(Math.max(world.time.now(), Math.min(world.time.now() + loadMs, stopAtMs)));
     nemesis.stop();
-    this.#wished.stop();
+    this.#drillFaults.stop();
     splits.stop();
     setBuggifyDecider(undefined);
     const zoneLeftDown = this.#zoneToLeaveDown(nemesis, operator);
@@ -177,11 +178,11 @@ class Run {
       verdict: this.#violations.length === 0 ? "ok" : "violated",
       violations: this.#violations,
       undecided: this.#undecided,
-      options: this.#drawn,
+      options: this.#generated,
       virtualMs: this.#world.time.now(),
       events: this.#world.time.events,
       calls: this.#clients.reduce((sum, client) => sum + client.calls, 0),
-      faults: Object.fromEntries([...this.#nemesis?.counts ?? [], ...this.#wished.counts]),
+      faults: Object.fromEntries([...this.#nemesis?.counts ?? [], ...this.#drillFaults.counts]),
       probes: Object.fromEntries(this.probes),
       linesAround: this.#linesAround,
       lastLines: this.#trace.last(linesKept),
@@ -234,9 +235,9 @@ class Run {
   async #checkConvergence(operator: Operator, zoneIsDown: boolean): Promise<void> {
     const world = this.#world;
     const random = this.#random.split("peace");
-    const client = new SimulatedClient(world, random.split("client"), "peace", 1);
+    const client = new SimulatedClient(world, random.split("client"), "final", 1);
     this.#clients.push(client);
-    const mayFail = zoneIsDown || !this.#isRoomy();
+    const mayFail = zoneIsDown || !this.#hasGenerousLimits();
     for (const what of await checkConvergence({ world, operator, random, client, zoneIsDown,
       mayFail })) this.violated(what);
   }
@@ -245,9 +246,9 @@ class Run {
    * Returns whether the limits are generous. With a short deadline or small queues, some requests fail without any
    * fault.
    */
-  #isRoomy(): boolean {
-    const { routerDeadlineMs, replication } = this.#drawn;
-    return routerDeadlineMs >= roomyDeadlineMs && replication.inboxMessagesMax === undefined;
+  #hasGenerousLimits(): boolean {
+    const { routerDeadlineMs, replication } = this.#generated;
+    return routerDeadlineMs >= generousDeadlineMs && replication.inboxMessagesMax === undefined;
   }
 
   /** Makes every failed attempt a violation, for runs without faults. */
@@ -258,7 +259,7 @@ class Run {
   #contextOf(workload: Workload): WorkloadContext {
     const world = this.#world;
     const random = this.#random.split(workload.name);
-    const clients = Array.from({ length: this.#drawn.clientsPerWorkload }, (_, number) =>
+    const clients = Array.from({ length: this.#generated.clientsPerWorkload }, (_, number) =>
       new SimulatedClient(world, random.split(`client-${number}`), `${workload.name}-${number}`, (number % 3) + 1));
     this.#clients.push(...clients);
     const thinking = random.split("think");
@@ -273,22 +274,22 @@ class Run {
       history,
       isStopped: () => this.#stopped,
       serveFunction: (name, handler) => world.functions.serve(name, handler),
-      think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#drawn.thinkMeanMs),
+      think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#generated.thinkMeanMs),
       violated: (what, ...shownBy) => this.#found(workload.name, history, what, shownBy),
       reportVerdict: (verdict) => this.#reportVerdict(workload.name, history, verdict),
-      itemsAt: (table, moment) => archivedItems(world.archive, table, moment),
+      itemsAt: (table, timestamp) => archivedItems(world.archive, table, timestamp),
     };
   }
 
   #createWorld(): World {
-    const { syncMeanMs, engineMeanMs, ...rest } = this.#drawn;
-    const exponential = (mean: number) => (draws: Random) => -Math.log(1 - draws.next()) * mean;
+    const { syncMeanMs, engineMeanMs, ...rest } = this.#generated;
+    const exponential = (mean: number) => (stream: Random) => -Math.log(1 - stream.next()) * mean;
     const invariants = new Invariants();
     return new World({
       ...rest,
       random: this.#random.split("world"),
       zones: 3,
-      canBeTold: this.#options.steps !== undefined,
+      acceptsFaults: this.#options.steps !== undefined,
       syncLatencyMs: exponential(syncMeanMs),
       ...(engineMeanMs === 0 ? {} : { engineLatencyMs: exponential(engineMeanMs) }),
       trace: (line) => this.#note(line),
@@ -297,7 +298,7 @@ class Run {
   }
 
   #zoneToLeaveDown(nemesis: Nemesis, operator: Operator): number {
-    const { zoneLeftDown } = this.#drawn;
+    const { zoneLeftDown } = this.#generated;
     const isWhole = zoneLeftDown !== 0 && !nemesis.isDamaged && isFullyReplicated(this.#world, operator);
     return isWhole && canDoWithout(operator, `az-${zoneLeftDown}`) ? zoneLeftDown : 0;
   }

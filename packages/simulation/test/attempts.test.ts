@@ -5,18 +5,18 @@ import { test } from "node:test";
 import { within } from "../src/checks/within.ts";
 import { type SmallCluster, startSmallCluster } from "./small-cluster.ts";
 
-interface Answer {
+interface AttemptResult {
   readonly status: number;
   readonly type: string | undefined;
   readonly body: Record<string, unknown>;
 }
 
 /** Sends the attempts of one call as an SDK would that loses all responses but the last, and returns that one. */
-async function attempts({ world }: SmallCluster, target: string, input: object, count = 2): Promise<Answer> {
-  let last: Answer | undefined;
+async function attempts({ world }: SmallCluster, target: string, input: object, count = 2): Promise<AttemptResult> {
+  let last: AttemptResult | undefined;
   for (let attempt = 1; attempt <= count; attempt++) {
     const headers = { "amz-sdk-invocation-id": `${target} once`, "amz-sdk-request": `attempt=${attempt}; max=3` };
-    const { status, body } = await within(world, 10_000, world.request("router-1", target, input, headers), "no answer");
+    const { status, body } = await within(world, 10_000, world.request("router-1", target, input, headers), "no response");
     const members = JSON.parse(body) as Record<string, unknown>;
     last = { status, type: (members["__type"] as string | undefined)?.split("#")[1], body: members };
   }

@@ -14,10 +14,10 @@ async function scale({ world }: SmallCluster, operation: string, input: object):
   const body = Buffer.from(JSON.stringify({
     ServiceNamespace: "dynamodb", ResourceId: "table/orders", ScalableDimension: "dynamodb:table:WriteCapacityUnits", ...input,
   }));
-  const answered = new Promise<string>((resolve) => life.clock.run(() =>
+  const response = new Promise<string>((resolve) => life.clock.run(() =>
     void life.router.handleOther({ id: "1", method: "POST", path: "/", query: "", headers, body })
-      ?.then((answer) => resolve(String(answer.body)))));
-  return within(world, 60 * secondMs, answered, "auto scaling did not answer");
+      ?.then((response) => resolve(String(response.body)))));
+  return within(world, 60 * secondMs, response, "auto scaling did not respond");
 }
 
 test("a table admits what is provisioned, reads of half a unit included, and auto scaling gives it more", async () => {

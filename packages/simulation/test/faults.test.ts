@@ -37,7 +37,7 @@ test("the coverage names what was never reached, rare states and faults alike", 
   const probes = Object.fromEntries(expectedProbes.map((name) => [name, 1]));
   const all = formatCoverage({ probes, faults: { pause: 2 } }, ["pause"], 10);
   assert.equal(all.isComplete, true);
-  assert.match(all.text, /faults that struck in 10 seeds\n +2 {2}pause\n/);
+  assert.match(all.text, /faults injected in 10 seeds\n +2 {2}pause\n/);
   const [state] = expectedProbes as [string];
   const less = formatCoverage({ probes: { ...probes, [state]: 0 }, faults: {} }, ["pause"], 10);
   assert.equal(less.isComplete, false);

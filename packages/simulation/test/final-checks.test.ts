@@ -145,7 +145,7 @@ test("a transaction that nobody settles is reported, one that has ended is not",
   const { world, client, operator } = cluster;
   const Item = { id: { S: "thing-1" } };
   const transact = { TransactItems: [{ Put: { TableName: "things", Item } }] };
-  const done = await within(world, 60_000, client.call("TransactWriteItems", transact), "no answer");
+  const done = await within(world, 60_000, client.call("TransactWriteItems", transact), "no response");
   assert.equal(done.kind, "ok");
   await world.advance(world.time.now() + 1000);
   assert.deepEqual(await orphans(cluster), []);
@@ -177,7 +177,7 @@ test("a partition that takes no writes is reported, and a transaction that is ne
     within(world, 60_000, writeEverywhere(world, operator, by, 3000), "the probes did not end");
   assert.deepEqual(await write(client), []);
   const transact = { TransactItems: [{ Delete: { TableName: "things", Key: { id: { S: "thing-1" } } } }] };
-  await within(world, 60_000, client.call("TransactWriteItems", transact), "no answer");
+  await within(world, 60_000, client.call("TransactWriteItems", transact), "no response");
   await world.advance(world.time.now() + 1000);
   assert.deepEqual(await write(client), []);
   const cancelling = {
@@ -219,10 +219,10 @@ test("an attempt that fails in a healthy cluster is reported, and a failover tha
     failing.onFailedAttempt(`${target}: HTTP 500`);
     return call(target, input);
   };
-  const peace = { world: cluster.world, operator: cluster.operator, client: failing, random: choosing() };
-  const found = await checkConvergence({ ...peace, zoneIsDown: false, mayFail: false });
+  const healthy = { world: cluster.world, operator: cluster.operator, client: failing, random: choosing() };
+  const found = await checkConvergence({ ...healthy, zoneIsDown: false, mayFail: false });
   assert.deepEqual([...new Set(found)], ["failed in a healthy cluster: PutItem: HTTP 500"]);
-  assert.deepEqual(await checkConvergence({ ...peace, zoneIsDown: false, mayFail: true }), []);
+  assert.deepEqual(await checkConvergence({ ...healthy, zoneIsDown: false, mayFail: true }), []);
 });
 
 test("a failed attempt is noticed by the client that made it", async () => {

@@ -13,18 +13,18 @@ async function ask({ world }: SmallCluster, router: string, operation: string, i
   const life = world.routers.get(router)?.life;
   assert.ok(life !== undefined);
   const headers = { "x-amz-target": `GraniteServiceVersion20100801.${operation}` };
-  const answer = new Promise<string>((resolve, reject) => life.clock.run(() => {
+  const response = new Promise<string>((resolve, reject) => life.clock.run(() => {
     const body = Buffer.from(JSON.stringify(input));
     life.router.handleOther({ id: "1", method: "POST", path: "/", query: "", headers, body })
-      ?.then((told) => resolve(String(told.body)), reject);
+      ?.then((reply) => resolve(String(reply.body)), reject);
   }));
-  return JSON.parse(await within(world, 20_000, answer, "no answer"));
+  return JSON.parse(await within(world, 20_000, response, "no response"));
 }
 
 async function write({ world }: SmallCluster, router: string, count: number): Promise<void> {
   for (let number = 0; number < count; number++) {
     const put = world.request(router, "PutItem", { TableName: "things", Item: { id: { S: `${router}-${number}` } } }, {});
-    assert.equal((await within(world, 20_000, put, "no answer")).status, 200);
+    assert.equal((await within(world, 20_000, put, "no response")).status, 200);
   }
 }
 

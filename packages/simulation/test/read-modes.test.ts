@@ -19,7 +19,7 @@ const define = {
 };
 
 async function ask({ world, client }: SmallCluster, target: string, input: object): Promise<Record<string, unknown>> {
-  const result = await within(world, 20_000, client.call(target, { TableName, ...input }), "no answer");
+  const result = await within(world, 20_000, client.call(target, { TableName, ...input }), "no response");
   assert.equal(result.kind, "ok", JSON.stringify(result));
   return (result as { readonly body: Record<string, unknown> }).body;
 }

@@ -1,4 +1,4 @@
-// A small, calm simulated cluster with one table and some items, in which tests plant the errors that the
+// A small, fault-free simulated cluster with one table and some items, in which tests plant the errors that the
 // simulator's checks must notice.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { ReplicationLimits } from "@azimuth/replication/limits.ts";

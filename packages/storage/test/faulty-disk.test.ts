@@ -1,14 +1,14 @@
 // Tests the disk under faults; without any it does what every files door does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Disk, DiskSpace } from "../src/disk.ts";
 import type { AppendFile, Files } from "../src/files.ts";
 import { withDiskFaults, withFileFaults } from "../src/faulty-disk.ts";
 
-function setUp(...kinds: readonly ToldFault["fault"][]) {
+function setUp(...kinds: readonly DeliveredFault["fault"][]) {
   const clock = new ManualClock();
   const faults = new ActiveFaults(clock);
   faults.set(kinds.map((fault) => ({ id: fault.kind, restMs: null, fault })));

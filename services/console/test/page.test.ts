@@ -154,7 +154,7 @@ test("a press on Split shows the split under way and then both halves", needsBro
   assert.deepEqual(errors, []);
 });
 
-test("a fault is chosen with its parameters and duration, appears in the list and the log, and is healed", needsBrowser, async (context) => {
+test("a fault from the form appears in the list and the log, and is healed", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   await page.selectOption('[name="kind"]', "delay");
   await page.selectOption('[name="target"]', "az-2");

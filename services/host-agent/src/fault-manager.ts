@@ -3,7 +3,7 @@
 // the fault begins and ends (fault-notifier.ts). If a killed process is started by a command, its fault is removed.
 //
 // A fault replaces an active one with the same id (packages/faults, fault-names.ts).
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -93,15 +93,15 @@ export class FaultManager {
   }
 
   /** Returns the faults that the process itself must inject. */
-  faultsOf(name: string): readonly ToldFault[] {
+  faultsOf(name: string): readonly DeliveredFault[] {
     this.#forgetEnded();
     const now = this.#deps.clock.now();
-    return [...this.#entries].flatMap(([id, { fault, since, endsAt, injections }]): readonly ToldFault[] => {
+    return [...this.#entries].flatMap(([id, { fault, since, endsAt, injections }]): readonly DeliveredFault[] => {
       const injection = injections.get(name);
       if (injection === undefined || fault.kind in stateAfter) return [];
       const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
       const peers = injection.peers === undefined ? {} : { peers: injection.peers };
-      return [{ id, fault, restMs, ...peers, ...(fault.kind === "answers" ? { since } : {}) } as ToldFault];
+      return [{ id, fault, restMs, ...peers, ...(fault.kind === "answers" ? { since } : {}) } as DeliveredFault];
     });
   }
 

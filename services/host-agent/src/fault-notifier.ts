@@ -2,7 +2,7 @@
 // remaining time. The process injects them into its own connections, disk or clock, so this needs neither root nor
 // containers. Delivery to a hung process is retried, and a new process finds the list in its environment.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 
 export interface FaultNotifier {
@@ -15,7 +15,7 @@ export interface FaultNotifierDeps {
   readonly fetchJson: FetchJson;
   /** Returns host:port of a process's admin server, or undefined if it has none or is not running. */
   readonly adminAddressOf: (name: string) => string | undefined;
-  readonly faultsOf: (name: string) => readonly ToldFault[];
+  readonly faultsOf: (name: string) => readonly DeliveredFault[];
 }
 
 const firstTimeoutMs = 1_000;

@@ -1,7 +1,7 @@
 // Tests the host agent's HTTP interface, with fake processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
@@ -18,7 +18,7 @@ function setUp({ canPause = true, readManifest }: Partial<Pick<HostAgentDeps, "r
   const asked: string[] = [];
   const answers = new Map<string, () => FetchResult>();
   const fetchJson: FetchJson = async (url, { body }) => {
-    const { faults } = (body ?? {}) as { readonly faults?: readonly ToldFault[] };
+    const { faults } = (body ?? {}) as { readonly faults?: readonly DeliveredFault[] };
     const told = faults?.map(({ id, peers }) => ` ${id}${peers === undefined ? "" : `: ${peers.join(" ")}`}`);
     asked.push(`${url.replace("http://", "")}${told?.join(",") ?? ""}`);
     return answers.get(url.split("/")[2] as string)?.() ?? { kind: "reply", status: 200, body: {} };

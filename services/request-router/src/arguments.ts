@@ -5,7 +5,7 @@ import { bucketFlags, bucketSettingsIn, type BucketSettings } from "@azimuth/arc
 import {
   functionFlags, functionSettingsIn, type FunctionSettings,
 } from "@azimuth/consumers/functions/function-flags.ts";
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { type Address, formatAddress } from "@azimuth/foundation/address.ts";
 import { FlagError, oneOf, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
@@ -44,7 +44,7 @@ export interface RouterArguments {
   /** The processes from which it is partitioned at its start. */
   readonly cutFrom: readonly string[];
   /** The faults that are active from its start. */
-  readonly faults: readonly ToldFault[];
+  readonly faults: readonly DeliveredFault[];
   readonly buckets: BucketSettings;
   readonly key: KeySettings;
   /** The functions that event source mappings can invoke. */

@@ -4,7 +4,7 @@
 //
 // A request that a fault rejects has changed nothing. One whose response is delayed or lost has been executed.
 import { partitionExceeded } from "@azimuth/capacity/throttling.ts";
-import type { ActiveFaults, ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { ActiveFaults, DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { FaultSelector } from "@azimuth/faults/fault-selector.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -17,7 +17,7 @@ import { keysOf, partitionKeyText, type KeptKey } from "./record/item-keys.ts";
 import { tablesOf, type RequestState } from "./record/request-state.ts";
 import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
 
-type AnswersFault = ToldFault<"answers">["fault"];
+type AnswersFault = DeliveredFault<"answers">["fault"];
 
 export interface ResponseFaultInjector {
   /** Returns the plan to execute, possibly without some parts of a batch. Throws if a fault rejects the request. */

@@ -1,13 +1,13 @@
 // The fault "answers": which requests it strikes, what their clients see, and what has been carried out.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createResponseFaultInjector } from "../src/response-faults.ts";
 import { FatedNodes, type Reply } from "./fated-nodes.ts";
 
-type Answers = Omit<ToldFault<"answers">["fault"], "kind">;
+type Answers = Omit<DeliveredFault<"answers">["fault"], "kind">;
 
 /** A router that these faults strike. */
 function affectedBy(...struck: readonly Answers[]) {

@@ -3,7 +3,7 @@
 // check it with this parser. Invalid input throws a FlagError.
 import { bucketFlags, bucketSettingsIn, type BucketSettings } from "@azimuth/archive/bucket-flags.ts";
 import { partitionUnitsIn } from "@azimuth/capacity/partition-units.ts";
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { formatAddress } from "@azimuth/foundation/address.ts";
 import { maybeNumber, parseFlags, parseListen, timerMsMax } from "@azimuth/foundation/flags.ts";
@@ -33,7 +33,7 @@ export interface NodeArguments {
   /** The processes from which it is partitioned at its start. */
   readonly cutFrom: readonly string[];
   /** The faults that are active from its start. */
-  readonly faults: readonly ToldFault[];
+  readonly faults: readonly DeliveredFault[];
   /** Identifies the cluster instance. Peers with another value are rejected. */
   readonly network: string;
   readonly buckets: BucketSettings;

@@ -24,7 +24,7 @@ export async function startWorld(settings: Settings): Promise<{ world: World; op
   const capacity = writeUnits < defaultSettings.writeUnits ? "enforce" : "count";
   const world = new World({
     random, zones: zones.length, nodesPerZone: nodes / zones.length, routers: zones.length,
-    partitionsPerTable: partitions, canBeTold: true, ttlSweepMs: 5000,
+    partitionsPerTable: partitions, acceptsFaults: true, ttlSweepMs: 5000,
     syncLatencyMs: (draws) => draws.between(3, 5),
     capacity: { capacity, partitionUnits: { writeUnits, readUnits: 3 * writeUnits }, heatWindowMs: 60_000 },
   });

@@ -3,8 +3,8 @@ import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 
-export async function archivedItems(store: ObjectStore, table: string, moment: number): Promise<readonly object[]> {
-  const archive = await openTableAt(store, table, moment);
+export async function archivedItems(store: ObjectStore, table: string, timestamp: number): Promise<readonly object[]> {
+  const archive = await openTableAt(store, table, timestamp);
   const items: object[] = [];
   for (const range of archive.ranges) {
     for await (const page of archive.items(range)) {

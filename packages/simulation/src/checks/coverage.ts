@@ -62,10 +62,10 @@ export function formatCoverage(
   seeds: number,
 ): { readonly text: string; readonly isComplete: boolean } {
   const states = formatTable(counts.probes, expectedProbes);
-  const strikes = formatTable(counts.faults, kinds);
-  const missing = [...states.missing, ...strikes.missing];
+  const injected = formatTable(counts.faults, kinds);
+  const missing = [...states.missing, ...injected.missing];
   const verdict = missing.length === 0 ? "every one was reached" : `never reached: ${missing.join("; ")}`;
-  const text = `faults injected in ${seeds} seeds\n${strikes.text}\nrare states\n${states.text}\n${verdict}\n`;
+  const text = `faults injected in ${seeds} seeds\n${injected.text}\nrare states\n${states.text}\n${verdict}\n`;
   return { text, isComplete: missing.length === 0 };
 }
 

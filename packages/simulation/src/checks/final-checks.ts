@@ -40,8 +40,9 @@ function lackingCopies(world: World, operator: Operator, zoneIsDown: boolean): r
     const copies = copiesOf(world, map, record);
     const applied = new Set(copies.map((copy) => copy.status.applied));
     if (copies.length * 2 > record.voters.length && applied.size <= 1) continue;
-    const told = copies.map(({ node, status }) => `${node} ${status.role} of term ${status.term} at ${status.applied}`);
-    lacking.push(`group ${record.partition} (voters ${record.voters.join(" ")}) has ${told.join(", ")}`);
+    const described =
+      copies.map(({ node, status }) => `${node} ${status.role} of term ${status.term} at ${status.applied}`);
+    lacking.push(`group ${record.partition} (voters ${record.voters.join(" ")}) has ${described.join(", ")}`);
   }
   return lacking;
 }
@@ -60,7 +61,7 @@ export async function checkCopies(world: World, operator: Operator): Promise<rea
 }
 
 /** Returns the current replicas of a group. */
-function lookAt(world: World, operator: Operator, group: number) {
+function replicasOf(world: World, operator: Operator, group: number) {
   const map = operator.map();
   const record = groupsOf(map).find(({ partition }) => partition === group);
   return { record, copies: record === undefined ? [] : copiesOf(world, map, record) };
@@ -70,10 +71,10 @@ function lookAt(world: World, operator: Operator, group: number) {
  * Waits until the map has recorded a split. Replicas split first, and until then the map's range includes the child's
  * data.
  */
-async function lookOnceRecorded(world: World, operator: Operator, group: number) {
+async function replicasOnceRecorded(world: World, operator: Operator, group: number) {
   const deadline = world.time.now() + comparisonLimitMs;
   for (;;) {
-    const { record, copies } = lookAt(world, operator, group);
+    const { record, copies } = replicasOf(world, operator, group);
     const isRecorded = copies.every(({ status }) => group === controlGroup || status.lastToken === record?.lastToken);
     if (isRecorded || world.time.now() >= deadline) return { record, copies };
     await world.advance(world.time.now() + lookPeriodMs);
@@ -83,16 +84,16 @@ async function lookOnceRecorded(world: World, operator: Operator, group: number)
 /** Compares replicas at the same applied index, and retries if the group advances or moves. */
 async function compareCopies(world: World, operator: Operator, group: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
-    const { record, copies: before } = await lookOnceRecorded(world, operator, group);
+    const { record, copies: before } = await replicasOnceRecorded(world, operator, group);
     if (record === undefined) return undefined;
     const digesting = Promise.all(before.map((copy) => digestOf(copy, record)));
     const digests = await within(world, comparisonLimitMs, digesting, `reading group ${group} did not finish`);
-    const { record: now, copies: after } = lookAt(world, operator, group);
+    const { record: now, copies: after } = replicasOf(world, operator, group);
     const all = [...before, ...after].map((copy) => copy.status.applied);
     if (now !== record || after.length !== before.length || new Set(all).size > 1) continue;
     if (new Set(digests).size === 1) return undefined;
-    const told = before.map((copy, position) => `${copy.node} ${(digests[position] as string).slice(0, 8)}`);
-    return `the replicas of group ${group} differ at entry ${all[0]}: ${told.join(", ")}`;
+    const described = before.map((copy, position) => `${copy.node} ${(digests[position] as string).slice(0, 8)}`);
+    return `the replicas of group ${group} differ at entry ${all[0]}: ${described.join(", ")}`;
   }
   return undefined;
 }
@@ -100,12 +101,12 @@ async function compareCopies(world: World, operator: Operator, group: number): P
 /** Compares a partition's data with its statistics, and retries if it is written to in the meantime. */
 async function compareCount(world: World, operator: Operator, partition: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
-    const { record, copies: [copy] } = await lookOnceRecorded(world, operator, partition);
+    const { record, copies: [copy] } = await replicasOnceRecorded(world, operator, partition);
     if (record === undefined || copy === undefined) return undefined;
     const { items, bytes, applied } = copy.status;
     const counting = countOf(copy, record);
     const there = await within(world, comparisonLimitMs, counting, `counting group ${partition} did not finish`);
-    const { record: now, copies } = lookAt(world, operator, partition);
+    const { record: now, copies } = replicasOf(world, operator, partition);
     const same = copies.find(({ node }) => node === copy.node);
     if (now !== record || same?.status.applied !== applied) continue;
     if (there.items === items && there.bytes === bytes) return undefined;

@@ -72,8 +72,8 @@ export function whatIsMissing(world: World, operator: Operator): string | undefi
 }
 
 function describeNodes(map: ClusterMap): string {
-  const told = map.nodes.map(({ number, name, state, retired }) => `${number} ${name} ${retired ? "retired" : state}`);
-  return told.join(", ");
+  return map.nodes.map(({ number, name, state, retired }) => `${number} ${name} ${retired ? "retired" : state}`)
+    .join(", ");
 }
 
 /**

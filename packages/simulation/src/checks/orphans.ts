@@ -21,7 +21,7 @@ import type { World } from "../world/world.ts";
 
 const chunkBytes = 1 << 20;
 /** The most keys that a violation names for each kind of leftover. */
-const keysToldMax = 2;
+const keysShownMax = 2;
 
 const unfinishedBySpace: ReadonlyMap<number, string> = new Map([
   [pendingChildSpace, "a pending split child"],
@@ -47,7 +47,7 @@ export async function findOrphans(world: World, map: ClusterMap, withRecords: bo
       if (kind !== undefined) kinds.set(kind, [...(kinds.get(kind) ?? []), toHex(pair.key)]);
     });
     for (const [kind, keys] of kinds) {
-      found.push(`${name} holds ${kind}, ${keys.length} times, as ${keys.slice(0, keysToldMax).join(" ")}`);
+      found.push(`${name} holds ${kind}, ${keys.length} times, as ${keys.slice(0, keysShownMax).join(" ")}`);
     }
   }
   return found;

@@ -27,7 +27,7 @@ export async function writeEverywhere(
   const deadline = world.time.now() + limitMs;
   const map = mapNow();
   // A request of the load whose outcome its client never learned may delete a table even now.
-  const isGoing = ({ TableName }: Probe): boolean =>
+  const isBeingDeleted = ({ TableName }: Probe): boolean =>
     !mapNow().tables.some(({ name, status }) => name === TableName && status !== "DELETING");
   const probes = map.tables
     .filter(({ name, status }) => !name.startsWith("$") && status === "ACTIVE")
@@ -36,10 +36,10 @@ export async function writeEverywhere(
   const take = async (target: string, input: object, written: readonly Probe[]): Promise<string | undefined> => {
     for (;;) {
       const result = await client.call(target, input);
-      if (result.kind === "ok" || written.some(isGoing)) return undefined;
-      const [asked, answered] = [JSON.stringify(input), JSON.stringify(result)];
-      const told = `${target} of ${asked} did not succeed within ${limitMs} ms: ${answered}`;
-      if (world.time.now() >= deadline) return told;
+      if (result.kind === "ok" || written.some(isBeingDeleted)) return undefined;
+      const [asked, response] = [JSON.stringify(input), JSON.stringify(result)];
+      const message = `${target} of ${asked} did not succeed within ${limitMs} ms: ${response}`;
+      if (world.time.now() >= deadline) return message;
       await world.sleep(retryPauseMs);
     }
   };

@@ -16,7 +16,7 @@ const lookPeriodMs = 200;
  * Both times count from when a destructive fault was chosen: other faults are suspended after the first, and it is
  * abandoned after the second.
  */
-const patienceMs = 2000;
+const suspendOthersAfterMs = 2000;
 const waitMsMax = 8000;
 
 export interface AttritionParts {
@@ -28,7 +28,7 @@ export interface AttritionParts {
   /** Returns whether a node is exempt from destructive faults. */
   readonly isSpared: (name: string) => boolean;
   /** Reports each fault once it has been injected, with the function that ends it. */
-  readonly struck: (kind: FaultKind, name: string, undo: Undo) => void;
+  readonly injected: (kind: FaultKind, name: string, undo: Undo) => void;
 }
 
 export class Attrition {
@@ -49,7 +49,7 @@ export class Attrition {
 
   /** Whether other faults should be suspended, so that the cluster becomes fully replicated. */
   get needsQuiet(): boolean {
-    return this.#wanted !== undefined && this.#parts.world.time.now() - this.#wanted.since >= patienceMs;
+    return this.#wanted !== undefined && this.#parts.world.time.now() - this.#wanted.since >= suspendOthersAfterMs;
   }
 
   stop(): void {
@@ -64,7 +64,7 @@ export class Attrition {
   }
 
   #maybeDestroy(): void {
-    const { world, random, keepDown, isSpared, struck } = this.#parts;
+    const { world, random, keepDown, isSpared, injected } = this.#parts;
     if (this.#stopped || this.#wanted === undefined) return;
     const { kind, since } = this.#wanted;
     if (!this.isDamaged && this.#isWhole()) {
@@ -75,7 +75,7 @@ export class Attrition {
       if (kind === "lose-disk" || this.#damageLog(name)) {
         this.#wanted = undefined;
         this.#isDamaged = true;
-        return struck(kind, name, start);
+        return injected(kind, name, start);
       }
       start();
     }

@@ -18,7 +18,7 @@ import { writeEverywhere } from "../checks/write-probes.ts";
  */
 const orphanLimitMs = 120_000;
 const lookPeriodMs = 1000;
-const lookLimitMs = 10_000;
+const scanLimitMs = 10_000;
 /** The slack added to the lifetime of records, for the next sweep and the deletion. */
 const recordSlackMs = 30_000;
 const calmWriteLimitMs = 20_000;
@@ -58,9 +58,9 @@ async function waitForNoOrphans(
   const deadline = world.time.now() + limitMs;
   for (;;) {
     const looking = findOrphans(world, operator.map(), withRecords);
-    const orphans = await within(world, lookLimitMs, looking, "reading the nodes' data did not finish");
+    const orphans = await within(world, scanLimitMs, looking, "reading the nodes' data did not finish");
     if (orphans.length === 0) return [];
-    if (world.time.now() >= deadline) return orphans.map((stray) => `after ${limitMs} ms without faults ${stray}`);
+    if (world.time.now() >= deadline) return orphans.map((orphan) => `after ${limitMs} ms without faults ${orphan}`);
     await world.advance(world.time.now() + lookPeriodMs);
   }
 }

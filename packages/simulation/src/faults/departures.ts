@@ -34,13 +34,13 @@ export interface DepartureParts {
   readonly random: Random;
   /** Returns whether a destroyed replica has not been replaced yet. */
   readonly isDamaged: () => boolean;
-  readonly struck: (name: string) => void;
+  readonly injected: (name: string) => void;
 }
 
 export class Departures {
   readonly #parts: DepartureParts;
   readonly #removed: { readonly name: string; readonly number: number }[] = [];
-  #going: Departure | undefined;
+  #leaving: Departure | undefined;
   #stopped = false;
 
   constructor(parts: DepartureParts) {
@@ -48,8 +48,8 @@ export class Departures {
   }
 
   /** The node that is being removed. It must keep its disk until then. */
-  get going(): string | undefined {
-    return this.#going?.name;
+  get leaving(): string | undefined {
+    return this.#leaving?.name;
   }
 
   /**
@@ -63,15 +63,15 @@ export class Departures {
     const zone = nodes.get(name)?.member.zone;
     const there = [...nodes.values()].filter(({ member, isRemoved }) => member.zone === zone && !isRemoved);
     const number = numberOf(operator.map(), name);
-    if (this.#going !== undefined || there.length < 2 || number === undefined) return;
+    if (this.#leaving !== undefined || there.length < 2 || number === undefined) return;
     const undoneAt = random.chance(undoneShare) ? world.time.now() + random.next() * undoneWithinMs : Infinity;
-    this.#going = { name, number, undoneAt, isAsking: false, isRemovalAsked: false };
-    this.#goOn(this.#going);
+    this.#leaving = { name, number, undoneAt, isAsking: false, isRemovalAsked: false };
+    this.#goOn(this.#leaving);
   }
 
   stop(): void {
     this.#stopped = true;
-    if (this.#going !== undefined) this.#useAgain(this.#going.name);
+    if (this.#leaving !== undefined) this.#useAgain(this.#leaving.name);
   }
 
   /** Returns a violation for each removed node that is a member again. */
@@ -81,51 +81,51 @@ export class Departures {
     return back.map(({ name, number }) => `${name} was removed as node ${number} and is a member again`);
   }
 
-  #goOn(going: Departure): void {
-    if (this.#stopped || this.#going !== going) return;
-    this.#parts.world.time.after(lookPeriodMs, () => this.#goOn(going));
-    if (!going.isAsking) this.#next(going);
+  #goOn(leaving: Departure): void {
+    if (this.#stopped || this.#leaving !== leaving) return;
+    this.#parts.world.time.after(lookPeriodMs, () => this.#goOn(leaving));
+    if (!leaving.isAsking) this.#next(leaving);
   }
 
-  #next(going: Departure): void {
+  #next(leaving: Departure): void {
     const { world, operator, random, isDamaged } = this.#parts;
-    const { name, number, undoneAt } = going;
+    const { name, number, undoneAt } = leaving;
     const map = operator.map();
     const node = map.nodes.find((each) => each.number === number && each.retired !== true);
-    if (node === undefined) return going.isRemovalAsked ? this.#end(going) : this.#giveUp();
-    if (world.time.now() >= undoneAt) return this.#ask(going, "use", () => this.#giveUp());
+    if (node === undefined) return leaving.isRemovalAsked ? this.#end(leaving) : this.#giveUp();
+    if (world.time.now() >= undoneAt) return this.#ask(leaving, "use", () => this.#giveUp());
     if (node.state !== "draining") {
-      return this.#ask(going, "drain", ({ refused }) => {
+      return this.#ask(leaving, "drain", ({ refused }) => {
         if (refused !== undefined) this.#giveUp();
       });
     }
     // A node that is down may have lost its disk, and would then rightly be admitted as a new node.
     const isItself = world.nodes.get(name)?.life?.node.status().node === number && !isDamaged();
     if (!isItself || (mentions(map, number) && !random.chance(tooEarlyShare))) return;
-    going.isRemovalAsked = true;
-    this.#ask(going, "remove", ({ refused }) => {
-      if (refused === undefined) this.#end(going);
+    leaving.isRemovalAsked = true;
+    this.#ask(leaving, "remove", ({ refused }) => {
+      if (refused === undefined) this.#end(leaving);
     });
   }
 
-  #ask(going: Departure, wish: NodeAction, answered: (outcome: ControlOutcome) => void): void {
-    going.isAsking = true;
-    this.#parts.operator.send({ operation: "NodeWish", name: going.name, wish }, (outcome) => {
-      going.isAsking = false;
-      if (outcome !== undefined && !this.#stopped && this.#going === going) answered(outcome);
+  #ask(leaving: Departure, wish: NodeAction, response: (outcome: ControlOutcome) => void): void {
+    leaving.isAsking = true;
+    this.#parts.operator.send({ operation: "NodeWish", name: leaving.name, wish }, (outcome) => {
+      leaving.isAsking = false;
+      if (outcome !== undefined && !this.#stopped && this.#leaving === leaving) response(outcome);
     });
   }
 
   #giveUp(): void {
-    this.#going = undefined;
+    this.#leaving = undefined;
   }
 
   #end({ name, number }: Departure): void {
-    const { world, random, struck } = this.#parts;
-    this.#going = undefined;
+    const { world, random, injected } = this.#parts;
+    this.#leaving = undefined;
     this.#removed.push({ name, number });
     world.retireNode(name);
-    struck(name);
+    injected(name);
     world.time.after(random.next() * endsWithinMs, () => {
       world.removeNode(name);
       if (random.chance(returnShare)) {

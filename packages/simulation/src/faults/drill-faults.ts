@@ -3,7 +3,7 @@
 // same code as a real one. The tables of a drill's load do not exist here, so the leader of an unknown table is the
 // node that leads most partitions.
 import type { DrillStep } from "@azimuth/drills/drill.ts";
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -30,7 +30,7 @@ export class DrillFaults {
   readonly #random: Random;
   readonly #holds = new Holds();
   readonly #active = new Set<Undo>();
-  readonly #told = new Map<string, readonly ToldFault[]>();
+  readonly #delivered = new Map<string, readonly DeliveredFault[]>();
   #stopped = false;
   /** The number of injected faults of each kind. */
   readonly counts = new Map<string, number>();
@@ -74,7 +74,7 @@ export class DrillFaults {
     return { names, end };
   }
 
-  #begin(fault: Fault, name: string, struck: readonly string[]): Undo {
+  #begin(fault: Fault, name: string, affected: readonly string[]): Undo {
     const world = this.#world;
     switch (fault.kind) {
       case "kill": case "stop": case "restart":
@@ -82,8 +82,8 @@ export class DrillFaults {
       case "pause":
         return this.#holds.hold(`${name} paused`, () => world.pause(name), () => world.resume(name));
       case "cut": case "delay": case "loss": {
-        const peers = this.#within(fault.from).filter((peer) => !struck.includes(peer));
-        const undos = peers.flatMap((peer) => this.#disturb(fault, name, peer));
+        const peers = this.#within(fault.from).filter((peer) => !affected.includes(peer));
+        const undos = peers.flatMap((peer) => this.#degradeLink(fault, name, peer));
         return () => undos.forEach((undo) => undo());
       }
       case "failed-sync":
@@ -99,7 +99,7 @@ export class DrillFaults {
         return this.#holds.hold(`${name} ${fault.kind}`, set(by), set(0));
       }
       default:
-        return this.#tell(name, { id: nameOf(fault), fault, restMs: null } as ToldFault);
+        return this.#deliver(name, { id: nameOf(fault), fault, restMs: null } as DeliveredFault);
     }
   }
 
@@ -110,7 +110,7 @@ export class DrillFaults {
     else world.crashRouter(name);
   }
 
-  #disturb(fault: NetworkFault, name: string, peer: string): readonly Undo[] {
+  #degradeLink(fault: NetworkFault, name: string, peer: string): readonly Undo[] {
     const { network } = this.#world;
     const isOneWay = fault.kind === "cut" && fault.oneWay === true;
     const directions = isOneWay ? [[name, peer]] as const : [[name, peer], [peer, name]] as const;
@@ -132,13 +132,13 @@ export class DrillFaults {
     return waitMs;
   }
 
-  #tell(name: string, told: ToldFault): Undo {
-    const change = (faults: readonly ToldFault[]): void => {
-      this.#told.set(name, faults);
+  #deliver(name: string, delivered: DeliveredFault): Undo {
+    const change = (faults: readonly DeliveredFault[]): void => {
+      this.#delivered.set(name, faults);
       this.#world.setFaults(name, faults);
     };
-    change([...this.#told.get(name) ?? [], told]);
-    return () => change((this.#told.get(name) ?? []).filter((other) => other !== told));
+    change([...this.#delivered.get(name) ?? [], delivered]);
+    return () => change((this.#delivered.get(name) ?? []).filter((other) => other !== delivered));
   }
 
   /** Returns the names of the nodes and routers that match a target, or all if there is none. */

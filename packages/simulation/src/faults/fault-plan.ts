@@ -53,7 +53,7 @@ export interface FaultPlan {
   readonly turnoverMeanMs: number;
 }
 
-export function drawFaultPlan(random: Random, scenario: string): FaultPlan {
+export function randomFaultPlan(random: Random, scenario: string): FaultPlan {
   const from = scenarios[scenario] ?? faultKinds;
   const count = Math.min(from.length, random.between(1, from.length));
   return {

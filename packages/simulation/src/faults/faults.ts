@@ -21,7 +21,7 @@ const nodesAddedMax = 2;
 /** The limit on added nodes in runs with constant membership changes. */
 const nodesAddedInTurnoverMax = 6;
 const slowDrift = -0.75;
-const mistakenMs = 3000;
+const staleLeaderMs = 3000;
 /** The durations for which all machines are suspended together, as when a laptop is closed. */
 const sleepHours = [1, 8, 24, 31 * 24];
 const hourMs = 3_600_000;
@@ -41,7 +41,7 @@ export class Nemesis {
   readonly #attrition: Attrition;
   readonly departures: Departures;
   /** The active degradations of the network. */
-  readonly #worse = new Set<Partial<NetworkConditions>>();
+  readonly #degradations = new Set<Partial<NetworkConditions>>();
   #stopped = false;
   #nodesAdded = 0;
   /** The processes chosen for the fault that is starting, for the trace. */
@@ -60,15 +60,15 @@ export class Nemesis {
       operator,
       random: random.split("departures"),
       isDamaged: () => this.isDamaged,
-      struck: (name) => this.#struck("remove-node", [name], () => {}),
+      injected: (name) => this.#injected("remove-node", [name], () => {}),
     });
     this.#attrition = new Attrition({
       world,
       operator,
       random: random.split("attrition"),
       keepDown: (name) => this.#keepDown(name),
-      isSpared: (name) => name === this.departures.going,
-      struck: (kind, name, undo) => this.#struck(kind, [name], undo),
+      isSpared: (name) => name === this.departures.leaving,
+      injected: (kind, name, undo) => this.#injected(kind, [name], undo),
     });
   }
 
@@ -116,10 +116,10 @@ export class Nemesis {
   #inject(kind: FaultKind): void {
     this.#chosen = [];
     const undo = this.#begin(kind);
-    if (undo !== undefined) this.#struck(kind, this.#chosen, undo);
+    if (undo !== undefined) this.#injected(kind, this.#chosen, undo);
   }
 
-  #struck(kind: FaultKind, chosen: readonly string[], undo: Undo): void {
+  #injected(kind: FaultKind, chosen: readonly string[], undo: Undo): void {
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     const what = [kind, ...chosen].join(" ");
     this.#world.note("nemesis", `begins ${what}`);
@@ -163,14 +163,14 @@ export class Nemesis {
         world.network.reset(...this.#two(everyone));
         return () => {};
       case "loss":
-        return this.#worsen({
+        return this.#degrade({
           slowProbability: random.next() * 0.1,
           slowMeanMs: random.between(5, 500),
           lossProbability: random.next() * 0.1,
           duplicateProbability: random.next() * 0.1,
         });
       case "lost-responses":
-        return this.#worsen({ responseLossProbability: random.next() * 0.5 });
+        return this.#degrade({ responseLossProbability: random.next() * 0.5 });
       case "slow-disk":
         return this.#stall(this.#one(nodes));
       case "full-disk":
@@ -255,14 +255,14 @@ export class Nemesis {
     return [one, other];
   }
 
-  #worsen(worse: Partial<NetworkConditions>): Undo {
-    this.#chosen = [JSON.stringify(worse)];
+  #degrade(degradations: Partial<NetworkConditions>): Undo {
+    this.#chosen = [JSON.stringify(degradations)];
     const { network } = this.#world;
-    this.#worse.add(worse);
-    network.conditions = worstOf(this.#worse);
+    this.#degradations.add(degradations);
+    network.conditions = worstOf(this.#degradations);
     return () => {
-      this.#worse.delete(worse);
-      network.conditions = worstOf(this.#worse);
+      this.#degradations.delete(degradations);
+      network.conditions = worstOf(this.#degradations);
     };
   }
 
@@ -348,17 +348,17 @@ export class Nemesis {
     }
     this.#chosen = [...inside, "from", ...outside];
     const heal = this.#separate(inside, outside);
-    return this.#sides.chance(0.3) ? heal : this.#mistaken(some, heal);
+    return this.#sides.chance(0.3) ? heal : this.#keepStaleLeaders(some, heal);
   }
 
   /**
    * Slows the clocks of partitioned nodes, so that their leaders still believe that they lead long after they were
    * replaced. That takes a while, so `end` is delayed accordingly, unless the whole run ends.
    */
-  #mistaken(nodes: readonly string[], end: Undo): Undo {
+  #keepStaleLeaders(nodes: readonly string[], end: Undo): Undo {
     const { time } = this.#world;
     const hasten = together(nodes.map((name) => this.#drift(name, slowDrift) ?? (() => {})));
-    const endsAt = time.now() + mistakenMs;
+    const endsAt = time.now() + staleLeaderMs;
     const finish = (): void => {
       hasten();
       end();

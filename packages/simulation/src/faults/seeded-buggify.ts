@@ -37,8 +37,8 @@ export const buggifySites: readonly string[] = Object.keys(probabilityBySite);
 export function createBuggify(random: Random, activation: number): (site: string) => boolean {
   const active = new Map<string, { readonly random: Random; readonly probability: number }>();
   for (const [site, probability] of Object.entries(probabilityBySite)) {
-    const draws = random.split(site);
-    if (draws.chance(activation)) active.set(site, { random: draws, probability });
+    const stream = random.split(site);
+    if (stream.chance(activation)) active.set(site, { random: stream, probability });
   }
   return (site) => {
     assert(site in probabilityBySite, `"${site}" is not in the list of sites`);

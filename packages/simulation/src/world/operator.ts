@@ -42,8 +42,8 @@ export function startOperator(parts: {
     map: () => follower.map(),
     send(command, done) {
       const options = { trace: "operator", deadlineMs, repeatable: true };
-      connection.controlClient.send(command, options, (answer) =>
-        done?.(answer.status === "ok" ? answer.outcome : undefined));
+      connection.controlClient.send(command, options, (response) =>
+        done?.(response.status === "ok" ? response.outcome : undefined));
     },
   };
 }

@@ -3,7 +3,7 @@
 // memory-engine.ts). Time and the network belong to the world (world.ts).
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
-import { ActiveFaults, type ToldFault } from "@azimuth/faults/active-faults.ts";
+import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -83,7 +83,7 @@ export class Region {
   readonly #settings: ProcessSettings;
   readonly #founders: readonly Member[];
   /** The faults injected into each process. They outlast its restarts. */
-  readonly #injected = new Map<string, readonly ToldFault[]>();
+  readonly #injected = new Map<string, readonly DeliveredFault[]>();
 
   constructor(deps: RegionDeps, topology: RegionTopology, settings: ProcessSettings) {
     this.#deps = deps;
@@ -284,16 +284,16 @@ export class Region {
     this.#deps.note(name, "resumes");
   }
 
-  /** Replaces the faults of a process, now and after its restarts. It requires the setting `canBeTold`. */
-  setFaults(name: string, faults: readonly ToldFault[]): void {
-    assert(this.#settings.canBeTold === true, "no process listens");
+  /** Replaces the faults of a process, now and after its restarts. It requires the setting `acceptsFaults`. */
+  setFaults(name: string, faults: readonly DeliveredFault[]): void {
+    assert(this.#settings.acceptsFaults === true, "no process listens");
     this.#injected.set(name, faults);
     const life = (this.nodes.get(name) ?? this.routers.get(name))?.life;
     life?.clock.run(() => life.faults?.set(faults));
   }
 
   #faultsOf(name: string, clock: Clock): ActiveFaults | undefined {
-    if (this.#settings.canBeTold !== true) return undefined;
+    if (this.#settings.acceptsFaults !== true) return undefined;
     const faults = new ActiveFaults(clock);
     faults.set(this.#injected.get(name) ?? []);
     return faults;

@@ -7,7 +7,7 @@ const methods: Readonly<Record<string, string>> = {
   Create: "POST", Get: "GET", List: "GET", Update: "PUT", Delete: "DELETE",
 };
 
-interface Refusal {
+interface ErrorBody {
   readonly Message?: string;
   readonly message?: string;
 }
@@ -24,6 +24,6 @@ export function restRequest(id: string, target: string, input: unknown): Service
 
 export function fromRest({ status, body, headers = [] }: HttpResponse): HttpResponse {
   if (status < 300) return { status: 200, body };
-  const { Message, message = Message } = JSON.parse(String(body)) as Refusal;
+  const { Message, message = Message } = JSON.parse(String(body)) as ErrorBody;
   return { status: status < 500 ? 400 : 500, body: JSON.stringify({ __type: headers[1], message }) };
 }

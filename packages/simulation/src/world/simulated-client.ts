@@ -9,8 +9,8 @@ import { nothingChanged } from "@azimuth/cluster/client/outcomes.ts";
 import { conditionErrors, type CallResult, type Client, type Dialect } from "@azimuth/workloads/client.ts";
 import type { World } from "./world.ts";
 
-type Answer =
-  | { readonly kind: "answer"; readonly status: number; readonly body: string; readonly replica: string | undefined }
+type AttemptResult =
+  | { readonly kind: "response"; readonly status: number; readonly body: string; readonly replica: string | undefined }
   | { readonly kind: "timeout" }
   | { readonly kind: "refused-connection" };
 
@@ -46,11 +46,11 @@ export class SimulatedClient implements Client {
     let mayHaveHappened = false;
     for (let attempt = 1; attempt <= attemptsMax; attempt++) {
       if (attempt > 1) await this.#world.sleep(this.#random.next() * backoffMs * 2 ** attempt);
-      const answer = await this.#attempt(target, sent, this.dialect(invocation, attempt));
-      if (answer.kind !== "answer" || answer.status >= 500) {
-        const what = answer.kind === "answer" ? answer.body : answer.kind;
+      const response = await this.#attempt(target, sent, this.dialect(invocation, attempt));
+      if (response.kind !== "response" || response.status >= 500) {
+        const what = response.kind === "response" ? response.body : response.kind;
         this.onFailedAttempt(`${target} ${JSON.stringify(input)}: ${what}`);
-        if (answer.kind === "refused-connection") continue;
+        if (response.kind === "refused-connection") continue;
         reason = what;
         // The cluster guarantees this; if the attempt takes effect anyway, the history check detects it.
         if (what.includes(nothingChanged)) continue;
@@ -58,15 +58,15 @@ export class SimulatedClient implements Client {
         if (!isRepeatable) break;
         continue;
       }
-      const body = JSON.parse(answer.body) as Record<string, unknown>;
-      if (answer.status === 400 && isThrottled(body)) continue;
-      if (answer.status === 200) return { kind: "ok", body, replica: answer.replica };
-      return refusal(body, mayHaveHappened && !recognised.has(target));
+      const body = JSON.parse(response.body) as Record<string, unknown>;
+      if (response.status === 400 && isThrottled(body)) continue;
+      if (response.status === 200) return { kind: "ok", body, replica: response.replica };
+      return classifyError(body, mayHaveHappened && !recognised.has(target));
     }
     return mayHaveHappened ? { kind: "unknown", reason } : { kind: "unreachable" };
   }
 
-  #attempt(target: string, input: object, headers: Record<string, string>): Promise<Answer> {
+  #attempt(target: string, input: object, headers: Record<string, string>): Promise<AttemptResult> {
     const router = this.#router();
     if (router === undefined) return Promise.resolve({ kind: "refused-connection" });
     const livesBefore = new Map([...this.#world.nodes].map(([name, { lives }]) => [name, lives]));
@@ -75,7 +75,7 @@ export class SimulatedClient implements Client {
       this.#world.request(router, target, input, headers).then(
         ({ status, body, replicas }) => {
           timer.cancel();
-          resolve({ kind: "answer", status, body, replica: this.#nameReplica(replicas, livesBefore) });
+          resolve({ kind: "response", status, body, replica: this.#nameReplica(replicas, livesBefore) });
         },
         () => resolve({ kind: "timeout" }),
       );
@@ -127,7 +127,7 @@ const recognised: ReadonlySet<string> = new Set(["CreateTable", "DeleteTable", "
  * Classifies an error. A failed condition covers all attempts of the write, because the cluster recognises earlier ones
  * by the invocation id. Any other error says nothing about an earlier attempt that may have been applied.
  */
-function refusal(body: Record<string, unknown>, mayHaveHappened: boolean): CallResult {
+function classifyError(body: Record<string, unknown>, mayHaveHappened: boolean): CallResult {
   const type = String(body["__type"]).split("#").at(-1) as string;
   const message = String(body["message"] ?? body["Message"] ?? "");
   if (mayHaveHappened && !conditionErrors.has(type)) {

@@ -45,8 +45,8 @@ export class SimulatedFunctions {
         clock.after(timeoutMs, () => resolve({ kind: "failed", error: "it timed out" }));
         if (isLost) return;
         this.#time.after(delay(), () => {
-          const answer = this.#run(name, event);
-          if (!fails(lossProbability)) this.#time.after(delay(), () => clock.run(() => resolve(answer)));
+          const response = this.#run(name, event);
+          if (!fails(lossProbability)) this.#time.after(delay(), () => clock.run(() => resolve(response)));
         });
       }),
     };

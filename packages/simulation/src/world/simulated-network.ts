@@ -37,9 +37,9 @@ export const calmNetwork: NetworkConditions = {
 };
 
 /** Returns the network's conditions: for each parameter, the worst of the given degradations and the calm network. */
-export function worstOf(worse: Iterable<Partial<NetworkConditions>>): NetworkConditions {
+export function worstOf(degradations: Iterable<Partial<NetworkConditions>>): NetworkConditions {
   const worst: { -readonly [Name in keyof NetworkConditions]: number } = { ...calmNetwork };
-  for (const each of worse) {
+  for (const each of degradations) {
     for (const [name, value] of Object.entries(each) as [keyof NetworkConditions, number][]) {
       worst[name] = Math.max(worst[name], value);
     }
@@ -189,7 +189,7 @@ export class SimulatedNetwork {
    * Decides the fate of a router's response to a client. A loss usually resets the connection, but sometimes the client
    * times out.
    */
-  fateOfAnswer(): "arrives" | "reset" | "vanishes" {
+  fateOfResponse(): "arrives" | "reset" | "vanishes" {
     const { responseLossProbability } = this.conditions;
     if (responseLossProbability === 0 || !this.#toClients.chance(responseLossProbability)) return "arrives";
     probe("a response to a client was lost after its request was executed");
@@ -288,12 +288,12 @@ export class SimulatedNetwork {
     const [one, other] = connection.ends;
     connection.open = false;
     this.#connections.delete(this.#direction(one.name, other.name).pair);
-    const tell = (end: Endpoint, peer: Endpoint): void => {
+    const notify = (end: Endpoint, peer: Endpoint): void => {
       if (end.name === gone) return;
       this.#time.after(this.#delay(), () => end.clock.run(() => end.handlers.peerDown(peer.name)));
     };
-    tell(one, other);
-    tell(other, one);
+    notify(one, other);
+    notify(other, one);
   }
 
   #delay(): number {

@@ -52,8 +52,8 @@ export class Trace {
     const from = operation.invokeTime - marginMs;
     const to = Number.isFinite(operation.returnTime) ? operation.returnTime : operation.invokeTime + openLengthMs;
     const isIn = ({ at }: TraceLine): boolean => at >= from && at <= to;
-    const told = history.map((event): TraceLine => ({ at: event.time, text: describeEvent(event) }));
-    const lines = [...this.#lines.filter(isIn), ...told.filter(isIn)].sort((one, other) => one.at - other.at);
+    const described = history.map((event): TraceLine => ({ at: event.time, text: describeEvent(event) }));
+    const lines = [...this.#lines.filter(isIn), ...described.filter(isIn)].sort((one, other) => one.at - other.at);
     return lines.slice(-excerptLinesMax).map(({ text }) => text);
   }
 }

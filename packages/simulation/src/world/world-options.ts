@@ -32,7 +32,7 @@ export interface ProcessSettings {
   /** Returns the disk space that a node sees. Without it, nodes do not check their disk space. */
   readonly spaceOf?: (node: string) => DiskSpace;
   /** Whether processes accept injected faults, as they do from a host agent (drill-faults.ts). */
-  readonly canBeTold?: boolean;
+  readonly acceptsFaults?: boolean;
 }
 
 /** Limits that are low enough for the load of a simulated run to reach them. */

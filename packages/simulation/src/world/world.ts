@@ -1,7 +1,7 @@
 // A whole cluster in one process: the real storage nodes, request routers and control plane, on virtual time, a
 // simulated network and simulated disks. The world owns time, the network and the trace, and passes operations on a
 // process to the region that runs it (region.ts). The same seed produces the same events.
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -134,7 +134,7 @@ export class World implements WorkloadTime {
     this.#region.flipLogByte(name, file, offset);
   }
 
-  setFaults(name: string, faults: readonly ToldFault[]): void {
+  setFaults(name: string, faults: readonly DeliveredFault[]): void {
     this.#region.setFaults(name, faults);
   }
 
@@ -202,7 +202,7 @@ export class World implements WorkloadTime {
             body: Buffer.from(JSON.stringify(input)),
           });
         responded.then(({ status, body, replicas }) => {
-          const fate = status === 0 ? "reset" : this.network.fateOfAnswer();
+          const fate = status === 0 ? "reset" : this.network.fateOfResponse();
           if (fate === "arrives") resolve({ status, body: String(body), replicas });
           else if (fate === "reset") reject(new Error("connection reset"));
         }, (error: unknown) => {

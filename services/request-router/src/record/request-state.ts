@@ -1,7 +1,7 @@
 // The state that the pipeline accumulates for one request: its tables, plan and error. The request log (recorder.ts)
 // and response fault injection read it. Most of it stays empty if the request is rejected early.
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
-import type { ToldFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -24,7 +24,7 @@ export interface RequestState {
   error: string | null;
   disturbance: RequestRecord["disturbance"];
   /** The fault selected for this request. It also applies to a second plan. */
-  fault: ToldFault<"answers">["fault"] | undefined;
+  fault: DeliveredFault<"answers">["fault"] | undefined;
   /** Whether the active faults have counted this request. */
   isCounted: boolean;
 }

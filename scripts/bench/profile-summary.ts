@@ -4,10 +4,10 @@
 import type { CpuProfile, ProfileNode } from "./profiler.ts";
 
 const areas: readonly (readonly [pattern: RegExp, area: string])[] = [
-  [/rpc\/src\/(grpc-|http2-|piece-)/, "gRPC and HTTP/2"],
+  [/rpc\/src\/(grpc-|drivers)|@grpc|node:internal\/http2/, "gRPC and HTTP/2"],
   [/node:_http|node:http|packages\/http\/|request-router\/src\/http-/, "HTTP"],
   [/packages\/auth|authenticate\.ts/, "SigV4"],
-  [/request-router\/src\/dispatch|packages\/control-plane/, "dispatch and map"],
+  [/packages\/(cluster|control-plane)/, "dispatch and map"],
   [/request-router\/src|packages\/(access|aws-)/, "router's pipeline"],
   [/packages\/(operations|expression|model)/, "parse, decide, reply"],
   [/packages\/rpc/, "message codec and queues"],

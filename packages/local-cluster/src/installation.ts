@@ -53,6 +53,6 @@ export const processEnvironment: Readonly<Record<string, string>> = {
   ...compileCache,
   // Otherwise glibc gives each thread a heap of its own, and keeps what is freed there.
   MALLOC_ARENA_MAX: "2",
-  // Its search for a binary slows each start, and the frequent bodies are read by hand.
+  // The search for its native binary slows each start, and message bodies contain few strings for it to decode.
   MSGPACKR_NATIVE_ACCELERATION_DISABLED: "true",
 };

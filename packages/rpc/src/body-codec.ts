@@ -2,36 +2,33 @@
 // own extension) are off, so that any MessagePack reader understands a body and no state is shared between
 // messages. Integers up to 2^53 come back as numbers, byte strings as Uint8Array (Buffer).
 //
-// A process that receives a body checks that it has the expected members, and refuses bytes that do not. What
-// is inside those members is trusted, because it comes from the same version of the same program.
+// A receiver checks that a body has the expected members, and rejects it otherwise. The contents of those members are
+// trusted, because they come from a process of the same cluster.
 import { Packr } from "msgpackr";
-import { AlikeCommands } from "./bodies/alike-commands.ts";
-import { decodeFrequent, encodeFrequent } from "./bodies/frequent-bodies.ts";
 import type { Plain } from "./messages.ts";
 
 const packr = new Packr({ useRecords: false, mapsAsObjects: true, int64AsType: "number", moreTypes: false });
-const alike = new AlikeCommands(packr);
 
-/** `object` admits interfaces, which have no index signature and so are not assignable to Plain. */
+/** Encodes a body. `object` admits interfaces, which have no index signature and so are not a Plain. */
 export function encodeBody(plain: Plain | object): Uint8Array {
-  return (isPlainObject(plain) ? encodeFrequent(plain) ?? alike.encode(plain) : undefined) ?? packr.pack(plain);
+  return packr.pack(plain);
 }
 
-/** The caller names the shape it expects: bodies come from the same version of the same program. */
+/** Decodes a body without checking that it has the type that the caller names. */
 export function decodeBody<T = Plain>(bytes: Uint8Array): T {
-  return (decodeFrequent(bytes) ?? alike.decode(bytes) ?? packr.unpack(bytes)) as T;
+  return packr.unpack(bytes) as T;
 }
 
-/** A body that cannot be read, or lacks what every such body has. */
+/** The error for a body that cannot be decoded or lacks a required member. */
 export class MalformedBody extends Error {
   override readonly name = "MalformedBody";
 }
 
-/** Members that must be there, by their types. A quantity is any finite number. */
+/** The required members and their types. A "number" is a safe integer from 0, a "quantity" any finite number. */
 export type BodyShape = Readonly<Record<string,
   "string" | "number" | "quantity" | "boolean" | "object" | "list" | "bytes">>;
 
-/** Throws MalformedBody for anything else; numbers must be safe integers, not below 0. */
+/** Decodes a body, and throws MalformedBody unless it has this shape. */
 export function decodeShaped<T>(bytes: Uint8Array, shape: BodyShape): T {
   let body: unknown;
   try {

@@ -32,3 +32,34 @@ test("a member named __proto__ does not reach the prototype", () => {
   assert.equal(decoded["polluted"], undefined);
   assert.equal(Object.getPrototypeOf(decoded), Object.prototype);
 });
+
+test("the bodies of older versions, which write integers and lengths in a fixed width, are decoded", () => {
+  const item = Buffer.from("an item");
+  const position = { token: "0123456789abcdef", key: Buffer.from("a key") };
+  const samples = [
+    [
+      { kind: "write", operation: "PutItem", tableId: 7, position, item, returnOld: false, returnItemOnFailure: false },
+      "h6RraW5kpXdyaXRlqW9wZXJhdGlvbqdQdXRJdGVtqXJldHVybk9sZMKzcmV0dXJuSXRlbU9uRmFpbHVyZcKndGFibGVJZM4AAAAHqHBvc2l0aW9u" +
+        "gqV0b2tlbrAwMTIzNDU2Nzg5YWJjZGVmo2tlecYAAAAFYSBrZXmkaXRlbcYAAAAHYW4gaXRlbQ==",
+    ],
+    [
+      { kind: "point-read", operation: "GetItem", tableId: 7, position, consistent: true },
+      "hapjb25zaXN0ZW50w6RraW5kqnBvaW50LXJlYWSpb3BlcmF0aW9up0dldEl0ZW2ndGFibGVJZM4AAAAHqHBvc2l0aW9ugqV0b2tlbrAwMTIzNDU2" +
+        "Nzg5YWJjZGVmo2tlecYAAAAFYSBrZXk=",
+    ],
+    [
+      { item, units: 0.5 },
+      "gqV1bml0c8s/4AAAAAAAAKRpdGVtxgAAAAdhbiBpdGVt",
+    ],
+    [
+      { items: [item], count: 1, scanned: 3, bytes: 70_000 },
+      "hKVjb3VudM4AAAABp3NjYW5uZWTOAAAAA6VieXRlc84AARFwpWl0ZW1z3QAAAAHGAAAAB2FuIGl0ZW0=",
+    ],
+    [
+      { kind: "write", operation: "UpdateItem", tableId: 7, position, keyItem: item, values: item },
+      "3gAGqHBvc2l0aW9ugqV0b2tlbrAwMTIzNDU2Nzg5YWJjZGVmo2tlecYAAAAFYSBrZXmna2V5SXRlbcYAAAAHYW4gaXRlbaZ2YWx1ZXPGAAAAB2Fu" +
+        "IGl0ZW2ka2luZKV3cml0ZalvcGVyYXRpb26qVXBkYXRlSXRlbad0YWJsZUlkBw==",
+    ],
+  ] as const;
+  for (const [body, encoded] of samples) assert.deepEqual(decodeBody(Buffer.from(encoded, "base64")), body);
+});

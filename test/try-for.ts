@@ -3,11 +3,11 @@
 import { setTimeout as wait } from "node:timers/promises";
 
 /** Tries until it succeeds; after `limitMs` the last error is thrown. */
-export async function tryFor(limitMs: number, attempt: () => Promise<void>): Promise<void> {
+export async function tryFor(limitMs: number, attempt: () => Promise<unknown>): Promise<void> {
   const deadline = performance.now() + limitMs;
   for (;;) {
     try {
-      return await attempt();
+      return void await attempt();
     } catch (error) {
       if (performance.now() > deadline) throw error;
       await wait(50);

@@ -1,0 +1,43 @@
+// The data and the programs of a6441abb work with this version. record.ts made recording.tar.br with that commit.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { brotliDecompressSync } from "node:zlib";
+import { root } from "../../../scripts/source-files.ts";
+import { tryFor } from "../../try-for.ts";
+import { Checkout } from "./checkout.ts";
+import { readContent, restoreArchives } from "./content.ts";
+import { missingFacts, observe, startFlags, writeInputFiles, type Observations } from "./interface.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "azimuth-upgrade-"));
+execFileSync("tar", ["x", "-C", folder], { input: brotliDecompressSync(readFileSync(join(import.meta.dirname, "recording.tar.br"))) });
+writeInputFiles(folder);
+const recorded = (name: string) => JSON.parse(readFileSync(join(folder, `${name}.json`), "utf8"));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+for (const [data, flags] of [["plain", ""], ["encrypted", "--key-file cluster.key"]] as const) {
+  test(`the streams, archives, users and services of a6441abb open whole (${data})`, async (t) => {
+    const checkout = new Checkout(root, folder, data);
+    t.after(() => checkout.stop());
+    const { handles, seen, at } = recorded(data);
+    const systemClockOffset = at + 60_000 - Date.now();
+    const env = { NODE_OPTIONS: `--import=${import.meta.resolve("./earlier-clock.mjs")}`, CLOCK_OFFSET_MS: String(systemClockOffset) };
+    const options = { ...checkout.start(`--function changes=./changes.mjs ${flags}`, env), systemClockOffset };
+    assert.equal(seen.changes.length, 5);
+    await tryFor(60_000, async () => assert.deepEqual(await readContent(options, handles), seen));
+    assert.deepEqual(await restoreArchives(options, handles), { backup: ["a new", "b new", "c new"], time: ["a paid", "b new", "c new"] });
+  });
+}
+
+test("the commands, routes and metrics of a6441abb have their exit codes and members", async (t) => {
+  const checkout = new Checkout(root, folder, "plain");
+  t.after(() => checkout.stop());
+  checkout.start(startFlags);
+  const observed = await observe(checkout);
+  const missing = Object.entries(recorded("interface") as Observations)
+    .flatMap(([name, facts]) => missingFacts(facts, observed[name] ?? []).map((fact) => `${name}: ${fact}`));
+  assert.deepEqual(missing, []);
+});

@@ -109,7 +109,8 @@ function peerReport(
 }
 
 function processView(
-  response: StatusResponse, kind: string, { report, cuts }: { readonly report: AgentReport | undefined; readonly cuts: Cuts },
+  response: StatusResponse, kind: string,
+  { report, cuts }: { readonly report: AgentReport | undefined; readonly cuts: Cuts },
 ): ProcessView {
   const { name, zone } = response.member;
   return {

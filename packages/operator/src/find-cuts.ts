@@ -37,8 +37,8 @@ interface Peer {
 /** The longest time that an idle connection takes to be detected as dead. */
 const allNoticedMs = 20_000;
 
-export function findCuts(peerReports: readonly PeerReport[]): Cuts {
-  const byName = new Map(peerReports.map((peerReport) => [peerReport.name, { peerReport, peers: peersIn(peerReport.body) }]));
+export function findCuts(reports: readonly PeerReport[]): Cuts {
+  const byName = new Map(reports.map((report) => [report.name, { report, peers: peersIn(report.body) }]));
 
   const link = (one: string, other: string): Link => {
     const [left, right] = [byName.get(one), byName.get(other)];
@@ -48,12 +48,12 @@ export function findCuts(peerReports: readonly PeerReport[]): Cuts {
     const lost = reported.filter(({ state }) => state === "lost").map(({ lostMs }) => lostMs);
     // One end may have noticed what the other has not.
     if (lost.length === 0) return reported.length > 0 ? "whole" : "unknown";
-    if (!left.peerReport.isSettled || !right.peerReport.isSettled) return "unknown";
+    if (!left.report.isSettled || !right.report.isSettled) return "unknown";
     return Math.max(...lost) < allNoticedMs ? "fresh" : "cut";
   };
-  const linksOf = (name: string) => peerReports.map((peerReport) => ({ ...peerReport, link: link(name, peerReport.name) }));
+  const linksOf = (name: string) => reports.map((report) => ({ ...report, link: link(name, report.name) }));
   const isIsolated = (name: string): boolean => {
-    const zone = byName.get(name)?.peerReport.zone ?? null;
+    const zone = byName.get(name)?.report.zone ?? null;
     const outside = linksOf(name).filter((other) => zone === null || other.zone !== zone);
     const routers = outside.filter(({ isRouter }) => isRouter);
     const count = (links: readonly { readonly link: Link }[], isSought: (link: Link) => boolean): number =>
@@ -62,7 +62,7 @@ export function findCuts(peerReports: readonly PeerReport[]): Cuts {
     if (count(routers, isWhole) > 0) return false;
     return count(routers, isBroken) > 0 || count(outside, isBroken) > count(outside, isWhole);
   };
-  const isolated = new Set(peerReports.map(({ name }) => name).filter(isIsolated));
+  const isolated = new Set(reports.map(({ name }) => name).filter(isIsolated));
 
   return {
     isCut: (one, other) => isBroken(link(one, other)),
@@ -70,7 +70,7 @@ export function findCuts(peerReports: readonly PeerReport[]): Cuts {
       const links = linksOf(name);
       const cut = links.filter((other) =>
         (isolated.has(name) ? isBroken(other.link) : other.link === "cut" && !isolated.has(other.name)));
-      const isWhole = (zone: string | null): boolean => zone === null || zone === byName.get(name)?.peerReport.zone ||
+      const isWhole = (zone: string | null): boolean => zone === null || zone === byName.get(name)?.report.zone ||
         links.some((other) => other.zone === zone && other.link === "whole");
       return [...new Set(cut.map((other) => (isWhole(other.zone) ? other.name : other.zone as string)))].toSorted();
     },

@@ -150,7 +150,7 @@ test("the setting is remembered until it is turned off, and a restart does not m
   assert.match(await send(captured), /Signature expired: \w+ is now earlier|^ThrottlingException/);
   assert.equal(await added(), 1);
   await stopLocalCluster(directory);
-  assert.doesNotMatch(await azimuth("start", "--no-strict-signatures"), /good once/);
+  assert.doesNotMatch(await azimuth("start", "--no-strict-signatures"), /valid once/);
   assert.equal(await send(captured), "done");
   await assert.rejects(azimuth("start", "--strict-signatures", "--no-auth"), /Give --strict-signatures or --no-auth, not both/);
 });

@@ -1,7 +1,7 @@
 // Checks the layers of ARCHITECTURE.md: a package imports only packages of lower layers, by the file that owns the
 // thing. No barrel files, no files that import each other in a circle, no reaching into a neighbour's folder by a
 // relative path, and only tests, scripts and the lab import the simulation.
-//   node scripts/check-layers.ts        prints each breach as path:line: sentence
+//   node scripts/check-layers.ts        prints each breach as path:line: message
 import { posix } from "node:path";
 import { findCircles, importPattern } from "./circles.ts";
 import { sourceFiles, type SourceFile } from "./source-files.ts";
@@ -24,7 +24,7 @@ const layerOf: Readonly<Record<string, number>> = {
 export interface Breach {
   readonly path: string;
   readonly line: number;
-  readonly sentence: string;
+  readonly message: string;
 }
 
 export function findBreaches(files: readonly SourceFile[]): readonly Breach[] {
@@ -44,18 +44,18 @@ export function findDocumentedLayers({ path, text }: SourceFile): readonly Breac
   return [...names].flatMap((name) => {
     const { layer, line = 1 } = documented.get(name) ?? {};
     if (layer === layerOf[name]) return [];
-    return [{ path, line, sentence: `has ${name} on layer ${layer ?? "none"}, not ${layerOf[name] ?? "none"}` }];
+    return [{ path, line, message: `has ${name} on layer ${layer ?? "none"}, not ${layerOf[name] ?? "none"}` }];
   });
 }
 
 function breachesOf(file: SourceFile): readonly Breach[] {
   const owner = packageOf(file.path);
   const breaches = imports(file).flatMap(({ line, target }) => {
-    const sentence = judge(file.path, owner, target);
-    return sentence === undefined ? [] : [{ path: file.path, line, sentence }];
+    const message = judge(file.path, owner, target);
+    return message === undefined ? [] : [{ path: file.path, line, message }];
   });
   if (owner === undefined || !isBarrel(file)) return breaches;
-  return [...breaches, { path: file.path, line: 1, sentence: "is a barrel file" }];
+  return [...breaches, { path: file.path, line: 1, message: "is a barrel file" }];
 }
 
 function imports(file: SourceFile): readonly { readonly line: number; readonly target: string }[] {
@@ -112,8 +112,8 @@ if (import.meta.main) {
   const breaches = [
     ...findBreaches(files), ...documents.flatMap(findDocumentedLayers),
     ...circles.map(([path = "", ...others]) =>
-      ({ path, line: 1, sentence: `imports itself by way of ${others.join(", ")}` })),
+      ({ path, line: 1, message: `imports itself by way of ${others.join(", ")}` })),
   ];
-  for (const { path, line, sentence } of breaches) process.stdout.write(`${path}:${line}: ${sentence}\n`);
+  for (const { path, line, message } of breaches) process.stdout.write(`${path}:${line}: ${message}\n`);
   if (breaches.length > 0) process.exitCode = 1;
 }

@@ -1,7 +1,7 @@
-// Checks what neither the compiler nor the linter does: lengths of lines, functions and files, how many files a folder
-// has, an opening comment, leftovers, one title for each document, links that lead somewhere, unused exports, and
-// mutations whose quoted line no longer exists.
-//   node scripts/tidy.ts        prints each finding as path:line: sentence
+// Checks the rules that neither the compiler nor the linter covers: the lengths of lines, functions and files, files
+// per folder, opening comments, unowned to-do markers, one title per document, broken links, unused exports, and
+// mutations whose quoted source no longer exists.
+//   node scripts/tidy.ts        prints each finding as path:line: message
 import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { findStaleBugs } from "@azimuth/lab/bugs/plant.ts";
@@ -14,7 +14,7 @@ const lineColumnsMax = 120;
 const testLineColumnsMax = 140;
 const fileLinesMax = 800;
 const functionLinesMax = 70;
-/** Of source, side by side: more want rooms of their own. */
+/** The maximum number of source files in one folder. A larger folder needs subfolders. */
 const filesPerFolderMax = 25;
 const code = /\.(tsx?|js|cjs|mjs|css)$/;
 const leftover = /\b(TODO|FIXME|XXX|HACK)\b(?!\([a-z-]+\))/;
@@ -22,7 +22,7 @@ const leftover = /\b(TODO|FIXME|XXX|HACK)\b(?!\([a-z-]+\))/;
 export interface Finding {
   readonly path: string;
   readonly line: number;
-  readonly sentence: string;
+  readonly message: string;
 }
 
 export function findUntidy(files: readonly SourceFile[]): readonly Finding[] {
@@ -38,9 +38,9 @@ export function findUntidy(files: readonly SourceFile[]): readonly Finding[] {
 function fullFolders(files: readonly SourceFile[]): readonly Finding[] {
   const sources = files.filter(({ path }) => /^(packages|services)\/[^/]+\/src\/.*\.ts$/.test(path));
   return [...Map.groupBy(sources, ({ path }) => posix.dirname(path))]
-    .filter(([, side]) => side.length > filesPerFolderMax)
+    .filter(([, siblings]) => siblings.length > filesPerFolderMax)
     .map(([path, { length }]) =>
-      ({ path, line: 1, sentence: `has ${length} files side by side, more than ${filesPerFolderMax}` }));
+      ({ path, line: 1, message: `has ${length} files, more than ${filesPerFolderMax}` }));
 }
 
 function untidyCode({ path, text }: SourceFile): readonly Finding[] {
@@ -48,19 +48,19 @@ function untidyCode({ path, text }: SourceFile): readonly Finding[] {
   const columnsMax = path.includes("test/") ? testLineColumnsMax : lineColumnsMax;
   const findings: Finding[] = [];
   lines.forEach((line, index) => {
-    const find = (sentence: string): number => findings.push({ path, line: index + 1, sentence });
-    // A line with one long text in it, as a URL or an expected reply, may stay whole.
+    const find = (message: string): number => findings.push({ path, line: index + 1, message });
+    // A line with one long literal, such as a URL or an expected response, need not be wrapped.
     const isLong = line.length > columnsMax && !/["'`/][^\s"'`]{60,}/.test(line);
     if (isLong) find(`has ${line.length} columns, more than ${columnsMax}`);
-    if (leftover.test(line) && path !== "scripts/tidy.ts") find("has a leftover without an owner");
+    if (leftover.test(line) && path !== "scripts/tidy.ts") find("has a to-do marker without an owner");
     if (/\s$/.test(line)) find("ends in white space");
   });
   if (lines.length > fileLinesMax) {
-    findings.push({ path, line: 1, sentence: `has ${lines.length} lines, more than ${fileLinesMax}` });
+    findings.push({ path, line: 1, message: `has ${lines.length} lines, more than ${fileLinesMax}` });
   }
-  if (!text.endsWith("\n")) findings.push({ path, line: lines.length, sentence: "does not end in a newline" });
+  if (!text.endsWith("\n")) findings.push({ path, line: lines.length, message: "does not end in a newline" });
   if (/^(packages|services)\/[^/]+\/src\/.*\.ts$/.test(path) && !/^(#!.*\n)?(\/\/|\/\*)/.test(text)) {
-    findings.push({ path, line: 1, sentence: "does not open with a comment that says what it is" });
+    findings.push({ path, line: 1, message: "does not open with a comment that says what it is" });
   }
   if (/\/src\/.*(?<!\.d)\.ts$/.test(path)) findings.push(...longFunctions(path, text));
   return findings;
@@ -70,14 +70,14 @@ function longFunctions(path: string, text: string): readonly Finding[] {
   return functionLengths(text)
     .filter(({ lines }) => lines > functionLinesMax)
     .map(({ name, line, lines }) =>
-      ({ path, line, sentence: `${name} has ${lines} lines, more than ${functionLinesMax}` }));
+      ({ path, line, message: `${name} has ${lines} lines, more than ${functionLinesMax}` }));
 }
 
 function untidyDocument({ path, text }: SourceFile, paths: ReadonlySet<string>): readonly Finding[] {
   const findings: Finding[] = [];
   const prose = text.replaceAll(/^```[^]*?^```/gm, (block) => "\n".repeat(block.split("\n").length - 1));
   const titles = prose.split("\n").filter((line) => line.startsWith("# ")).length;
-  if (titles !== 1) findings.push({ path, line: 1, sentence: `has ${titles} titles, not one` });
+  if (titles !== 1) findings.push({ path, line: 1, message: `has ${titles} titles, not one` });
   for (const match of prose.matchAll(/\]\(([^)#\s]+)(#[^)]*)?\)/g)) {
     const target = match[1] as string;
     if (/^[a-z]+:/.test(target)) continue;
@@ -85,12 +85,12 @@ function untidyDocument({ path, text }: SourceFile, paths: ReadonlySet<string>):
     const exists = paths.has(reached) || [...paths].some((one) => one.startsWith(`${reached}/`))
       || (binary.test(reached) && existsSync(join(root, reached)));
     const line = prose.slice(0, match.index).split("\n").length;
-    if (!exists) findings.push({ path, line, sentence: `links to ${target}, which is not there` });
+    if (!exists) findings.push({ path, line, message: `links to ${target}, which does not exist` });
   }
   return findings;
 }
 
-/** Exports whose name occurs nowhere else. Types are spared: they name what a signature carries. */
+/** Finds exports whose name occurs nowhere else. Types are exempt, because they name parts of signatures. */
 function deadExports(files: readonly SourceFile[]): readonly Finding[] {
   const sources = files.filter(({ path }) => /\.(tsx?|js|cjs|mjs)$/.test(path));
   const uses = new Map<string, number>();
@@ -101,16 +101,16 @@ function deadExports(files: readonly SourceFile[]): readonly Finding[] {
     [...text.matchAll(/^export (?:async )?(?:function|const|class) ([\w$]+)/gm)]
       .filter((match) => uses.get(match[1] as string) === 1)
       .map((match) => ({
-        path, line: text.slice(0, match.index).split("\n").length, sentence: `exports ${match[1]}, which nobody uses`,
+        path, line: text.slice(0, match.index).split("\n").length, message: `exports ${match[1]}, which is unused`,
       })));
 }
 
 if (import.meta.main) {
   const files = sourceFiles();
-  const stale = findStaleMutations(files).map((sentence) => ({ path: "scripts/mutation/catalog", line: 1, sentence }));
+  const stale = findStaleMutations(files).map((message) => ({ path: "scripts/mutation/catalog", line: 1, message }));
   const staleBugs = files.flatMap(({ path, text }) =>
-    findStaleBugs(path, text).map((sentence) => ({ path, line: 1, sentence })));
+    findStaleBugs(path, text).map((message) => ({ path, line: 1, message })));
   const findings = [...findUntidy(files), ...stale, ...staleBugs];
-  for (const { path, line, sentence } of findings) process.stdout.write(`${path}:${line}: ${sentence}\n`);
+  for (const { path, line, message } of findings) process.stdout.write(`${path}:${line}: ${message}\n`);
   if (findings.length > 0) process.exitCode = 1;
 }

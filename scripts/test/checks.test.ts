@@ -8,9 +8,9 @@ import { mutations } from "../mutation/catalog/mutations.ts";
 import { sourceFiles } from "../source-files.ts";
 import { findUntidy } from "../tidy.ts";
 
-const breaches = (path: string, text: string) => findBreaches([{ path, text }]).map(({ sentence }) => sentence);
+const breaches = (path: string, text: string) => findBreaches([{ path, text }]).map(({ message }) => message);
 const untidy = (path: string, text: string) =>
-  findUntidy([{ path, text }, { path: "docs/there.md", text: "# There\n" }]).map(({ sentence }) => sentence);
+  findUntidy([{ path, text }, { path: "docs/there.md", text: "# There\n" }]).map(({ message }) => message);
 
 test("a package may import lower layers and nothing beside or above it", () => {
   const raft = "packages/raft/src/core.ts";
@@ -29,7 +29,7 @@ test("a breach is reported with the line of the import", () => {
 test("the document's table of layers says what the check says", () => {
   const [document] = sourceFiles().filter(({ path }) => path === "ARCHITECTURE.md");
   assert.ok(document !== undefined);
-  const told = (text: string) => findDocumentedLayers({ ...document, text }).map(({ sentence }) => sentence);
+  const told = (text: string) => findDocumentedLayers({ ...document, text }).map(({ message }) => message);
   assert.deepEqual(told(document.text), []);
   assert.deepEqual(told(document.text.replace("| 1 | `model`", "| 1 | `modal`")), [
     "has model on layer none, not 1", "has modal on layer 1, not none",
@@ -71,10 +71,10 @@ test("long lines, leftovers and files without an opening comment are found", () 
   assert.deepEqual(untidy(path, "// what it is\nlet a = 1;\n"), []);
   assert.match(untidy(path, "let a = 1;\n").join(), /opening|open with a comment/);
   assert.match(untidy(path, `// ${"word ".repeat(30)}end\n`).join(), /columns/);
-  assert.match(untidy(path, `// what\n// ${word}: mend\n`).join(), /leftover/);
+  assert.match(untidy(path, `// what\n// ${word}: fix\n`).join(), /to-do marker/);
   assert.match(untidy(path, "// what\nlet a = 1; \n").join(), /white space/);
   assert.match(untidy(path, `// what\n${"\n".repeat(900)}`).join(), /lines/);
-  assert.match(untidy(path, "// what\nexport function lonely() {}\n").join(), /lonely, which nobody uses/);
+  assert.match(untidy(path, "// what\nexport function lonely() {}\n").join(), /lonely, which is unused/);
 });
 
 test("a long function is found, without the lines of the functions in it", () => {
@@ -88,7 +88,7 @@ test("a long function is found, without the lines of the functions in it", () =>
 test("a document has one title and links that lead somewhere; code in it is left alone", () => {
   assert.deepEqual(untidy("README.md", "# One\n\n[there](docs/there.md) [web](https://example.com)\n\n```\n# two\n```\n"), []);
   assert.match(untidy("README.md", "## None\n").join(), /0 titles/);
-  assert.match(untidy("README.md", "# One\n\n[gone](docs/gone.md)\n").join(), /not there/);
+  assert.match(untidy("README.md", "# One\n\n[gone](docs/gone.md)\n").join(), /does not exist/);
 });
 
 test("a mutation whose text the code has overtaken is found, and so is one that does not parse", () => {

@@ -63,7 +63,7 @@ async function measurePlay(isFast: boolean): Promise<void> {
   const { page } = visitor;
   say(`first visit, built already: ${await timed(() => visitor.open())} ms`);
   await visitor.press("Pause", "Send");
-  await page.getByLabel("Requests a second").fill("200");
+  await page.getByLabel("Requests/s").fill("200");
   await visitor.press("Start load");
   await visitor.choose("Speed", isFast ? "fastest" : "real time");
   const fastMs = await timed(() => visitor.playTo(isFast ? 120 : 90));
@@ -78,10 +78,10 @@ async function measurePlay(isFast: boolean): Promise<void> {
   await visitor.picture("load");
   const shown: number[] = [];
   for (let turn = 1; turn <= 20; turn++) shown.push(await page.evaluate(seek((turn * 67) % (isFast ? 180 : 150))));
-  say(`an earlier moment is shown: ${Math.min(...shown)} to ${Math.max(...shown)} ms`);
+  say(`an earlier time is shown: ${Math.min(...shown)} to ${Math.max(...shown)} ms`);
   await visitor.press("Verdict");
   await page.evaluate(seek(180));
-  say(`the verdict: ${await timed(() => visitor.press("Judge up to this moment"))} ms`);
+  say(`the verdict: ${await timed(() => visitor.press("Check the history so far"))} ms`);
   await goOtherWays(visitor, isFast ? undefined : [145, 125, 100, 75, 50, 20]);
 }
 

@@ -164,8 +164,8 @@ test("a secret bug is guessed and exposed with a counterexample, on Node too", n
 test("every fault can be injected with its form's defaults, into the leader or all processes", needsBrowser, async (context) => {
   const visitor = await visit(context, formatLink({ settings: defaultSettings, actions: [], at: 0 }));
   await visitor.press("Faults");
-  for (const { name: kind, parameters } of catalogEntries.toReversed()) {
-    await visitor.choose("Fault", kind);
+  for (const { name: kind, title, parameters } of catalogEntries.toReversed()) {
+    await visitor.choose("Fault", `${title} (${kind})`);
     assert.equal(await visitor.page.getByLabel("Target").inputValue(), parameters["target"]?.required ? "leader of Things" : "", kind);
     await visitor.press("Inject fault");
     assert.equal(await visitor.page.getByRole("alert").innerText(), "", kind);
@@ -201,7 +201,7 @@ test("invalid input gets a message, and typed text never becomes markup", needsB
   await visitor.press("Send request");
   assert.match(await alert(), /The request is not JSON/);
   await visitor.press("Faults");
-  await visitor.choose("Fault", "loss");
+  await visitor.choose("Fault", "Packet loss (loss)");
   await visitor.press("Inject fault");
   assert.match(await visitor.read("Events"), /10 % of the packets are lost/);
   await visitor.page.getByLabel("Loss (%)").fill("200");

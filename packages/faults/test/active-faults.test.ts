@@ -45,14 +45,14 @@ test("a list that is delivered again replaces the times as well", () => {
 test("a process accepts a valid list from its agent and keeps its own when the list is invalid", async () => {
   const faults = new ActiveFaults(new ManualClock());
   const route = faultsRoute(faults);
-  const tell = async (body: unknown): Promise<number> =>
+  const deliver = async (body: unknown): Promise<number> =>
     (await route({ query: new URLSearchParams(), mayKnowSecrets: async () => true, readJson: async () => body })).status;
-  assert.equal(await tell({ faults: [delay] }), 200);
+  assert.equal(await deliver({ faults: [delay] }), 200);
   for (const wrong of [
     undefined, {}, { faults: [null] }, { faults: [{ ...delay, id: 7 }] }, { faults: [{ ...delay, peers: "node-2" }] },
     { faults: [{ ...delay, fault: { kind: "delay", target: "node-1" } }] }, { faults: [{ ...delay, restMs: 1e12 }] },
   ]) {
-    assert.equal(await tell(wrong), 400, JSON.stringify(wrong));
+    assert.equal(await deliver(wrong), 400, JSON.stringify(wrong));
   }
   assert.deepEqual(faults.of("delay"), [delay]);
 });

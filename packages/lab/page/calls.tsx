@@ -45,8 +45,8 @@ function LoadBars({ view: { loadCalls, at } }: { view: View }) {
   const choose = (call: Bar | undefined): void => call && select({ kind: "call", id: call.id });
   const chooseNearest = ({ offsetX, offsetY }: MouseEvent): void => {
     const { clientWidth, clientHeight } = canvas.current as HTMLCanvasElement;
-    const moment = at - loadWindowMs * (1 - offsetX / clientWidth);
-    const distance = ({ from, to }: Bar): number => Math.max(from - moment, moment - to);
+    const time = at - loadWindowMs * (1 - offsetX / clientWidth);
+    const distance = ({ from, to }: Bar): number => Math.max(from - time, time - to);
     choose(loadCalls.filter((call) => rowOf(call) === Math.floor(rows * offsetY / clientHeight))
       .toSorted((one, other) => distance(one) - distance(other))[0]);
   };
@@ -71,7 +71,7 @@ export function Notes({ view }: { view: View }) {
 
 /** A list of events. Clicking one seeks to its time. */
 export function EventList({ lines }: { lines: readonly { readonly at: number; readonly text: string }[] }) {
-  return <ol class="moments">
+  return <ol class="event-list">
     {lines.map(({ at, text }) =>
       <li><button onClick={() => sendCommand({ kind: "seek", at })}><small>{seconds(at)}</small> {text}</button></li>)}
   </ol>;

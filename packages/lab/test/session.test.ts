@@ -50,10 +50,10 @@ test("a run that went back and continued on a spare equals the run of its link a
 
 test("a spare first approaches the time shown, and eventually one is near every point in time", async () => {
   const session = await open();
-  const eventsAt = (at: number): number => latest(session.recording.moments, at)?.events ?? 0;
+  const eventsAt = (at: number): number => latest(session.recording.checkpoints, at)?.events ?? 0;
   const eventsToAct = async (): Promise<number> => {
     let from = session.at;
-    await session.act({ kind: "heal", name: "all" }, (moment) => (from = Math.min(from, moment)));
+    await session.act({ kind: "heal", name: "all" }, (time) => (from = Math.min(from, time)));
     return eventsAt(session.at) - eventsAt(from);
   };
   await session.goTo(Infinity, () => eventsAt(Infinity) > 3.5 * gapEventsMin);

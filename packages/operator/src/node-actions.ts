@@ -13,7 +13,8 @@ export interface NodeSources {
 
 export interface NodeActionBody {
   readonly name?: unknown;
-  /** The action. The field's name is part of the HTTP API. */
+  readonly action?: unknown;
+  /** The former name of `action`, which the HTTP API still accepts. */
   readonly wish?: unknown;
 }
 
@@ -21,10 +22,10 @@ const noResponse = failure(502, "No storage node responds.");
 
 /** Requests the action. Returns 200 with the node's name and state, or an error message. */
 export async function requestNodeAction(
-  fetchJson: FetchJson, sources: NodeSources, { name, wish: action }: NodeActionBody,
+  fetchJson: FetchJson, sources: NodeSources, { name, wish, action = wish }: NodeActionBody,
 ): Promise<HttpReply> {
   if (typeof name !== "string" || typeof action !== "string") {
-    return failure(400, 'The body must be like { "name": "node-2", "wish": "drain" }.');
+    return failure(400, 'The body must be like { "name": "node-2", "action": "drain" }.');
   }
   const query = new URLSearchParams({ name, wish: action });
   const others = sources.nodes.filter((node) => node.name !== name);

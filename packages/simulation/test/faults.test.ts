@@ -45,7 +45,7 @@ test("the coverage names what was never reached, rare states and faults alike", 
 });
 
 test("each fault of the catalog affects simulated processes, and ends", { timeout: 60_000 }, async () => {
-  const wishes: readonly FaultSpec[] = [
+  const specs: readonly FaultSpec[] = [
     { kind: "kill", target: "az-1" }, { kind: "pause", target: "leader of Orders" }, { kind: "restart", target: "router-1" },
     { kind: "cut", target: "node-2", oneWay: true }, { kind: "delay", target: "az-3", ms: 30, jitterMs: 10 },
     { kind: "loss", target: "az-2", percent: 20 }, { kind: "slow-disk", target: "node-3", ms: 30 },
@@ -53,8 +53,8 @@ test("each fault of the catalog affects simulated processes, and ends", { timeou
     { kind: "clock-jump", target: "node-2", ms: 2_000 }, { kind: "clock-drift", target: "node-2", percent: 5 },
     { kind: "answers", disturbance: "lost", percent: 20 }, { kind: "stale-reads" }, { kind: "index-lag", ms: 100 },
   ];
-  const steps = wishes.map((fault, at) => ({ atMs: at * 600, fault: { ...fault, forMs: 500 } }));
+  const steps = specs.map((fault, at) => ({ atMs: at * 600, fault: { ...fault, forMs: 500 } }));
   const { result } = await runSimulation({ seed: "7", loadMs: 9_000, scenario: "calm", steps });
   assert.deepEqual(result.violations, []);
-  assert.deepEqual(Object.keys(result.faults), wishes.map(({ kind }) => kind));
+  assert.deepEqual(Object.keys(result.faults), specs.map(({ kind }) => kind));
 });

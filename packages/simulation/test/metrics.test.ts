@@ -43,7 +43,7 @@ async function unitsSince(cluster: SmallCluster, router: string, start: number):
   return Datapoints.reduce((sum: number, { Sum }: { readonly Sum: number }) => sum + Sum, 0);
 }
 
-test("metrics are those of all routers, survive them, and are kept only once somebody has asked", async () => {
+test("metrics combine all routers, survive restarts, and are stored only after the first query", async () => {
   const cluster = await startSmallCluster(undefined, { routers: 2 });
   const hasTable = (): boolean => cluster.operator.map().tables.some(({ name }) => name === "$metrics");
   await sleepMinutes(cluster, 1);

@@ -3,7 +3,7 @@
 import { element } from "./dom.js";
 import { clockText, msText, plural } from "./words.js";
 
-/** @typedef {import("../src/traffic-line.ts").TrafficSecond} Moment */
+/** @typedef {import("../src/traffic-line.ts").TrafficSecond} Second */
 /** @typedef {import("../src/event-log.ts").SeenFault} SeenFault */
 
 const left = 52;
@@ -14,7 +14,7 @@ const latencyHeight = 76;
 const gap = 22;
 const marksMs = [1, 10, 100, 1000, 10000, 100000];
 
-/** Builds the headline figures for the most recent traffic. @param {readonly Moment[]} seconds */
+/** Builds the headline figures for the most recent traffic. @param {readonly Second[]} seconds */
 export function trafficNumbers(seconds) {
   const last = seconds.slice(-5);
   const sum = (/** @type {"answered" | "failed"} */ field) => last.reduce((total, one) => total + one[field], 0);
@@ -34,7 +34,7 @@ export function trafficNumbers(seconds) {
 }
 
 /**
- * @param {readonly Moment[]} seconds @param {readonly SeenFault[]} faults @param {number} width
+ * @param {readonly Second[]} seconds @param {readonly SeenFault[]} faults @param {number} width
  * @returns {{ height: number, label: string, shapes: any[] }}
  */
 export function timeline(seconds, faults, width) {
@@ -78,7 +78,7 @@ function faultShapes({ sentence, since, ended }, { x, lane, bottom, width }) {
   ];
 }
 
-/** @param {readonly Moment[]} seconds @param {(time: number) => number} x @param {number} top */
+/** @param {readonly Second[]} seconds @param {(time: number) => number} x @param {number} top */
 function callShapes(seconds, x, top) {
   const most = niceAbove(Math.max(1, ...seconds.map(({ answered, failed, retries }) => answered + failed + retries)));
   const bottom = top + callsHeight;
@@ -101,7 +101,7 @@ function callShapes(seconds, x, top) {
   ];
 }
 
-/** @param {readonly Moment[]} seconds @param {{ x: (time: number) => number, top: number, width: number }} place */
+/** @param {readonly Second[]} seconds @param {{ x: (time: number) => number, top: number, width: number }} place */
 function latencyShapes(seconds, { x, top, width }) {
   const highest = marksMs.find((mark) => mark >= Math.max(100, ...seconds.map(({ longestMs }) => longestMs ?? 0)))
     ?? marksMs.at(-1);

@@ -85,28 +85,28 @@ test("nothing but the known commands reaches an agent", async () => {
 
 test("a split goes to one node that is healthy, and its response is returned unchanged", async () => {
   const asked: string[] = [];
-  const answers: Readonly<Record<string, FetchResult>> = {
-    "http://ill:1/health": { kind: "reply", status: 503, body: {} },
-    "http://well:1/health": { kind: "reply", status: 200, body: {} },
-    "http://well:1/split?partition=7": { kind: "reply", status: 200, body: { partition: 7, child: 9 } },
-    "http://well:1/split?partition=7&at=8%26": { kind: "reply", status: 400, body: { error: "No token." } },
+  const responses: Readonly<Record<string, FetchResult>> = {
+    "http://unhealthy:1/health": { kind: "reply", status: 503, body: {} },
+    "http://healthy:1/health": { kind: "reply", status: 200, body: {} },
+    "http://healthy:1/split?partition=7": { kind: "reply", status: 200, body: { partition: 7, child: 9 } },
+    "http://healthy:1/split?partition=7&at=8%26": { kind: "reply", status: 400, body: { error: "No token." } },
   };
   const fetchJson: FetchJson = async (url, { method }) => {
     if (method === "POST") asked.push(url);
-    return answers[url] ?? { kind: "unreachable", reason: "ECONNREFUSED" };
+    return responses[url] ?? { kind: "unreachable", reason: "ECONNREFUSED" };
   };
   const split = (members: string, body: unknown) => createConsole({
     ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined,
   }, { cluster: "c", nodes: parseMembers(members), routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 })(
     { method: "POST", path: "/api/split", headers: {}, body });
-  const all = "a=z=dead:1,b=z=ill:1,c=z=well:1";
+  const all = "a=z=dead:1,b=z=unhealthy:1,c=z=healthy:1";
   assert.deepEqual(await split(all, { partition: 7 }), { status: 200, body: { partition: 7, child: 9 } });
   assert.equal((await split(all, { partition: 7, at: "8&" })).status, 400);
-  assert.equal((await split("a=z=dead:1,b=z=ill:1", { partition: 7 })).status, 502);
+  assert.equal((await split("a=z=dead:1,b=z=unhealthy:1", { partition: 7 })).status, 502);
   for (const body of [undefined, null, {}, { partition: "7" }, { partition: 7, at: 8 }]) {
     assert.equal((await split(all, body)).status, 400);
   }
-  assert.deepEqual(asked, ["http://well:1/split?partition=7", "http://well:1/split?partition=7&at=8%26"]);
+  assert.deepEqual(asked, ["http://healthy:1/split?partition=7", "http://healthy:1/split?partition=7&at=8%26"]);
 });
 
 test("a node that stops responding during a split is named, and no other is asked", async () => {
@@ -114,7 +114,7 @@ test("a node that stops responding during a split is named, and no other is aske
   const fetchJson: FetchJson = async (_url, { method }) => {
     if (method !== "POST") return { kind: "reply", status: 200, body: {} };
     posts++;
-    return { kind: "unreachable", reason: "no answer" };
+    return { kind: "unreachable", reason: "no response" };
   };
   const nodes = parseMembers("node-1=z=a:1,node-2=z=b:1");
   const reply = await splitPartition(fetchJson, { nodes, partition: 7, at: null, healthTimeoutMs: 1, timeoutMs: 1 });
@@ -234,4 +234,26 @@ test("the lab is built once, when a browser opens the console's page, and again 
   assert.equal(builds, 2);
   assert.equal((await get("/lab/", "text/html")).body, "the lab");
   assert.equal(builds, 2);
+});
+
+test("a node action is accepted under its standard and its former field name", async () => {
+  const asked: string[] = [];
+  const fetchJson: FetchJson = async (url, { method }) => {
+    if (method === "POST") asked.push(url);
+    return { kind: "reply", status: 200, body: {} };
+  };
+  const handler = createConsole({ ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { cluster: "c", nodes: parseMembers("a=z=a:1"), routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 });
+  for (const body of [{ name: "b", action: "drain" }, { name: "b", wish: "drain" }]) {
+    assert.equal((await handler({ method: "POST", path: "/api/nodes", headers: {}, body })).status, 200);
+  }
+  assert.match(asked.join(" "), /^(\S+=drain) \1$/);
+});
+
+test("the fault catalog is served with each kind's parameters", async () => {
+  const fetchJson: FetchJson = () => assert.fail("no process is asked");
+  const handler = createConsole({ ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 });
+  const { body } = await handler({ method: "GET", path: "/api/fault-kinds", headers: {}, body: undefined });
+  assert.match(JSON.stringify(body), /"name":"responses".*"legacyName":"answers".*"effect":\{"type":"choice"/);
 });

@@ -160,7 +160,7 @@ test("a fault from the form appears in the list and the log, and is healed", nee
   await page.selectOption('[name="target"]', "az-2");
   await page.fill('[name="ms"]', "250");
   await page.waitForResponse(/api\/now/);
-  assert.equal(await page.inputValue('[name="ms"]'), "250", "what somebody types stays");
+  assert.equal(await page.inputValue('[name="ms"]'), "250", "typed text is preserved");
   await page.click('button:text("Inject fault")');
   await page.waitForSelector("#faults li");
   assert.match(await page.textContent("#faults li") ?? "", /az-2 and the others take 250 ms longer node-2(30|29|28) s left/);
@@ -197,7 +197,7 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
   await page.route("**/api/now", async (route) => {
     const response = await route.fetch();
     const drill = phase === null ? null : {
-      name: "By hand", description: "", isByHand: true, load: null, phase, sentence: "", began: 0, until: null,
+      name: "Manual drill", description: "", isByHand: true, load: null, phase, sentence: "", began: 0, until: null,
       outcome: null, findings: [],
     };
     await route.fulfill({ response, json: { ...await response.json() as object, drill } });
@@ -210,7 +210,7 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
   await page.keyboard.press("Enter");
   await page.waitForSelector('#drill [data-key="stop"]');
   phase = "steady";
-  await page.waitForSelector('#drill [data-key="judge"]:focus');
+  await page.waitForSelector('#drill [data-key="check"]:focus');
 });
 
 test("the picture of partitions over time is read with the arrow keys, from before a split to after it", needsBrowser, async (context) => {
@@ -232,10 +232,10 @@ test("the picture of partitions over time is read with the arrow keys, from befo
   await page.waitForSelector("#heat-map .arrow");
   await page.focus("#heat-map");
   for (const key of ["ArrowDown", "ArrowDown", "ArrowLeft"]) await page.keyboard.press(key);
-  const told = async () => (await page.textContent("#heat-reading")) ?? "";
-  assert.match(await told(), /partition 2 \(hashes 8000 to ffff\): 0 units read and 6 written a second, 60% .*; nothing/);
+  const reading = async () => (await page.textContent("#heat-reading")) ?? "";
+  assert.match(await reading(), /partition 2 \(hashes 8000 to ffff\): 0 units read and 6 written per second, 60% .*; nothing/);
   await page.keyboard.press("ArrowLeft");
-  assert.match(await told(), /partition 1 \(hashes 0000 to ffff\): .* 100% of what it may serve; 90 requests throttled\.$/);
+  assert.match(await reading(), /partition 1 \(hashes 0000 to ffff\): .* 100% of its limit; 90 requests throttled\.$/);
   await page.click("text=The same as a table");
   assert.deepEqual(await page.locator("#heat-table tbody th").allTextContents(), ["1", "2"]);
   assert.deepEqual(errors, []);

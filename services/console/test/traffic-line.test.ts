@@ -12,16 +12,16 @@ function request(number: number, ended: number, more: Partial<RequestRecord> = {
   };
 }
 
-const answer = (run: string, now: number, ...requests: readonly RequestRecord[]) =>
+const records = (run: string, now: number, ...requests: readonly RequestRecord[]) =>
   ({ router: "router-1", run, detail: "outline", now, missed: 0, requests }) as const;
 
 test("a failed attempt counts as failed when no other follows for seconds, and as retried once one does", () => {
   const line = new TrafficLine();
-  line.take(answer("a", 10_000, request(1, 9_100), request(2, 9_200, { status: 500, error: "InternalServerError" })), 10_000);
+  line.take(records("a", 10_000, request(1, 9_100), request(2, 9_200, { status: 500, error: "InternalServerError" })), 10_000);
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
-  line.take(answer("a", 14_300), 14_300);
+  line.take(records("a", 14_300), 14_300);
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 1, retries: 0, longestMs: 10 });
-  line.take(answer("a", 14_400, request(3, 10_190, { invocation: "call-2", attempt: 2 })), 14_400);
+  line.take(records("a", 14_400, request(3, 10_190, { invocation: "call-2", attempt: 2 })), 14_400);
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
   assert.deepEqual(line.sum(10_000, 10_000), { answered: 1, failed: 0, retries: 0, longestMs: 1_000 });
   const seconds = line.seconds(11_000);
@@ -33,24 +33,24 @@ test("a failed attempt counts as failed when no other follows for seconds, and a
 test("client errors count as responses, and requests of the console and the checker are not counted", () => {
   const line = new TrafficLine();
   const refused = { status: 400, error: "ConditionalCheckFailedException" };
-  line.take(answer("a", 5_000, request(1, 4_000, refused), request(2, 4_000, { client: consoleAgent }),
+  line.take(records("a", 5_000, request(1, 4_000, refused), request(2, 4_000, { client: consoleAgent }),
     request(3, 4_000, { client: "AKIA 127.0.0.1 azimuth-drill judge" })), 5_000);
   assert.deepEqual(line.sum(4_000, 4_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
 });
 
 test("a restarted router is read from its first request, and its clock offset is corrected", () => {
   const line = new TrafficLine();
-  line.take(answer("a", 5_000, request(70, 4_000)), 5_000);
+  line.take(records("a", 5_000, request(70, 4_000)), 5_000);
   assert.equal(line.after["router-1"], 70);
-  line.take(answer("b", 6_000, request(71, 5_500)), 6_000);
+  line.take(records("b", 6_000, request(71, 5_500)), 6_000);
   assert.equal(line.after["router-1"], 0);
-  line.take(answer("b", 66_000, request(1, 65_500)), 6_000);
+  line.take(records("b", 66_000, request(1, 65_500)), 6_000);
   assert.equal(line.after["router-1"], 1);
   assert.equal(line.sum(5_000, 5_000).answered, 1);
 });
 
 test("a slow response does not distort the router's clock offset", () => {
   const line = new TrafficLine();
-  line.take(answer("a", 10_000, request(1, 9_900)), 11_000, 9_990);
+  line.take(records("a", 10_000, request(1, 9_900)), 11_000, 9_990);
   assert.equal(line.sum(9_000, 9_000).answered, 1);
 });

@@ -122,12 +122,12 @@ export class Player {
     }
   }
 
-  #progressTo(goal: number): (moment: number) => void {
+  #progressTo(goal: number): (time: number) => void {
     let toldAt = this.#now();
-    return (moment) => {
+    return (time) => {
       if (this.#now() - toldAt < progressEveryMs) return;
       toldAt = this.#now();
-      this.#report({ kind: "progress", text: `Replaying: ${seconds(moment)} of ${seconds(goal)}` });
+      this.#report({ kind: "progress", text: `Replaying: ${seconds(time)} of ${seconds(goal)}` });
     };
   }
 

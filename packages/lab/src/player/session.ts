@@ -73,7 +73,7 @@ export class Session {
   }
 
   /** Applies an action at the time shown. `passing` reports the progress of the spare run that replays to that time. */
-  async act(action: Action, passing: (moment: number) => void = () => {}): Promise<void> {
+  async act(action: Action, passing: (time: number) => void = () => {}): Promise<void> {
     const { at, ending } = this;
     if (ending !== undefined) throw new ExperimentError(ending);
     this.#actions.length = countUntil(this.#actions, at);
@@ -88,7 +88,7 @@ export class Session {
 
   /** Uses idle time to make going back fast. Returns whether there is more to do. */
   prepare(shouldRest: () => boolean): Promise<boolean> {
-    const visited = this.at < this.newest ? latest(this.recording.moments, this.at) : undefined;
+    const visited = this.at < this.newest ? latest(this.recording.checkpoints, this.at) : undefined;
     return this.#spares.trail(this.#run, visited?.events ?? 0, shouldRest);
   }
 

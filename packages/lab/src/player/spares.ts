@@ -43,7 +43,7 @@ export class Spares {
    * Returns a run advanced to `at`, and reports its progress to `passing`. Later spares are dropped, because the run
    * diverges there.
    */
-  async takeAt(at: number, passing: (moment: number) => void): Promise<LabRun> {
+  async takeAt(at: number, passing: (time: number) => void): Promise<LabRun> {
     this.#runs = this.#runs.filter(({ now }) => now <= at);
     const run = this.#runs.shift() ?? await LabRun.start(this.#experiment);
     await run.advance(at, () => {

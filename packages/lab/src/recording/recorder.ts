@@ -61,7 +61,7 @@ export class Recorder {
       if (recordReplicas(recording, at, name, life)) this.#happened();
     }
     if (world.failure !== undefined) this.note("broken", describeFailure(world.failure));
-    recording.moments.push({ at, events: world.time.events, hash: this.#hash });
+    recording.checkpoints.push({ at, events: world.time.events, hash: this.#hash });
   }
 
   note(kind: Note["kind"], text: string): void {

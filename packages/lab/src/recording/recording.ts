@@ -116,7 +116,7 @@ export class Recording {
   readonly faults: (Timed & { readonly faults: readonly FaultState[] })[] = [];
   readonly maps: MapState[] = [];
   /** The event count at each time, and a hash of all messages and responses so far. */
-  readonly moments: (Timed & { readonly events: number; readonly hash: number })[] = [];
+  readonly checkpoints: (Timed & { readonly events: number; readonly hash: number })[] = [];
   /** The times at which something other than routine traffic happened. */
   readonly happenings: Timed[] = [];
   readonly powerByProcess = new Map<string, (Timed & { readonly power: Power })[]>();
@@ -129,9 +129,9 @@ export class Recording {
 
   /** Discards everything after the given time. */
   cutAfter(at: number): void {
-    const { messages, calls, ownCalls, notes, stops, faults, maps, moments, happenings } = this;
+    const { messages, calls, ownCalls, notes, stops, faults, maps, checkpoints, happenings } = this;
     const lists: Timed[][] = [
-      messages, calls, ownCalls, notes, stops, faults, maps, moments, happenings,
+      messages, calls, ownCalls, notes, stops, faults, maps, checkpoints, happenings,
       ...this.powerByProcess.values(), ...this.replicaTracks(),
     ];
     for (const list of lists) list.length = countUntil(list, at);
@@ -146,7 +146,7 @@ export class Recording {
 
   /** Returns a fingerprint that is equal for two runs with the same events so far. */
   fingerprintAt(at: number): string {
-    const { events = 0, hash = 0 } = latest(this.moments, at) ?? {};
+    const { events = 0, hash = 0 } = latest(this.checkpoints, at) ?? {};
     return `${events}-${(hash >>> 0).toString(16).padStart(8, "0")}`;
   }
 }

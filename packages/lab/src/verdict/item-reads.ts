@@ -25,10 +25,10 @@ const keyOf = (table: TableDefinition, item: JsonObject): Uint8Array => position
 export function itemReads(
   tables: KnownTables, plan: Plan, response: unknown, written: readonly ItemPlace[],
 ): readonly ItemRead[] {
-  const isJudged = ({ tableId, projection }: PointReadCommand | RangeReadCommand): boolean =>
+  const isChecked = ({ tableId, projection }: PointReadCommand | RangeReadCommand): boolean =>
     !projection && !tables.leftOut.has(tables.withId(tableId).name);
   const read = (command: PointReadCommand, response: unknown): readonly ItemRead[] => {
-    if (!isJudged(command) || valueAt(response, "Error") !== undefined) return [];
+    if (!isChecked(command) || valueAt(response, "Error") !== undefined) return [];
     const { tableId, position: { key }, consistent } = command;
     return [{ table: tables.withId(tableId), key, item: valueAt(response, "Item"), isStrong: consistent }];
   };
@@ -39,7 +39,7 @@ export function itemReads(
       return plan.parts.flatMap((command, place) => read(command, valueAt(response, "Responses", String(place))));
     case "batch":
       return plan.parts.flatMap(({ command, place }) => {
-        if (command.kind === "write" || !isJudged(command)) return [];
+        if (command.kind === "write" || !isChecked(command)) return [];
         if (place !== undefined) return read(command, valueAt(response, "Responses", String(place)));
         const table = tables.withId(command.tableId);
         const items = valueAt(response, "Responses", table.name) as readonly JsonObject[] | undefined;
@@ -50,7 +50,7 @@ export function itemReads(
       });
     case "range-read": {
       const { command } = plan;
-      return isJudged(command) ? readsOfPage(tables.withId(command.tableId), command, response, written) : [];
+      return isChecked(command) ? readsOfPage(tables.withId(command.tableId), command, response, written) : [];
     }
     default:
       return [];

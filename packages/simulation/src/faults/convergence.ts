@@ -46,9 +46,9 @@ export async function checkConvergence(options: ConvergenceOptions): Promise<rea
   }
   const failed: string[] = [];
   if (!mayFail) client.onFailedAttempt = (what) => failed.push(`failed in a healthy cluster: ${what}`);
-  const refused = await write(options, calmWriteLimitMs);
+  const failedWrites = await write(options, calmWriteLimitMs);
   client.onFailedAttempt = () => {};
-  if (failed.length > 0 || refused.length > 0) return [...failed, ...refused];
+  if (failed.length > 0 || failedWrites.length > 0) return [...failed, ...failedWrites];
   return zoneIsDown || !random.split("failover").chance(0.5) ? [] : checkFailover(options);
 }
 

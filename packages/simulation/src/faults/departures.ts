@@ -108,11 +108,11 @@ export class Departures {
     });
   }
 
-  #ask(leaving: Departure, wish: NodeAction, response: (outcome: ControlOutcome) => void): void {
+  #ask(leaving: Departure, action: NodeAction, onOutcome: (outcome: ControlOutcome) => void): void {
     leaving.isAsking = true;
-    this.#parts.operator.send({ operation: "NodeWish", name: leaving.name, wish }, (outcome) => {
+    this.#parts.operator.send({ operation: "NodeWish", name: leaving.name, wish: action }, (outcome) => {
       leaving.isAsking = false;
-      if (outcome !== undefined && !this.#stopped && this.#leaving === leaving) response(outcome);
+      if (outcome !== undefined && !this.#stopped && this.#leaving === leaving) onOutcome(outcome);
     });
   }
 

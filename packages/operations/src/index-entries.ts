@@ -1,15 +1,15 @@
-// Computes the entries of secondary indexes from items, and what a write that changes an item does to the indexes:
-// the partition's leader stores these changes with the write. An item is in an index if it has all of the index's key
-// attributes, each of its type; then the index has one entry for it:
+// Computes secondary index entries from items, and the index changes that a write causes. The partition's leader stores
+// these changes with the write. An item is in an index if it has all of the index's key attributes, each with the right
+// type. The index then has one entry for it:
 //
 //   local    token of the item | its partition key | index sort key (delimited) | tie | its sort key (final)
 //   global   token of the index partition key | index partition key and sort key (each delimited) | tie
 //            | the item's partition key (delimited) | its sort key (final)
 //
-// So entries lie in the order of the index's key, those of one key in that of the tie, a hash of the item's key
-// (tie-order.ts; older indexes have none), and no two items share one. The value is a binary item with the
-// projected attributes. Keys here are below the index's own prefix (storage/src/keys/item-key.ts). An index of vectors
-// is a global one; without a key of its own it has the token of the item (vectors/vector-values.ts).
+// Entries are therefore sorted by index key, then by the tie-breaker, a hash of the item's key (tie-order.ts; older
+// indexes have none), and no two items share an entry. The value is a binary item with the projected attributes. These
+// keys follow the index's own prefix (storage/src/keys/item-key.ts). A vector index is a global index; if it has no key
+// of its own, it uses the item's token (vectors/vector-values.ts).
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem, encodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
@@ -31,7 +31,7 @@ export interface IndexEntry extends EntryPosition {
   readonly value: Uint8Array;
 }
 
-/** One write to one index; without a value it deletes. */
+/** One write to one index. A change without a value deletes the entry. */
 export interface IndexChange extends EntryPosition {
   readonly index: IndexDefinition;
   readonly value: Uint8Array | undefined;
@@ -44,9 +44,9 @@ export interface IndexMaintenance {
   readonly changes: readonly IndexChange[];
   readonly local: UnitsByIndex;
   readonly global: UnitsByIndex;
-  /** Only of a table with vector indexes. */
+  /** Present only for a table with vector indexes. */
   readonly vectors?: VectorMaintenance;
-  /** Sizes of the item's entries in local indexes, together. */
+  /** The total size of the item's entries in local indexes. */
   readonly localBytesBefore: number;
   readonly localBytesAfter: number;
   readonly localDeltas: readonly IndexSizeDelta[];
@@ -55,11 +55,11 @@ export interface IndexMaintenance {
 export interface VectorMaintenance {
   /** Bytes written to each vector index that changes. */
   readonly bytes: UnitsByIndex;
-  /** Write units of the item itself, whose vectors are charged as what the indexes have of them. */
+  /** The write units of the item itself. Its vectors are charged at the size that they have in the indexes. */
   readonly itemUnits: number;
 }
 
-/** By how much what a local index holds grows, in entries and in encoded bytes. */
+/** The growth of a local index, in entries and in encoded bytes. */
 export interface IndexSizeDelta {
   readonly indexId: number;
   readonly items: number;
@@ -74,7 +74,7 @@ export function localIndexesOf(table: TableDefinition): readonly IndexDefinition
   return (table.indexes ?? []).filter((index) => index.kind === "local");
 }
 
-/** What a write that turns `before` into `after` does to the table's indexes, and what that costs. */
+/** Returns the index changes, and their cost, for a write that turns `before` into `after`. */
 export function maintainIndexes(
   table: TableDefinition,
   before: Uint8Array | undefined,
@@ -147,7 +147,7 @@ function sizeOf(entry: IndexEntry | undefined): number {
   return entry === undefined ? 0 : encodedItemSize(entry.value);
 }
 
-/** The index's entry for an item; undefined when the item is not in the index. `encoded` is the same item. */
+/** Returns the index entry for an item, or undefined if it is not in the index. `encoded` is the same item. */
 export function indexEntryOf(
   table: TableDefinition,
   index: IndexDefinition,
@@ -161,7 +161,7 @@ export function indexEntryOf(
   return entry && { ...position, value: encodeItem(entry) };
 }
 
-/** Where the entry of an item, or of a starting key, lies; undefined when it lacks an attribute of the keys. */
+/** Returns the position of an item's or a start key's entry, or undefined if a key attribute is missing. */
 export function entryPosition(
   table: TableDefinition,
   index: IndexDefinition,
@@ -181,7 +181,7 @@ export function entryPosition(
   return { token, key: Buffer.concat([Buffer.from(token, "hex"), partition, ...middle, ...end]) };
 }
 
-/** The delimited forms of the attributes, one after the other; undefined when one is missing or of another type. */
+/** Concatenates the attributes in delimited form. Returns undefined if one is missing or has another type. */
 function encodeAll(attributes: readonly KeyAttribute[], item: Item): Uint8Array | undefined {
   const parts: Uint8Array[] = [];
   for (const { name, type } of attributes) {
@@ -192,7 +192,7 @@ function encodeAll(attributes: readonly KeyAttribute[], item: Item): Uint8Array 
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
 }
 
-/** The attributes that make up the key of an index's entry: the index's own, then the table's. */
+/** Returns the attributes that make up the key of an index entry: the index's own, then the table's. */
 export function entryKeyAttributes(table: TableDefinition, index: IndexDefinition): readonly KeyAttribute[] {
   const { partition, sort } = table.key;
   const attributes = [...index.key.partition, ...index.key.sort, partition, ...(sort === undefined ? [] : [sort])];
@@ -203,7 +203,7 @@ export function entryKeyNames(table: TableDefinition, index: IndexDefinition): r
   return entryKeyAttributes(table, index).map(({ name }) => name);
 }
 
-/** Names of all attributes that entries have; undefined: every attribute of the item. */
+/** Returns the names of the attributes in an entry, or undefined if the index projects all attributes. */
 export function projectedNames(table: TableDefinition, index: IndexDefinition): readonly string[] | undefined {
   switch (index.projection.kind) {
     case "ALL":
@@ -215,7 +215,7 @@ export function projectedNames(table: TableDefinition, index: IndexDefinition): 
   }
 }
 
-/** What every entry of the index has, whatever it projects. */
+/** Returns the attributes that every entry of the index has, regardless of its projection. */
 function ownNames(table: TableDefinition, index: IndexDefinition): readonly string[] {
   const keys = entryKeyNames(table, index);
   if (index.vector === undefined) return keys;

@@ -1,10 +1,10 @@
-// The service's older layer of request checks, as far as it still answers. The newer layer does not read a request that
-// holds an attribute value which is none, is of several types or has too many levels: the older one judges all of
-// it, in words and an order of its own. First come the members, all that are wrong together; then the values, place by
-// place; then whatever the newer layer found.
+// DynamoDB has two request validators; this file imitates the older one, where it is still used. The newer validator
+// cannot parse a request with an attribute value that has no type, several types or too many nesting levels. The older
+// one then validates the whole request, with its own messages and order: first the members, with all violations in one
+// message; then the values, location by location; then the error that the newer validator found.
 //
-// The layers differ only in how they refuse. So `answeringInLayers` looks for such values only once an operation has
-// refused, and requests that are right pay nothing.
+// The validators differ only in their errors. So `withOlderValidator` searches for such values only after an operation
+// has rejected the request, and valid requests pay nothing.
 import type { Json, JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, MalformedValueException, validationException } from "@azimuth/model/exceptions.ts";
 import type { RouterOperation } from "./plan.ts";
@@ -14,19 +14,19 @@ import { checkMembersAsOlder, type OperationName } from "./request/members/membe
 import type { ParseContext } from "./operation.ts";
 
 type Request = JsonObject;
-/** Throws what the older layer says; returns when it finds nothing. */
+/** Throws the older validator's error, or returns if it finds none. */
 type Judge = (request: Request) => void;
 
-/** Where a request has values, and how they are judged there. */
+/** A location of attribute values in a request, and how they are validated there. */
 interface Place {
   readonly values: (request: Request) => readonly Json[];
   readonly judge: Judge;
 }
 
 interface OlderRules {
-  /** The operation whose members are listed first. */
+  /** The operation whose members are validated first. */
   readonly members?: OperationName;
-  /** In the order in which they are looked at. */
+  /** The locations of values, in validation order. */
   readonly places: readonly Place[];
 }
 
@@ -41,7 +41,7 @@ const placeholders: Place = {
   judge: ({ ExpressionAttributeValues: values }) => refusePlaceholders(objectOf(values)),
 };
 
-/** A parameter that expressions have replaced: conditions or updates, by attribute. */
+/** A legacy parameter: a map from attribute names to conditions or updates. */
 function byAttribute(member: string): Place {
   const values = (request: Request): readonly Json[] => Object.values(objectOf(request[member])).flatMap((each) => {
     const { Value, AttributeValueList } = objectOf(each);
@@ -50,7 +50,7 @@ function byAttribute(member: string): Place {
   return { values, judge: (request) => values(request).forEach((value) => refuseValue(value)) };
 }
 
-/** Numbers and sets are told as anywhere. */
+/** The start key. Errors in numbers and sets get the same messages as anywhere else. */
 const startKey: Place = {
   ...attributes("ExclusiveStartKey"),
   judge({ ExclusiveStartKey: key }) {
@@ -71,7 +71,7 @@ const returnedImage: Place = {
   },
 };
 
-/** The parts of a batch or transaction, each judged before the next. */
+/** The parts of a batch or transaction. Each is validated completely before the next. */
 function inParts(partsOf: (request: Request) => readonly Request[], ...places: readonly Place[]): Place {
   return {
     values: (request) => partsOf(request).flatMap((part) => places.flatMap((place) => place.values(part))),
@@ -87,7 +87,7 @@ const entries = (request: Request): readonly Request[] =>
 const actions = ({ TransactItems }: Request): readonly Request[] =>
   listOf(TransactItems).flatMap((item) => Object.values(objectOf(item))).map(objectOf);
 
-/** In an action they come before its item or key, which the newer layer looks at first. */
+/** The expressions of an action. They are validated before its item or key; the newer validator does the reverse. */
 const expressions = (...kinds: Parameters<typeof parseActionExpressions>[1]): Place => ({
   values: () => [],
   judge: (action) => void parseActionExpressions(action as ExpressionParameters, kinds),
@@ -121,7 +121,7 @@ const olderRules: Readonly<Record<string, OlderRules>> = {
   },
 };
 
-/** The operation, with the older layer's answers to the requests that are its to judge. */
+/** Wraps an operation so that the older validator's errors are returned for the requests that it handles. */
 export function answeringInLayers(operation: RouterOperation): RouterOperation {
   const rules = olderRules[operation.name];
   if (rules === undefined) return operation;
@@ -140,7 +140,7 @@ export function answeringInLayers(operation: RouterOperation): RouterOperation {
   };
 }
 
-/** `found`: what the newer layer says. Of members it stands when the older one finds none of them wrong. */
+/** `found` is the newer validator's error. If it is about members, it stands unless the older one rejects a member. */
 function judgeUnread(
   request: Request, { members, places }: OlderRules, found: DynamoDbException, context: ParseContext,
 ): void {

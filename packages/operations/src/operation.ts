@@ -1,14 +1,14 @@
-// The shape of an operation: three pure parts in one file per operation (put-item.ts and its neighbours), and one
-// line in registry.ts.
+// The structure of an operation: three pure parts in one file per operation (such as put-item.ts), and one line in
+// registry.ts.
 //
 //   parse(input, context)    in the router: validate in DynamoDB's order, parse expressions, compute the key →
 //                            a command; or throw the exact DynamoDbException
-//   decide(before, command)  on the partition's leader: what becomes of the item, and the outcome (writes)
-//   read(command, table)     on a replica: which keys or range to read, and the outcome of what was found (reads)
-//   reply(outcome, command)  in the router: the response members, or the exception the outcome stands for
+//   decide(before, command)  on the partition's leader: the new state of the item, and the outcome (writes)
+//   read(command, table)     on a replica: which keys or range to read, and the resulting outcome (reads)
+//   reply(outcome, command)  in the router: the response members, or the exception for the outcome
 //
-// Commands and outcomes are plain data (rpc/messages.ts, Plain): MessagePack carries them. Expressions travel as
-// text with their names and values; each process compiles a distinct text once (packages/expression caches).
+// Commands and outcomes are plain data (rpc/messages.ts, Plain), serialised with MessagePack. Expressions are sent as
+// text with their names and values; each process compiles a distinct text once (packages/expression caches them).
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { StreamView, TableDefinition } from "@azimuth/model/table.ts";
 import type { SequencePosition } from "@azimuth/streams/sequence-number.ts";
@@ -25,9 +25,9 @@ export interface ItemPosition {
 }
 
 export interface ParseContext {
-  /** Undefined when there is no such table: the operation throws ResourceNotFoundException in its turn. */
+  /** Returns undefined for a missing table. The operation throws ResourceNotFoundException at the right step. */
   findTable(name: string): TableDefinition | undefined;
-  /** For ARNs: region and account of this cluster. */
+  /** The region and account of this cluster, for ARNs. */
   readonly region: string;
   readonly accountId: string;
   /** All tables that the router knows. */
@@ -35,25 +35,25 @@ export interface ParseContext {
   /** Milliseconds since 1970. */
   readonly now?: number;
   /**
-   * The cluster asks for itself: it is told of shards what their records hold, and times of records with their
-   * milliseconds.
+   * Whether the request comes from the cluster itself. The response then includes each shard's view type, and record
+   * times with millisecond precision.
    */
   readonly isInternal?: boolean;
-  /** What the client calls this endpoint: the request's Host header. */
+  /** The client's name for this endpoint: the request's Host header. */
   readonly host?: string | undefined;
-  /** BatchExecuteStatement: for each statement, why the caller's policies keep it from running. */
+  /** For BatchExecuteStatement: the error for each statement that the caller's policies deny. */
   readonly denials?: readonly (DynamoDbException | undefined)[];
-  /** Absent: the account has no keys of KMS. */
+  /** Absent if the account has no KMS keys. */
   readonly keys?: TableKeys;
 }
 
-/** The keys of KMS as the caller of one request meets them. */
+/** The KMS keys as the caller of one request sees them. */
 export interface TableKeys {
-  /** The ARN of the key of this id or alias. Throws unless the caller can give it to a table now. */
+  /** Returns the ARN of the key with this id or alias. Throws unless the caller can assign it to a table now. */
   choose(named: string): string;
-  /** Milliseconds since 1970; undefined while the key can be used. */
+  /** Returns when the key became inaccessible, in milliseconds since 1970, or undefined if it is usable. */
   inaccessibleSince(arn: string | undefined): number | undefined;
-  /** By their ARNs, the keys with which the caller cannot decrypt now. */
+  /** Returns the error for each key with which the caller cannot decrypt now, by key ARN. */
   refusalByKey(): Readonly<Record<string, { readonly type: string; readonly message: string }>>;
 }
 
@@ -67,8 +67,8 @@ export interface WriteCommand {
 }
 
 /**
- * For how old a state an eventually consistent read asks, in milliseconds. Absent: for what the replica has applied, as
- * always but when a router is to show old answers.
+ * The staleness that an eventually consistent read asks for, in milliseconds. It is set only when a router is
+ * configured to serve stale reads; otherwise the read sees what the replica has applied.
  */
 export type ReadAge = number | undefined;
 
@@ -87,13 +87,13 @@ export interface PointReadCommand {
 export interface RangeReadCommand {
   readonly kind: "range-read";
   readonly operation: string;
-  /** Whose partitions are read: a table's, or a global index's by its own id. */
+  /** The id of the table, or of the global index, whose partitions are read. */
   readonly tableId: number;
   /** The index whose entries are read; absent when it is the table's items. */
   readonly indexId?: number | undefined;
-  /** The items of the entries are wanted, too (local indexes only). */
+  /** Whether to fetch the item of each entry too (local indexes only). */
   readonly fetch?: boolean | undefined;
-  /** Where the range begins: the router sends the command to the partition that holds this token. */
+  /** The start of the range. The router sends the command to the partition that holds this token. */
   readonly token: Token;
   /** Keys below the table's prefix, in [start, end); both empty for the whole table. */
   readonly start: Uint8Array;
@@ -104,20 +104,20 @@ export interface RangeReadCommand {
   readonly [member: string]: unknown;
 }
 
-/** From where GetShardIterator begins; sequence numbers and times are read by the router already. */
+/** The starting point of GetShardIterator. The router has already parsed sequence numbers and times. */
 export type StreamStart =
   | { readonly type: "TRIM_HORIZON" | "LATEST" }
   | { readonly type: "AT_SEQUENCE_NUMBER" | "AFTER_SEQUENCE_NUMBER"; readonly epoch: number; readonly index: number }
   /** Milliseconds since 1970. */
   | { readonly type: "AT_TIMESTAMP"; readonly time: number };
 
-/** A question about the change streams of a table; the leader of one of its partitions answers for that partition. */
+/** A read of a table's change stream. The leader of one partition responds for that partition. */
 export type StreamReadCommand = {
   readonly kind: "stream-read";
   readonly tableId: number;
   /** StreamDefinition.number. */
   readonly stream: number;
-  /** The router sends the command to the partition that holds it. */
+  /** The router sends the command to the partition that holds this token. */
   readonly token: Token;
   readonly consistent: true;
 } & (
@@ -135,21 +135,21 @@ export type StreamReadCommand = {
 export interface ShardsOutcome extends Outcome {
   readonly shards: readonly {
     readonly id: string;
-    /** What its newest records hold. */
+    /** The view type of the shard's newest records. */
     readonly view: StreamView;
     readonly parent?: string;
     readonly starts: SequencePosition;
-    /** Absent while it is open. */
+    /** Absent while the shard is open. */
     readonly ends?: SequencePosition;
   }[];
 }
 
-/** Of GetShardIterator. */
+/** The outcome of GetShardIterator. */
 export interface ShardPositionOutcome extends Outcome {
   readonly position: ShardPosition;
 }
 
-/** Of GetRecords: records in their binary form (packages/streams, stream-record.ts). */
+/** The outcome of GetRecords: records in their binary form (packages/streams, stream-record.ts). */
 export interface StreamRecordsOutcome extends Outcome {
   readonly epoch: number;
   readonly records: readonly { readonly index: number; readonly record: Uint8Array }[];
@@ -157,27 +157,27 @@ export interface StreamRecordsOutcome extends Outcome {
   readonly next?: ShardPosition;
 }
 
-/** What a write is decided under, besides the item itself. */
+/** The inputs to a write's decision, other than the item itself. */
 export interface WriteContext {
   readonly table: TableDefinition;
   /** Milliseconds since 1970 at the leader. */
   readonly now: number;
 }
 
-/** Plain data; `refused` outcomes become exceptions in `reply`. */
+/** The result of a command, as plain data. `refused` (a serialised name) is an error, which `reply` throws. */
 export interface Outcome {
   readonly refused?: {
     readonly type: string;
     readonly message: string;
     readonly item?: Uint8Array;
-    /** Of a request that was throttled: what ran short (packages/capacity/src/throttling.ts). */
+    /** For a throttled request: the limits that it exceeded (packages/capacity/src/throttling.ts). */
     readonly reasons?: readonly { readonly reason: string; readonly resource: string }[];
   };
   readonly [member: string]: unknown;
 }
 
 export interface Decision {
-  /** The item that the write leaves; null: none. Absent: the item stays as it is (a refusal, or a no-op). */
+  /** The item after the write, or null for none. Absent if the item is unchanged (an error or a no-op). */
   readonly after?: Uint8Array | null;
   readonly outcome: Outcome;
 }
@@ -209,5 +209,5 @@ export interface RangeReadOperation<Command extends RangeReadCommand = RangeRead
   open(command: Command, table: TableDefinition): RangeReader;
 }
 
-/** What a node runs, by `command.operation`. */
+/** The part of an operation that a storage node runs, selected by `command.operation`. */
 export type NodeOperation = WriteOperation<never> | PointReadOperation<never> | RangeReadOperation<never>;

@@ -1,7 +1,6 @@
-// The plan that an operation's `parse` returns to the router: which commands to send where, and how to make the
-// response from their outcomes. Replies are the JSON text of the response's body; a reply throws the
-// DynamoDbException that an outcome stands for. Plans live for one request and hold no state: `next` and `reply` are
-// given all outcomes so far.
+// The plan that an operation's `parse` returns to the router: which commands to send where, and how to build the
+// response from their outcomes. `reply` returns the JSON text of the response body, or throws the DynamoDbException for
+// an outcome. Plans live for one request and hold no state: `next` and `reply` receive all outcomes so far.
 import type { TableCommand, TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type {
   Outcome, ParseContext, PointReadCommand, RangeReadCommand, StreamReadCommand, Token, WriteCommand,
@@ -41,14 +40,15 @@ export interface RangeReadPlan {
   readonly kind: "range-read";
   readonly command: RangeReadCommand;
   /**
-   * `lastToken`: of the partition that gave the last outcome, as the router knew it when it sent the command: the
-   * request's epoch makes sure that the node knew it so, too. Undefined: the page is done.
+   * Returns the next command, or undefined if the page is complete. `lastToken` is the last token of the partition that
+   * returned the last outcome, as the router knew it when it sent the command. The request's epoch guarantees that the
+   * node had the same view.
    */
   next(outcomes: readonly Outcome[], lastToken: Token): RangeReadCommand | undefined;
   reply(outcomes: readonly Outcome[]): string;
 }
 
-/** As a RangeReadPlan; what goes from partition to partition is a question about a table's streams. */
+/** Like a RangeReadPlan, but the commands that go from partition to partition read a table's stream. */
 export interface StreamReadPlan {
   readonly kind: "stream-read";
   readonly command: StreamReadCommand;
@@ -72,14 +72,14 @@ export interface SearchPlan {
 export interface BatchPart {
   readonly kind: "write" | "point-read";
   readonly command: WriteCommand | PointReadCommand;
-  /** In the request, where that may not be its position among the parts. */
+  /** The part's index in the request, if that may differ from its index among the parts. */
   readonly place?: number;
 }
 
 export type PartResult =
   | { readonly outcome: Outcome }
   | { readonly failed: "unavailable" }
-  /** `refused`: with what. */
+  /** `refused` is the throttling error. */
   | { readonly failed: "throttled"; readonly refused?: Outcome["refused"] };
 
 /** Parts are independent and in any order; results are in the order of the parts. */
@@ -94,7 +94,7 @@ export interface BatchPlan {
 export interface ControlPlan {
   readonly kind: "control";
   readonly command: TableCommand;
-  /** For an outcome that will be more complete in a moment: the read that the router sends before it replies. */
+  /** Returns a read that the router sends before it responds, for an outcome that will shortly be more complete. */
   followUp?(outcome: TableCommandOutcome): FollowUp | undefined;
   reply(outcome: TableCommandOutcome): string;
 }

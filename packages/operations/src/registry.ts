@@ -1,6 +1,6 @@
-// Every operation, by name: one line here and one file each; those on a feature that tables do not have yet share one.
-// The router parses and replies (routerOperations), nodes decide and read (nodeOperations), by the `operation` of a
-// command.
+// Every operation, by name: one line here and one file each. Operations on an unimplemented feature share a file. The
+// router parses and replies (routerOperations); nodes decide and read (nodeOperations), selected by the `operation` of
+// a command.
 import {
   createBackupOnRouter, deleteBackupOnRouter, describeBackupOnRouter, listBackupsOnRouter,
 } from "./backups/backup-operations.ts";
@@ -99,7 +99,7 @@ export const routerOperations: ReadonlyMap<string, RouterOperation> = new Map(
   onRouter.map((operation) => [operation.name, answeringInLayers(operation)]),
 );
 
-/** Those of the API for change streams, which has a name of its own on the same endpoint. */
+/** The operations of the DynamoDB Streams API, which has its own name on the same endpoint. */
 export const streamOperations: ReadonlyMap<string, RouterOperation> = new Map(
   [describeStreamOnRouter, getRecordsOnRouter, getShardIteratorOnRouter, listStreamsOnRouter]
     .map((operation) => [operation.name, operation]),

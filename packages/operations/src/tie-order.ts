@@ -1,6 +1,6 @@
-// The order of items that share the key of an index. The service gives them in a fixed order that is neither that of
-// their sort keys nor that of writing: by MD5 of a salt and of what tells the items apart, the sort key in a local
-// index and both key attributes in a global one. Numbers are hashed in the form that Oracle's databases give them.
+// The order of items that have the same index key. DynamoDB returns them in a fixed order that is neither sort key
+// order nor write order. It sorts by the MD5 of a salt and the attributes that distinguish the items: the sort key in a
+// local index, and both key attributes in a global one. Numbers are hashed in Oracle's NUMBER format.
 import { hash } from "node:crypto";
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import type { KeyValue } from "@azimuth/model/key.ts";
@@ -22,7 +22,7 @@ function bytesOf(key: KeyValue): Uint8Array {
   return key.type === "S" ? Buffer.from(key.value) : numberBytes(key.value);
 }
 
-/** An exponent to the base of 100, then the digits to that base, each raised by one; all reversed below zero. */
+/** Encodes a number as a base-100 exponent and base-100 digits, each plus one. Negative numbers are complemented. */
 export function numberBytes(canonical: string): Uint8Array {
   const { negative, digits, point } = decimalParts(canonical);
   if (digits === "") return Uint8Array.of(0x80);

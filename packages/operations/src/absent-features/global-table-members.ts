@@ -1,5 +1,5 @@
-// The members of the operations on global tables, beside the table's name, as the API's model declares them. The
-// service checks them before it finds that there is no such global table.
+// The request members of the global table operations, other than the table name, as the API model declares them.
+// DynamoDB validates them before it finds that the global table does not exist.
 import {
   listOf, oneOf, positive, required, structure, text, type DeclaredMembers,
 } from "../request/declared-members.ts";

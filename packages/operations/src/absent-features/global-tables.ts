@@ -1,6 +1,6 @@
-// Answers the operations on global tables as DynamoDB does in a region without any, because every table of Azimuth is
-// in one region. The operations on the older kind (version 2017.11.29) still answer, but DynamoDB refuses to create
-// one, too.
+// Responds to the global table operations as DynamoDB does in a region without global tables, because every Azimuth
+// table is in one region. The legacy operations (version 2017.11.29) still respond, but DynamoDB also rejects the
+// creation of a legacy global table.
 import { DynamoDbException, invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { RouterOperation } from "../plan.ts";
 import { readRequest } from "../request/request-shape.ts";

@@ -1,4 +1,4 @@
-// The ARN of a backup: that of its table, and an id of the time of its creation and some random digits.
+// The ARN of a backup: the ARN of its table, and an id made of the creation time and some random digits.
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
@@ -13,7 +13,7 @@ export function backupArn({ id, table }: BackupRecord, { region, accountId }: De
   return `${tableArn(table.name, region, accountId)}/backup/${id}`;
 }
 
-/** The id of a backup that may be there; throws for what cannot be the ARN of one. */
+/** Returns the backup id in an ARN. Throws if the text is not a well-formed backup ARN. */
 export function backupIdIn(arn: string): string {
   const id = arnForm.exec(arn)?.[1];
   if (id === undefined) throw validationException("Invalid Backup ARN");
@@ -32,7 +32,7 @@ export function backupTableIn(arn: string): string | undefined {
   return arn.split("/")[1];
 }
 
-/** The backup of an outcome, if it is the one that the ARN names. */
+/** Returns the backup in an outcome, provided that it is the one that the ARN names. */
 export function backupIn(outcome: TableCommandOutcome, arn: string, context: DescriptionContext): BackupRecord {
   throwAboutBackup(outcome, arn);
   const { backup } = outcome;

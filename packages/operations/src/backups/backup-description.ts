@@ -1,11 +1,10 @@
-// Describes backups in the answers of the operations on them. The table is described as it was when the backup was
-// made.
+// Describes backups in the responses of the backup operations. The table is described as it was at backup time.
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import { isWritten } from "@azimuth/streams/limits.ts";
 import { describeTable, type DescriptionContext } from "../tables/table-description.ts";
 import { backupArn } from "./backup-arn.ts";
 
-/** What CreateBackup answers. */
+/** Returns the BackupDetails of a CreateBackup response. */
 export function backupDetails(backup: BackupRecord, context: DescriptionContext): object {
   const { name, kind, status, createdAt, expiresAt, bytes } = backup;
   return {
@@ -53,7 +52,7 @@ function sourceFeatures(backup: BackupRecord, context: DescriptionContext): obje
   const table = describedTable(backup, context);
   const { timeToLive, streams } = backup.table;
   const stream = streams?.at(-1);
-  /** Of each index, what a restored table would have, too. */
+  /** Selects the members of each index that a restored table would also have. */
   const told = (indexes: unknown, ...members: readonly string[]): readonly object[] | undefined =>
     (indexes as readonly Described[] | undefined)?.map((index) =>
       Object.fromEntries(["IndexName", "Projection", ...members].map((member) => [member, index[member]])));

@@ -85,7 +85,7 @@ function parseList(input: unknown, context: ParseContext): ControlPlan {
       after: start === undefined ? undefined : backupIdIn(start),
       from: lower === -Infinity ? undefined : lower * 1000,
       before: upper === Infinity ? undefined : upper * 1000,
-      // There are none of another service's.
+      // No backup is ever made by AWS Backup.
       ...(kind === "AWS_BACKUP" ? { table: "" } : kind === "ALL" ? {} : { kind }),
     },
     reply(outcome) {

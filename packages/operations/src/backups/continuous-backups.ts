@@ -1,5 +1,5 @@
-// UpdateContinuousBackups and DescribeContinuousBackups: point-in-time recovery of a table, and the moments to which it
-// can be restored. To clients these are whole seconds, as restores are.
+// UpdateContinuousBackups and DescribeContinuousBackups: point-in-time recovery of a table, and the times to which it
+// can be restored. Clients see these times in whole seconds, which is also the precision of a restore.
 import { earliestOf } from "@azimuth/model/backup.ts";
 import type { TableCommandOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
@@ -51,7 +51,7 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
   };
 }
 
-/** The answer waits for the first whole second of a new archive, so that the times it names can be restored. */
+/** Delays the response until the first whole second of a new archive, so that the reported times are restorable. */
 function followUp({ table, restorableTo = 0 }: TableCommandOutcome): FollowUp | undefined {
   if (table?.recovery === undefined) return undefined;
   const command = { operation: "DescribeRecovery", name: table.name } as const;

@@ -1,5 +1,5 @@
-// The RestoreTableToPointInTime and RestoreTableFromBackup operations. Both make a new table, which is like the source
-// but for the overrides; the control plane knows what the source has.
+// The RestoreTableToPointInTime and RestoreTableFromBackup operations. Both create a new table that matches the source
+// except for the overrides. The control plane knows the source's settings.
 import { indexShape, type RestoreOverrides, type RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "../operation.ts";
@@ -74,7 +74,7 @@ function parseMoment(input: unknown, context: ParseContext): ControlPlan {
   return planOf(request, { table, time }, context, (outcome) => throwAboutSavedTable(outcome, table));
 }
 
-/** The service looks for the table before it misses the time. */
+/** Rejects a request without a restore time. DynamoDB reports a missing table first. */
 function refuseTimeless(name: string): ControlPlan {
   return {
     kind: "control",

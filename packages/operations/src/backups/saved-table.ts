@@ -1,4 +1,4 @@
-// How the operations on backups tell of a table that is not there; one that is being created is not there yet.
+// The errors of the backup operations for a missing table. A table that is still being created counts as missing.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import { throwIfRefused } from "../request/reply-text.ts";

@@ -1,5 +1,5 @@
-// The BatchGetItem operation: up to 100 items of any tables. The router checks the request and makes a GetItem of
-// every key, each for its own partition. Keys that could not be read come back to the client as unprocessed.
+// The BatchGetItem operation: reads up to 100 items from any tables. The router validates the request and turns each
+// key into a GetItem for its partition. Keys that could not be read are returned to the client as unprocessed.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { encodedItemsToJson } from "@azimuth/model/encoded-item-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
@@ -79,7 +79,7 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
   return { kind: "batch", parts, reply: (results) => reply(request, parts, results) };
 }
 
-/** One batch projects by expressions or by AttributesToGet, also where the tables differ. */
+/** A batch may use projection expressions or AttributesToGet but not both, even for different tables. */
 function refuseMixedProjections({ RequestItems }: BatchGetItemRequest): void {
   const tables = Object.values(RequestItems);
   const byExpression = tables.find((table) => table.ProjectionExpression !== undefined);

@@ -1,6 +1,6 @@
-// The BatchWriteItem operation: up to 25 puts and deletes on any tables. The router checks the request and makes a
-// PutItem or DeleteItem of every entry. Each is a write of its own, so the batch is not atomic. Entries that could
-// not be carried out come back to the client as unprocessed.
+// The BatchWriteItem operation: up to 25 puts and deletes on any tables. The router validates the request and turns
+// each entry into a PutItem or DeleteItem. Each is a separate write, so the batch is not atomic. Entries that could not
+// be executed are returned to the client as unprocessed.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { keyMismatch, keyOfJsonItem, keyOfJsonKey, type Key } from "@azimuth/model/key.ts";
@@ -128,7 +128,7 @@ function commandOf({ entry, item }: ReadEntry, table: TableDefinition): PutItemC
     : { ...unconditional, operation: "PutItem", item };
 }
 
-/** In a batch a missing key, or one of another type, is said in other words than by PutItem. */
+/** Returns the key of a put. A batch reports a missing or mistyped key with a different message than PutItem. */
 function keyOfPut(table: TableDefinition, item: JsonObject): Key {
   try {
     return keyOfJsonItem(table.key, item);
@@ -140,7 +140,7 @@ function keyOfPut(table: TableDefinition, item: JsonObject): Key {
   }
 }
 
-/** A transaction holds the item: the entry may be sent again. */
+/** Returns whether a transaction has locked the item, in which case the client may retry the entry. */
 function isConflict({ refused }: Outcome): boolean {
   return refused?.type === conflictRefusal.type;
 }

@@ -1,6 +1,6 @@
-// The code that the batch operations share: a check of their tables' account, a check that no item comes twice,
-// and consumed capacity by table. A batch is a list of independent operations on items. Those that fail for want of
-// capacity or of a leader are handed back to the client as unprocessed; the batch fails only if all of them do.
+// The code that the batch operations share: a check of their tables' account, a check for duplicate items, and consumed
+// capacity by table. A batch is a list of independent item operations. Those that are throttled or find no leader are
+// returned to the client as unprocessed; the batch fails only if all of them fail.
 import { tableExceeded } from "@azimuth/capacity/throttling.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { capacityJson, type CapacityMode, type IndexUnits } from "../request/capacity.ts";
@@ -9,14 +9,14 @@ import type { PartResult } from "../plan.ts";
 import { throwIfRefused } from "../request/reply-text.ts";
 import { refuseElsewhere } from "../request/table-name.ts";
 
-/** Throws for tables of another account; `denial` is what the operation says of them. */
+/** Throws for tables of another account. `denial` is the operation's message for them. */
 export function refuseOtherAccounts(
   requestItems: Readonly<Record<string, unknown>>, context: ParseContext, denial?: string,
 ): void {
   refuseElsewhere(Object.keys(requestItems).map((name) => ({ name, path: "requestItems" })), context, denial);
 }
 
-/** Keys met in a batch; the same item twice is refused. */
+/** The keys seen so far in a batch. Rejects a second occurrence of the same item. */
 export class DistinctItems {
   readonly #seen = new Set<string>();
 
@@ -27,7 +27,7 @@ export class DistinctItems {
   }
 }
 
-/** A batch of which nothing could be done fails as a whole. */
+/** Fails the whole batch if none of its parts succeeded. */
 export function throwIfAllFailed(results: readonly PartResult[]): void {
   if (results.some((result) => "outcome" in result)) return;
   if (results.some((result) => "failed" in result && result.failed === "unavailable")) {
@@ -43,7 +43,7 @@ export function throughputExceeded(): DynamoDbException {
   return new DynamoDbException("ProvisionedThroughputExceededException", tableExceeded);
 }
 
-/** ConsumedCapacity of a batch: a list, by table. */
+/** Returns the ConsumedCapacity of a batch: a list with one element per table. */
 export function batchCapacityJson(
   unitsByTable: ReadonlyMap<string, number>,
   mode: CapacityMode | undefined,
@@ -55,7 +55,7 @@ export function batchCapacityJson(
   return `[${tables.join(",")}]`;
 }
 
-/** An object of JSON texts by table name. */
+/** Returns a JSON object that maps table names to the given JSON texts. */
 export function byTableJson(texts: ReadonlyMap<string, string>): string {
   return `{${[...texts].map(([table, text]) => `${JSON.stringify(table)}:${text}`).join(",")}}`;
 }

@@ -1,6 +1,5 @@
-// ConditionCheck, an action of TransactWriteItems that changes nothing: it cancels the transaction if a condition on
-// an item does not hold. transact-write-items.ts reads the request; this is the part that the item's partition
-// carries out.
+// ConditionCheck, an action of TransactWriteItems that changes nothing: it cancels the transaction if a condition on an
+// item is false. transact-write-items.ts parses the request; this is the part that the item's partition executes.
 import { decodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { writeUnits } from "../request/capacity.ts";
 import { conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
@@ -13,7 +12,7 @@ export interface ConditionCheckCommand extends ConditionalCommand, CarriedPlaceh
 
 export const conditionCheckOnNode: WriteOperation<ConditionCheckCommand> = { kind: "write", decide };
 
-/** Charged as a write of the item that is there. */
+/** The check is charged as a write of the existing item. */
 function decide(before: Uint8Array | undefined, command: ConditionCheckCommand): Decision {
   const holds = conditionHolds(command, () => bindPlaceholders(command), () => before && decodeItem(before));
   if (!holds) return conditionFailed(command, before);

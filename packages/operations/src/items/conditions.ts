@@ -1,4 +1,4 @@
-// Evaluates the condition of a write against the present item, and makes the refusal when it does not hold.
+// Evaluates the condition of a write against the current item, and builds the error if it is false.
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import type { Bindings } from "@azimuth/expression/bindings.ts";
 import { compileCondition, evaluateCondition } from "@azimuth/expression/condition.ts";
@@ -17,7 +17,7 @@ export type ConditionalCommand = WriteCommand & Conditional;
 
 const nothing: Item = new Map();
 
-/** `bindings` and `item` are only made when there is a condition. */
+/** Evaluates the condition. `bindings` and `item` are computed only if there is one. */
 export function conditionHolds(
   command: Conditional,
   bindings: () => Bindings,
@@ -28,7 +28,7 @@ export function conditionHolds(
   return evaluateCondition(condition, bindings(), item() ?? nothing);
 }
 
-/** The condition's members of a command. */
+/** Returns the members of a command that hold its condition. */
 export function carryCondition(request: {
   readonly ConditionExpression?: string;
   readonly ReturnValuesOnConditionCheckFailure?: string;
@@ -39,7 +39,7 @@ export function carryCondition(request: {
   };
 }
 
-/** The decision when the condition does not hold; a failed condition is charged like the write of what is there. */
+/** Returns the decision for a failed condition, which is charged like a write of the existing item. */
 export function conditionFailed(command: Conditional, before: Uint8Array | undefined): Decision {
   const shown = command.returnItemOnFailure && before !== undefined ? { item: before } : {};
   return {

@@ -1,5 +1,5 @@
-// The DeleteItem operation: removes the item of a key, if its condition holds. Deleting what is not there succeeds.
-// The router checks the request (`parse`), the leader of the item's partition decides on it (`decide`).
+// The DeleteItem operation: removes the item with a key, if the condition holds. Deleting a missing item succeeds. The
+// router validates the request (`parse`), and the leader of the item's partition decides the result (`decide`).
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { keyOfJsonKey } from "@azimuth/model/key.ts";
@@ -36,7 +36,7 @@ function parse(input: unknown, context: ParseContext): WritePlan {
   return planDeleteItem(asSent, context);
 }
 
-/** For a request whose members are right, such as one that a statement has become. */
+/** Plans a request whose members are already valid, such as one translated from a PartiQL statement. */
 export function planDeleteItem(asSent: DeleteItemRequest, context: ParseContext): WritePlan {
   const { request, expressions } = readContent("DeleteItem", asSent);
   const { bindings, names, values } = expressions;

@@ -32,7 +32,7 @@ export interface GetItemCommand extends PointReadCommand, Projected {
 }
 
 export interface GetItemOutcome extends Outcome {
-  /** Encoded, projected; absent when there is no such item. */
+  /** The encoded and projected item; absent if it does not exist. */
   readonly item?: Uint8Array;
   readonly units: number;
 }

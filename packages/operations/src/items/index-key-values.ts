@@ -1,6 +1,6 @@
-// Checks the attributes of an item about to be written that are keys of a secondary index. An item may lack them, but
-// those it has must be of the key's type, not empty and not too long. If they break the rules of several indexes,
-// DynamoDB names the first by name. Sources: docs/messages.md.
+// Validates the secondary index key attributes of an item that is about to be written. An item may lack them, but those
+// it has must be of the key's type, not empty and not too long. If they break the rules of several indexes, DynamoDB
+// reports the index whose name sorts first. Sources: docs/messages.md.
 import { isJsonObject, parseValue, soleType, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -21,7 +21,7 @@ interface IndexKey {
   readonly isPartition: boolean;
 }
 
-/** The item of a put, as it came. */
+/** Checks the item of a put, as the client sent it. */
 export function checkIndexKeysOfPut(table: TableDefinition, item: JsonObject): void {
   if (table.indexes === undefined) return;
   for (const key of indexKeys(table)) {
@@ -37,7 +37,7 @@ export function checkIndexKeysOfPut(table: TableDefinition, item: JsonObject): v
   checkVectorsOfPut(table, item);
 }
 
-/** What an update gives index keys by its own account; `given` is only asked where there are any. */
+/** Checks the values that the request itself assigns to index keys. Calls `given` only if there are index keys. */
 export function checkIndexKeysGiven(table: TableDefinition, given: () => readonly GivenAttribute[]): void {
   const keys = indexKeys(table);
   if (keys.length === 0) return;
@@ -57,7 +57,7 @@ function typeMismatch({ attribute, index }: IndexKey, actual: AttributeType) {
   );
 }
 
-/** An item as an update leaves it: only what the update changed is looked at. */
+/** Checks the item that an update produces. Only the attributes that the update changed are checked. */
 export function checkIndexKeysOfUpdate(table: TableDefinition, before: Item | undefined, after: Item): void {
   for (const key of indexKeys(table)) {
     const value = after.get(key.attribute.name);

@@ -1,5 +1,5 @@
-// The PutItem operation: stores an item in place of the one with the same key, if its condition holds. The router
-// checks the request and encodes the item (`parse`); the leader of the item's partition decides on it (`decide`).
+// The PutItem operation: stores an item, replacing any with the same key, if the condition holds. The router validates
+// the request and encodes the item (`parse`); the leader of the item's partition decides the result (`decide`).
 import { decodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { keyOfJsonItem } from "@azimuth/model/key.ts";
@@ -38,7 +38,7 @@ function parse(input: unknown, context: ParseContext): WritePlan {
   return planPutItem(asSent, context);
 }
 
-/** For a request whose members are right, such as one that a statement has become. */
+/** Plans a request whose members are already valid, such as one translated from a PartiQL statement. */
 export function planPutItem(asSent: PutItemRequest, context: ParseContext): WritePlan {
   const { item, request, expressions } = readContent("PutItem", asSent);
   const { bindings, names, values } = expressions;

@@ -8,7 +8,7 @@ export interface Projected extends CarriedPlaceholders {
   readonly projection: string | undefined;
 }
 
-/** A function from a stored item to what is returned of it; without a projection, the stored bytes themselves. */
+/** Returns a function that projects a stored item. Without a projection, it returns the stored bytes unchanged. */
 export function projector(command: Projected): (stored: Uint8Array) => Uint8Array {
   if (typeof command.projection !== "string") return (stored) => stored;
   const projection = compileProjection(command.projection);

@@ -1,7 +1,7 @@
-// The UpdateItem operation: changes attributes of an item, or makes the item, if the condition holds. The router
-// checks what needs no item (`parse`); the leader of the item's partition applies the update to the present item
-// (`decide`). The older AttributeUpdates has become an expression by then (legacy-parameters.ts); only its errors are
-// worded differently.
+// The UpdateItem operation: changes attributes of an item, or creates the item, if the condition holds. The router runs
+// the checks that need no item (`parse`); the leader of the item's partition applies the update to the current item
+// (`decide`). By then the legacy AttributeUpdates parameter has become an expression (legacy-parameters.ts); only its
+// error messages differ.
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { checkItemNesting, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -37,10 +37,10 @@ interface UpdateItemRequest extends WriteRequest {
 
 export interface UpdateItemCommand extends ConditionalCommand, CarriedPlaceholders {
   readonly operation: "UpdateItem";
-  /** The encoded key, which the item is made of when there is none. */
+  /** The encoded key, from which the item is created if it does not exist. */
   readonly keyItem: Uint8Array;
   readonly update: string | undefined;
-  /** The request had AttributeUpdates. */
+  /** Whether the request used AttributeUpdates. */
   readonly isLegacy: boolean;
   readonly returnValues: ReturnValues;
 }
@@ -61,7 +61,7 @@ function parse(input: unknown, context: ParseContext): WritePlan {
   return planUpdateItem(asSent, context);
 }
 
-/** For a request whose members are right, such as one that a statement has become. */
+/** Plans a request whose members are already valid, such as one translated from a PartiQL statement. */
 export function planUpdateItem(asSent: UpdateItemRequest, context: ParseContext): WritePlan {
   const { request, expressions } = readContent("UpdateItem", asSent);
   const { bindings, names, values } = expressions;
@@ -85,7 +85,7 @@ export function planUpdateItem(asSent: UpdateItemRequest, context: ParseContext)
   return { kind: "write", command, reply: (outcome) => writeReply(request, outcome, table, request.Key) };
 }
 
-/** What is wrong with an update for its table whatever the item there holds, and so before the condition is tried. */
+/** Throws for errors that depend on the table but not on the item. They are reported before the condition is tested. */
 export function checkUpdateForTable(
   request: ExpressionParameters & LegacyParameters,
   { bindings, values }: ParsedExpressions,
@@ -99,7 +99,7 @@ export function checkUpdateForTable(
     throw invalidParameter(`Cannot update attribute ${name}. This attribute is part of the key`);
   }
   checkIndexKeysGiven(table, () => givenAttributes(update, bindings));
-  // AttributeUpdates are held to the size of the finished item alone. An action has each value twice at most.
+  // For AttributeUpdates, only the size of the resulting item is limited. An action uses each value at most twice.
   const mayWrite = 2 * update.actions.length * (values?.length ?? 0);
   if (mayWrite <= itemSizeMax || request.AttributeUpdates !== undefined) return;
   if (givenSize(update, bindings) > itemSizeMax) throw tooLarge();
@@ -140,7 +140,7 @@ function update(command: UpdateItemCommand, bindings: Bindings, item: Item): Upd
   }
 }
 
-/** Undefined when there is nothing to return: then the response has no Attributes. */
+/** Returns the Attributes of the response, or undefined if there is nothing to return. */
 function returnedAttributes(
   returnValues: ReturnValues,
   before: Item | undefined,

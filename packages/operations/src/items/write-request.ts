@@ -37,14 +37,14 @@ export const writeMembers: Members = {
   ...placeholderMembers,
 };
 
-/** Outcome of a write that was done. */
+/** The outcome of a successful write. */
 export interface WriteOutcome extends Outcome {
   readonly units: number;
   /** Encoded attributes that ReturnValues asked for. */
   readonly attributes?: Uint8Array;
-  /** What the table's indexes consumed; absent when it has none. */
+  /** The capacity that the table's indexes consumed; absent if it has none. */
   readonly indexUnits?: IndexUnits;
-  /** Size of the item's collection, where those are counted: in tables with local indexes. */
+  /** The size of the item's collection. It is tracked only in tables with local indexes. */
   readonly collectionBytes?: number;
 }
 
@@ -54,7 +54,7 @@ export function collectionKey(table: TableDefinition, item: JsonObject): JsonObj
   return { [name]: item[name] };
 }
 
-/** `subject`: the item or the key. */
+/** Builds the response to a write. `subject` is the item or the key. */
 export function writeReply(
   request: WriteRequest, outcome: Outcome, table: TableDefinition, subject: JsonObject,
 ): string {
@@ -76,7 +76,7 @@ export function writeReply(
   });
 }
 
-/** The service gives an estimate within a gigabyte. */
+/** DynamoDB reports the size as an estimated range of one gigabyte. */
 export function collectionMetricsJson(collection: JsonObject, bytes: number): string {
   const gigabytes = Math.floor(bytes / 2 ** 30);
   return JSON.stringify({ ItemCollectionKey: collection, SizeEstimateRangeGB: [gigabytes, gigabytes + 1] });

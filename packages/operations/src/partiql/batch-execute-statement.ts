@@ -1,8 +1,8 @@
-// BatchExecuteStatement: up to 25 statements, all reads or all writes, each carried out alone: an error in one is
-// reported in its own response and does not affect the others. A read has to name the primary key, and nothing else.
+// BatchExecuteStatement: up to 25 statements, all reads or all writes, each executed independently. An error in one is
+// reported in its own response and does not affect the others. A read must name the primary key and nothing else.
 //
-// A statement is first translated into an operation on an item, and then that operation is checked. One that fails the
-// first step counts as neither a read nor a write; the response to one that fails the second names its table.
+// A statement is first translated into an item operation, which is then validated. A statement that fails the first
+// step counts as neither a read nor a write; the response to one that fails the second step names its table.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { keyOfJsonKey } from "@azimuth/model/key.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -37,9 +37,9 @@ interface BatchExecuteStatementRequest {
 /** A statement that is known to be a read or a write of its table. */
 interface Translated {
   readonly kind: "write" | "point-read";
-  /** Undefined: it is no operation on one item. */
+  /** Undefined if the statement is not an operation on a single item. */
   readonly table: string | undefined;
-  /** Throws what the operation is refused with. */
+  /** Throws if the item operation is invalid. */
   plan(): Runnable;
 }
 
@@ -173,7 +173,7 @@ function reply(
   });
 }
 
-/** Codes are the exceptions' names without their ending, but for one. */
+/** An error code is the exception's name without its suffix, with one exception. */
 function errorJson(error: DynamoDbException): string {
   const Code = error.type === "ValidationException" ? "ValidationError" : error.type.replace(/Exception$/, "");
   return JSON.stringify({ Code, Message: error.message, ...error.members });

@@ -1,5 +1,5 @@
-// ExecuteStatement: one PartiQL statement. A read answers with a page of items, a write with the item that its
-// RETURNING asks for, or none.
+// ExecuteStatement: one PartiQL statement. A read returns a page of items. A write returns the item that its RETURNING
+// clause asks for, if any.
 import { capacityJson, noIndexUnits } from "../request/capacity.ts";
 import type { ParseContext } from "../operation.ts";
 import { planSelect, type SelectRequest } from "./select.ts";

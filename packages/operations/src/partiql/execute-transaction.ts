@@ -1,9 +1,9 @@
-// ExecuteTransaction: up to 100 PartiQL statements that are one transaction: reads of single items, or writes with
-// conditions on further items (EXISTS). They become the parts of a TransactGetItems or a TransactWriteItems.
+// ExecuteTransaction: up to 100 PartiQL statements in one transaction: reads of single items, or writes with conditions
+// on other items (EXISTS). They become the parts of a TransactGetItems or a TransactWriteItems.
 //
-// A statement that can never be right refuses the request, and the message tells which. What is wrong with its table
-// or its key cancels the transaction with a reason, as if the statement had been tried. All statements are looked at:
-// one that refuses goes before another that cancels.
+// A statement that is invalid for any table fails the request, with a message that names the statement. An error in a
+// statement's table or key cancels the transaction with a reason, as if the statement had been executed. All statements
+// are checked, and the first kind of error takes precedence over the second.
 import { hash } from "node:crypto";
 import type { Json } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
@@ -40,13 +40,13 @@ interface ExecuteTransactionRequest {
   readonly ReturnConsumedCapacity?: CapacityMode;
 }
 
-/** What a statement has become, for its table. */
+/** A translated statement and its table. */
 interface ForTable<Ready> {
   readonly table: TableDefinition;
   readonly ready: Ready;
 }
 
-/** Or what cancels the transaction in its place. */
+/** A translated statement, or the error with which it cancels the transaction. */
 type Prepared<Ready> = ForTable<Ready> | DynamoDbException;
 
 const members: Members = {
@@ -75,7 +75,7 @@ export const executeTransactionOnRouter: RouterOperation = {
 function parse(input: unknown, context: ParseContext): TransactWritePlan | TransactGetPlan {
   const request = readRequest<ExecuteTransactionRequest>(input, members);
   checkMembers("ExecuteTransaction", request, context);
-  // The parameters of all statements come before any statement's text.
+  // The parameters of all statements are validated before any statement's text.
   const parameters = request.TransactStatements.map((statement) => readParameters(statement.Parameters));
   const bound = request.TransactStatements.map((statement, position) =>
     inStatement(position, () => bindStatement(statement, parameters[position])));
@@ -92,7 +92,7 @@ function isRead(bound: BoundStatement): bound is BoundStatement<SelectStatement>
   return bound.statement.kind === "select";
 }
 
-/** Runs what concerns one statement; its number, from 0, goes before what it is refused with. */
+/** Runs a step for one statement, and prefixes its errors with the statement's zero-based number. */
 function inStatement<Result>(position: number, run: () => Result): Result {
   try {
     return inStatementWords(run);
@@ -133,7 +133,7 @@ function commandsOf<Ready, Command>(
   }));
 }
 
-/** When none of them cancels the transaction. */
+/** Returns the translated statements, unless one of them cancels the transaction. */
 function allReady<Ready>(prepared: readonly Prepared<Ready>[]): readonly ForTable<Ready>[] {
   return prepared.filter((each): each is ForTable<Ready> => !(each instanceof DynamoDbException));
 }
@@ -188,7 +188,7 @@ function planWrites(
   };
 }
 
-/** The element of TransactItems that the statement stands for. */
+/** Returns the element of TransactItems that corresponds to the statement. */
 function entryOf(
   bound: BoundStatement<WriteStatement | ExistsStatement>,
   { ReturnValuesOnConditionCheckFailure: choice }: TransactStatement,
@@ -223,7 +223,7 @@ function conditionCheckOf(
   };
 }
 
-/** An INSERT's condition is not the client's: where it fails, there is an item already. */
+/** An INSERT's condition is implicit, so its failure is reported as a duplicate item. */
 function inWordsOfStatements(bound: readonly BoundStatement[], result: TransactWriteResult): TransactWriteResult {
   if (result.kind !== "cancelled") return result;
   const refusals = result.refusals.map((refusal, position) =>

@@ -1,7 +1,7 @@
-// NextToken: where the next page of a statement begins, bound to the statement and its parameters. Its text is
-// base64 of: 16 bytes of a digest of the statement, two bytes for the read it stopped in, the key read last, encoded
-// as an item. A token that is none, or whose key is no key of the table, is invalid; one of another statement does
-// not match.
+// NextToken: where the next page of a statement begins, bound to the statement and its parameters. It is the base64
+// encoding of 16 bytes of the statement's digest, two bytes for the index of the interrupted read, and the last key
+// read, encoded as an item. A malformed token, or one whose key does not fit the table, is reported as invalid; a token
+// of another statement is reported as a mismatch.
 import { createHash } from "node:crypto";
 import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
@@ -11,7 +11,7 @@ import type { KeyAttribute } from "@azimuth/model/table.ts";
 import type { StatementRequest } from "./statements.ts";
 
 export interface PagePosition {
-  /** Of the statement's reads, from 0; 0 for a scan. */
+  /** The zero-based index among the statement's reads; 0 for a scan. */
   readonly read: number;
   readonly lastKey: Item;
 }
@@ -44,7 +44,7 @@ export function invalidNextToken() {
   return validationException("Invalid NextToken");
 }
 
-/** Bytes of a client: what does not decode is an invalid token, not a broken invariant. */
+/** The bytes come from a client, so a decoding failure means an invalid token, not a broken invariant. */
 function decodeKey(bytes: Uint8Array): Item {
   try {
     return decodeItem(bytes);

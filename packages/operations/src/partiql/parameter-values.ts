@@ -1,5 +1,4 @@
-// Reads the parameters of statements. What is wrong with one is said in the older layer's words, whatever else the
-// request holds.
+// Reads the parameters of statements. Their errors always use the older validator's messages (../older-layer.ts).
 import { parseValue, type Json } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";

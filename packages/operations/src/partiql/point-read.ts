@@ -1,5 +1,5 @@
-// A SELECT in a batch or a transaction, which may read only one item: it has to name the primary key of the table,
-// by equality or IN of one value, and nothing else. It is carried out like a GetItem.
+// A SELECT in a batch or a transaction, which may read only one item. It must name the table's primary key, by equality
+// or IN with one value, and nothing else. It is executed like a GetItem.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException, type DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -18,7 +18,7 @@ export interface PlannedPointRead {
   readonly toJson: (item: Uint8Array) => string;
 }
 
-/** Undefined when the statement does not name exactly one item of the table. */
+/** Returns undefined if the statement does not name exactly one item of the table. */
 export function plannedPointRead(
   statement: SelectStatement, { parameters, where }: BoundStatement, table: TableDefinition,
 ): PlannedPointRead | undefined {

@@ -8,13 +8,13 @@ import { columnName } from "@azimuth/partiql/statement-parser.ts";
 import type { Path } from "@azimuth/partiql/syntax-tree.ts";
 import { withHashedSets } from "../request/hash-order.ts";
 
-/** The attributes that the node has to send; undefined: all. */
+/** Returns the attributes that the node must send, or undefined for all. */
 export function projectedAttributes(projection: readonly Path[] | undefined): readonly Path[] | undefined {
   if (projection === undefined) return undefined;
   return [...new Set(projection.map(([name]) => String(name)))].map((name) => [name]);
 }
 
-/** From what the node sent to JSON text. */
+/** Returns a function that converts an item from the node to JSON text. */
 export function columnsJson(projection: readonly Path[] | undefined): (item: Uint8Array) => string {
   if (projection === undefined || projection.every((path) => path.length === 1)) {
     return (bytes) => withHashedSets(encodedItemToJson(bytes));

@@ -21,7 +21,7 @@ export interface ReadOrder {
   readonly reverse: boolean;
 }
 
-/** The directions that ORDER BY asks for. Without the sort key in it, DynamoDB reads backwards. */
+/** Returns the directions that ORDER BY asks for. If it omits the sort key, DynamoDB reads backwards. */
 export function readOrder(
   orderBy: readonly OrderTerm[],
   hasWhere: boolean,
@@ -54,11 +54,11 @@ export function readOrder(
   };
 }
 
-/** `where`: the condition that the reads were made of. */
+/** Returns the key ranges to read. `where` is the condition from which the reads were derived. */
 export function rangedReads(
   reads: readonly KeyRead[], where: Condition | undefined, source: ReadSource, order: ReadOrder,
 ): readonly RangedRead[] {
-  // A key that is too long is refused only if the statement names no other.
+  // A key that is too long is an error only if the statement names no other key.
   const fitting = reads.filter(keyFits);
   const groups = [...grouped(fitting.length > 0 ? fitting : reads).values()]
     .map((group) => rangesOfPartition(group, where, source, order.reverse));
@@ -71,7 +71,7 @@ export function rangedReads(
   return possible.length > 0 ? possible : all.slice(0, 1);
 }
 
-/** What of a range comes after a key, in the direction of the read. */
+/** Returns the part of a range that follows a key, in the direction of the read. */
 export function restOfRange(range: KeyRange, key: Uint8Array, reverse: boolean): KeyRange {
   return intersection(range, reverse ? { ...range, end: key } : { ...range, start: successor(key) });
 }
@@ -121,7 +121,7 @@ function rangeOfRead({ partition, sort }: KeyRead, source: ReadSource): KeyRange
   );
 }
 
-/** An empty end stands for no end; an empty intersection keeps an end, at or below its start. */
+/** An empty `end` means unbounded. An empty intersection still has an end, at or below its start. */
 function intersection(one: KeyRange, other: KeyRange): KeyRange {
   const start = compareBytes(one.start, other.start) >= 0 ? one.start : other.start;
   if (one.end.length === 0) return { ...one, start, end: other.end };

@@ -35,7 +35,7 @@ export interface SelectRequest extends StatementRequest {
   readonly ReturnConsumedCapacity?: CapacityMode;
 }
 
-/** A SELECT as it is read: what one read needs of the others' parts. */
+/** The state that all reads of one SELECT share. */
 interface Selection {
   readonly statement: SelectStatement;
   readonly request: SelectRequest;
@@ -66,7 +66,7 @@ export function planSelect(
     : planReads(selection, rangedReads(reads, where, source, order), order.reverse);
 }
 
-/** The request that a read of the selection would have been. */
+/** Returns the Query or Scan request that is equivalent to one read of the selection. */
 function pageRequest({ statement, request, bound }: Selection, filter: Condition | undefined): RangeReadRequest {
   const writer = new ExpressionWriter(bound.parameters);
   const attributes = projectedAttributes(statement.projection);
@@ -90,7 +90,7 @@ function planScan(selection: Selection, where: Condition | undefined, context: P
   return { ...plan, reply: (outcomes) => reply(selection, outcomes, () => 0, unitsOfScan) };
 }
 
-/** No partition can have the value: the service finds that out at a fixed price, whatever the ranges. */
+/** Plans a SELECT that no partition can match. DynamoDB charges a fixed amount for it, regardless of the ranges. */
 function planNothing(selection: Selection): RangeReadPlan {
   const { statement: { table }, source, request } = selection;
   const partition: AttributeValue = source.schema.partition.type === "N" ? { type: "N", value: "0" }
@@ -118,7 +118,7 @@ function planReads(selection: Selection, reads: readonly RangedRead[], reverse: 
   const begun = last !== undefined && isWithin(command, last)
     ? { ...command, ...restOfRange(command, last, reverse) }
     : command;
-  /** The read that the next page begins with: the one that ended the page, unless nothing can be left of it. */
+  /** Returns the read with which the next page begins: the one that ended this page, unless it is exhausted. */
   const readAfter = (lastKey: Item, pages: number): number | undefined => {
     const { range } = reads[first + pages - 1] as RangedRead;
     const isSole = source.index === undefined && source.schema.sort === undefined;

@@ -1,6 +1,6 @@
-// The source of a SELECT: a table or one of its indexes. Both are ranges of keys under a key schema, so the code that
-// plans a SELECT need not know which it reads. They differ in how a condition becomes a range, in what a last key is
-// made of, and in what they can show.
+// The source of a SELECT: a table or one of its indexes. Both are key ranges under a key schema, so the code that plans
+// a SELECT need not know which it reads. They differ in how a condition becomes a range, in the attributes of the last
+// evaluated key, and in the attributes that they can return.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { keyOfItem } from "@azimuth/model/key.ts";
@@ -19,10 +19,10 @@ export interface ReadSource {
   readonly table: TableDefinition;
   readonly index: IndexDefinition | undefined;
   readonly schema: KeySchema;
-  /** What a last key consists of. */
+  /** The attributes of the last evaluated key. */
   readonly lastKeyAttributes: readonly KeyAttribute[];
   range(partition: AttributeValue, sort: SortCondition | undefined): KeyRange;
-  /** Where a last key lies, comparable with ranges. */
+  /** Returns the position of a last evaluated key, for comparison with ranges. */
   position(lastKey: Item): Uint8Array;
 }
 

@@ -1,7 +1,7 @@
-// The code that the PartiQL operations share: statements parsed once per distinct text, bound to a request's
-// parameters, and the words in which the operations they become are refused.
+// The code that the PartiQL operations share: it parses each distinct statement once, binds it to a request's
+// parameters, and rewords the errors of the operations into which statements are translated.
 //
-// The order is DynamoDB's: parameters by themselves, the statement's text, the number of parameters, its operands and
+// Validation follows DynamoDB's order: each parameter, the statement's text, the number of parameters, operands and
 // paths, the table.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { valueToJson, type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -24,7 +24,7 @@ import { statementLengthMax } from "../request/limits.ts";
 
 const parsedStatementsMax = 512;
 
-/** The members of a request, or of one of a batch, that hold its statement. */
+/** The members of a request, or of a batch element, that hold its statement. */
 export interface StatementRequest {
   readonly Statement: string;
   readonly Parameters?: readonly Json[];
@@ -33,7 +33,7 @@ export interface StatementRequest {
 export interface BoundStatement<Kind extends Statement = Statement> {
   readonly statement: Kind;
   readonly parameters: Parameters;
-  /** Without comparisons of conditions. */
+  /** The WHERE clause, rewritten so that it has no comparisons between conditions. */
   readonly where: Condition | undefined;
   /** The whole statement as expressions, before its key is taken out. */
   readonly whole: ExpressionParameters;
@@ -43,7 +43,7 @@ export interface BoundStatement<Kind extends Statement = Statement> {
 const kinds = ["ConditionExpression", "UpdateExpression", "ProjectionExpression"] as const;
 const cache = new CompileCache(parsedStatementsMax, parseStatement);
 
-/** Throws for everything that is wrong with a statement whatever its table is. */
+/** Binds a statement to its parameters. Throws for every error that does not depend on the table. */
 export function bindStatement(
   { Statement: text, Parameters: sent }: StatementRequest, parameters: Parameters = readParameters(sent),
 ): BoundStatement {
@@ -63,25 +63,25 @@ export function bindStatement(
   return { statement, parameters, where, whole, bindings };
 }
 
-/** A statement that stands for itself. */
+/** Binds a standalone statement, which excludes EXISTS. */
 export function bindOwnStatement(request: StatementRequest): BoundStatement<Exclude<Statement, ExistsStatement>> {
   const { statement, ...rest } = bindStatement(request);
   if (statement.kind === "exists") throw validationException(existsMisplaced);
   return { statement, ...rest };
 }
 
-/** The name of the table that a statement is about. */
+/** Returns the name of a statement's table. */
 export function tableOf(statement: Statement): string {
   return statement.kind === "exists" ? statement.select.table : statement.table;
 }
 
-/** The table of an unchecked statement, for RouterOperation.tableNames. */
+/** Returns the table of an unvalidated statement, for RouterOperation.tableNames. */
 export function mentionedInStatement(text: unknown): readonly string[] {
   const statement = maybeStatement(text);
   return statement === undefined ? [] : [tableOf(statement)];
 }
 
-/** Undefined for what is no statement. */
+/** Returns the parsed statement, or undefined if the text is not one. */
 export function maybeStatement(text: unknown): Statement | undefined {
   if (typeof text !== "string" || text.length > statementLengthMax) return undefined;
   try {
@@ -92,7 +92,7 @@ export function maybeStatement(text: unknown): Statement | undefined {
   }
 }
 
-/** The tables of the first of an unchecked list of statements. */
+/** Returns the tables of the first `statementsMax` elements of an unvalidated list of statements. */
 export function mentionedInStatements(statements: unknown, statementsMax: number): readonly string[] {
   if (!Array.isArray(statements)) return [];
   return statements.slice(0, statementsMax).flatMap((statement: { Statement?: unknown } | null | undefined) =>
@@ -124,7 +124,7 @@ export function attributesJson(attributes: ReadonlyMap<string, AttributeValue>):
 const operationPrefix =
   /^(?:1 validation error detected: )?(?:Invalid (?:Condition|Filter|Projection|Update)Expression: )?/;
 
-/** Runs what the statement has become; of expressions that the client never wrote, no error speaks. */
+/** Runs the translated operation, and rewords its errors so that they do not mention the generated expressions. */
 export function inStatementWords<Result>(run: () => Result): Result {
   try {
     return run();

@@ -1,6 +1,6 @@
-// Turns the PartiQL statements INSERT, UPDATE and DELETE into a PutItem, UpdateItem or DeleteItem with a condition.
-// INSERT requires that there is no item of the key, UPDATE that there is one; a DELETE of what is not there does
-// nothing, whatever else its WHERE asks.
+// Translates the PartiQL statements INSERT, UPDATE and DELETE into a conditional PutItem, UpdateItem or DeleteItem.
+// INSERT requires that no item has the key, and UPDATE that one does. A DELETE of a missing item does nothing,
+// regardless of the rest of its WHERE clause.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -25,7 +25,7 @@ export type WriteStatement = InsertStatement | UpdateStatement | DeleteStatement
 
 export interface StatementWrite {
   readonly command: WriteCommand;
-  /** The item that RETURNING asked for as JSON text; throws the exception that the outcome stands for. */
+  /** Returns the item that RETURNING asked for as JSON text. Throws if the outcome is an error. */
   itemOf(outcome: Outcome): string | undefined;
 }
 
@@ -39,14 +39,14 @@ export const returnValues: Readonly<Record<Returning, ReturnValues>> = {
 
 const plannerByAction = { Put: planPutItem, Update: planUpdateItem, Delete: planDeleteItem };
 
-/** What an INSERT meets where there is an item. */
+/** The error of an INSERT whose item already exists. */
 export const duplicateItem = {
   type: "DuplicateItemException", message: "Duplicate primary key exists in table",
 } as const;
 
 /**
- * Throws what the statement is refused with. The function that it returns throws what the operation on the item is
- * refused with; a batch tells the two apart.
+ * Translates a write, and throws the statement's errors. The returned function throws the errors of the item operation.
+ * A batch reports the two kinds differently.
  */
 export function translateWrite(
   statement: WriteStatement, bound: BoundStatement, options: WriteOptions, context: ParseContext,
@@ -64,7 +64,7 @@ export function translateWrite(
 
 export interface PlannedWrite {
   readonly action: keyof typeof plannerByAction;
-  /** What the operation is asked, but for the table. */
+  /** The operation's request, without the table name. */
   readonly request: object;
 }
 

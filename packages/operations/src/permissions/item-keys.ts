@@ -1,6 +1,6 @@
-// DynamoDB's own context keys, by which policies allow single items and attributes. Source: the Developer Guide's
-// "Using IAM policy conditions for fine-grained access control". Those that cost work are computed once, and only when
-// a policy asks for them.
+// DynamoDB's condition context keys, with which policies grant access to single items and attributes. Source: the
+// Developer Guide's "Using IAM policy conditions for fine-grained access control". Expensive keys are computed once,
+// and only if a policy uses them.
 import type { ContextKeys } from "@azimuth/iam/policy/question.ts";
 import { base64, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
@@ -9,14 +9,14 @@ import { nameIn } from "./need.ts";
 export interface ItemAccess {
   /** The whole request. */
   readonly request: JsonObject;
-  /** For each attribute of the partition key, the values that are reached. A scan has none. */
+  /** Returns the accessed values of each partition key attribute. A scan has none. */
   partitions(): readonly (readonly AttributeValue[])[];
-  /** The top-level attributes that the request names, wherever it does. */
+  /** Returns the top-level attributes that the request names anywhere. */
   attributes(): readonly string[];
   readonly select?: string | undefined;
   readonly returnValues?: string | undefined;
   readonly enclosing?: string | undefined;
-  /** A SELECT of PartiQL, which is a scan when it names no partition. */
+  /** Whether this is a PartiQL SELECT, which is a scan if it names no partition. */
   readonly mayScan?: boolean;
 }
 
@@ -50,7 +50,7 @@ export function itemKeys(access: ItemAccess): ContextKeys {
   };
 }
 
-/** What a read returns that has no Select. */
+/** Returns the effective Select of a read that specifies none. */
 export function impliedSelect({ isProjected, isOfIndex }: Record<"isProjected" | "isOfIndex", boolean>): string {
   return isProjected ? "SPECIFIC_ATTRIBUTES" : isOfIndex ? "ALL_PROJECTED_ATTRIBUTES" : "ALL_ATTRIBUTES";
 }

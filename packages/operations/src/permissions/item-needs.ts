@@ -1,7 +1,8 @@
-// The permissions that the operations on items need. A batch needs its own action, once for each table with all its
-// keys. A transaction has no action of its own: each part needs that of the single operation.
+// The permissions that the item operations require. A batch requires its own action, once for each table with all its
+// keys. A transaction has no action of its own: each part requires the action of the equivalent single operation.
 //
-// Only members that the operation itself reads may count. A Select in a GetItem, say, must not satisfy a policy.
+// Only members that the operation itself reads may count. A Select in a GetItem, for example, must not satisfy a
+// policy.
 import { checkAttributeValueType, parseValue, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ParseContext } from "../operation.ts";
 import { queriedPartition } from "../queries/query.ts";

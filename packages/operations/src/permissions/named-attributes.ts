@@ -1,5 +1,5 @@
-// Finds the top-level attributes that a request on items names: in its key or item, in its expressions, and in the
-// parameters that expressions have replaced.
+// Finds the top-level attributes that an item request names: in its key or item, in its expressions, and in its legacy
+// parameters.
 import { CompileCache } from "@azimuth/expression/compile-cache.ts";
 import { tokenize } from "@azimuth/expression/tokens.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -11,7 +11,7 @@ const expressions = ["Projection", "Condition", "Update", "KeyCondition", "Filte
 const expressionLengthMax = 4096;
 const expressionsKept = 512;
 
-/** In every kind of expression a name begins a path unless a dot is before it or it is a function's. */
+/** In every kind of expression, a name begins a path unless it follows a dot or is a function name. */
 const pathStarts = new CompileCache(expressionsKept, (expression: string) =>
   tokenize(expression).filter(({ kind }, at, tokens) =>
     (kind === "name" || kind === "name-placeholder") && tokens[at - 1]?.text !== "." && tokens[at + 1]?.text !== "(")

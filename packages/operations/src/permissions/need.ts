@@ -1,5 +1,6 @@
-// A permission that a request needs. Needs are read from the request before it is validated, so that a caller without
-// permission learns nothing about a table. What has the wrong type reads as absent here; validation refuses it later.
+// A permission that a request requires. Permissions are derived before the request is validated, so that an
+// unauthorized caller learns nothing about a table. A member of the wrong type counts as absent here; validation
+// rejects it later.
 import type { ContextKeys } from "@azimuth/iam/policy/question.ts";
 import { isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ResourcePolicy, TableDefinition } from "@azimuth/model/table.ts";
@@ -15,15 +16,15 @@ export interface Target {
 
 export interface Need extends Target {
   readonly action: string;
-  /** Throws a DynamoDbException when the request is too malformed to tell a key's value. */
+  /** The context keys. Reading one throws a DynamoDbException if the request is too malformed to determine it. */
   readonly keys?: ContextKeys | undefined;
-  /** Of a statement in a batch, which is denied by itself. */
+  /** The index of a statement in a batch. Each statement is denied separately. */
   readonly place?: number;
 }
 
 export type ReadNeeds = (request: JsonObject, context: ParseContext) => readonly Need[];
 
-/** Longer than any valid name or ARN; the rest of such a text is not repeated in messages and records. */
+/** A length above that of any valid name or ARN. Longer text is truncated in messages and audit records. */
 const nameLengthMax = 2048;
 const targetByTable = new WeakMap<TableDefinition, Target>();
 
@@ -31,7 +32,7 @@ export function need(action: string, { resource, table, policy }: Target, keys?:
   return { action, resource, table, policy, keys };
 }
 
-/** The ARN is spelt as this cluster spells it, so that another spelling does not get past a denial. */
+/** Returns the table's ARN in canonical form, so that a different spelling cannot bypass a Deny statement. */
 export function tableTarget(nameOrArn: unknown, context: ParseContext, index?: unknown): Target {
   const given = nameIn(nameOrArn);
   const name = given.startsWith("arn:") ? given.split("/")[1] ?? "" : given;

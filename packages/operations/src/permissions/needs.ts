@@ -1,5 +1,5 @@
-// The permissions that each operation needs. An operation that is not listed needs the action of its own name on the
-// table of its TableName, so a new one is never open to everybody.
+// The permissions that each operation requires. An operation that is not listed requires the action of its own name on
+// the table in its TableName, so a new operation is never open to everyone.
 import { requestTagKeys } from "@azimuth/iam/policy/question.ts";
 import { globalArn, regionalArn, s3ObjectArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -37,10 +37,10 @@ const targets: readonly (readonly [operations: RegExp, find: FindTarget])[] = [
     ({ resource: globalArn("dynamodb", accountId, `global-table/${nameIn(GlobalTableName)}`) })],
 ];
 
-/** What a restore needs on the table that it makes. */
+/** The actions that a restore requires on its target table. */
 const fillingActions = ["Scan", "Query", "UpdateItem", "PutItem", "GetItem", "DeleteItem", "BatchWriteItem"];
 
-/** May throw a DynamoDbException for a request that validation would refuse. */
+/** Returns the required permissions. May throw a DynamoDbException for a request that validation would reject. */
 export function needsOf(operation: string, input: unknown, context: ParseContext): readonly Need[] {
   const request = objectIn(input);
   const read = ofItems.get(operation);
@@ -54,12 +54,12 @@ export function needsOf(operation: string, input: unknown, context: ParseContext
   return [own, ...furtherNeeds(own, request, context)];
 }
 
-/** The ARN of a stream of Kinesis as this cluster spells it. */
+/** Returns the canonical ARN of a Kinesis stream. */
 export function kinesisArn(nameOrArn: unknown, where: Pick<ParseContext, "region" | "accountId">): string {
   return regionalArn("kinesis", where, `stream/${nameIn(nameOrArn).replace(/^.*?:stream\//s, "")}`);
 }
 
-/** A table, or a stream, backup, export or import of it. A table's policy covers none of those. */
+/** Resolves the ARN of a table or of its stream, backup, export or import. A table's policy covers only the table. */
 export function arnTarget(arn: string, context: ParseContext): Target {
   const rest = arn.split("/").slice(2).join("/");
   if (rest === "") return tableTarget(arn, context);

@@ -1,5 +1,5 @@
-// The permissions that PartiQL's statements need: one action for each kind of statement. The partitions that a
-// statement reaches are found by the functions that also plan it.
+// The permissions that PartiQL statements require: one action for each kind of statement. The partitions that a
+// statement accesses are found by the same functions that plan it.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
@@ -21,7 +21,7 @@ const actionByKind: Readonly<Record<Statement["kind"], string>> = {
   delete: "dynamodb:PartiQLDelete", exists: "dynamodb:ConditionCheckItem",
 };
 
-/** Of a transaction; a batch may have fewer. */
+/** The maximum number of statements in a transaction; a batch allows fewer. */
 const statementsMax = 100;
 
 export const statementNeeds: Readonly<Record<string, ReadNeeds>> = {
@@ -37,7 +37,7 @@ function partsIn(list: unknown): readonly JsonObject[] {
   return listIn(list).map(objectIn);
 }
 
-/** None for a text that is no statement, because that does not run. */
+/** An invalid statement requires no permissions, because it is never executed. */
 function needsOf(
   part: JsonObject, within: { readonly request: JsonObject; readonly enclosing?: string }, context: ParseContext,
 ): readonly Need[] {
@@ -61,7 +61,7 @@ function needsOf(
   }))];
 }
 
-/** Undefined for a scan. */
+/** Returns the partition key values that a statement accesses, or undefined for a scan. */
 function partitionValues(part: JsonObject, table: TableDefinition): readonly AttributeValue[] | undefined {
   const members = { Statement: "String", Parameters: { list: "AttributeValue" } } as const;
   const { statement, parameters, where } = bindStatement(readRequest<StatementRequest>(part, members));

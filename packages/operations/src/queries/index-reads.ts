@@ -1,6 +1,5 @@
-// Prepares a Query or Scan with an IndexName, in the router: finds the index, checks that it can return what is asked
-// for, and computes the range of entries for a key condition. On the storage node it finds the item that an entry
-// stands for.
+// Prepares a Query or Scan with an IndexName, in the router: finds the index, checks that it can return the requested
+// attributes, and computes the range of entries for a key condition. On the storage node, it locates an entry's item.
 import { prefixEnd } from "@azimuth/foundation/bytes.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -22,7 +21,7 @@ import type { LegacyCondition } from "../request/legacy-parameters.ts";
 import { positionOf } from "../request/position.ts";
 import type { RangeReadRequest } from "./range-request.ts";
 
-/** The index of a request; undefined when it reads the table itself. */
+/** Returns the index of a request, or undefined if it reads the table itself. */
 export function findIndex(
   { IndexName, ConsistentRead }: RangeReadRequest,
   table: TableDefinition,
@@ -46,7 +45,7 @@ export function findIndex(
   return index;
 }
 
-/** The members of a command that say where it reads: in the table, or in an index of it. */
+/** Returns the members of a command that select the table or index to read. */
 export function readsFrom(table: TableDefinition, index: IndexDefinition | undefined, fetch: boolean) {
   if (index === undefined) return { tableId: table.tableId };
   const { indexId } = index;
@@ -54,8 +53,8 @@ export function readsFrom(table: TableDefinition, index: IndexDefinition | undef
 }
 
 /**
- * Whether the items themselves have to be fetched, because the request wants attributes that a local index does not
- * have. A global index gives only what it has.
+ * Returns whether the items must be fetched because the request wants attributes that a local index does not project. A
+ * global index returns only what it projects.
  */
 export function mustFetch(
   request: RangeReadRequest,
@@ -79,7 +78,7 @@ export function mustFetch(
   throw invalidParameter(`Global secondary index ${index.name} does not project [${missing.join(", ")}]`);
 }
 
-/** A read by key filters by what the index has, local or global; a scan of it may name anything. */
+/** A read by key may filter only on attributes that the index projects. A scan of the index may filter on any. */
 export function refuseUnprojectedFilter(
   table: TableDefinition,
   index: IndexDefinition | undefined,
@@ -100,7 +99,7 @@ export function readKeyNames(table: TableDefinition, index: IndexDefinition | un
   return [...index.key.partition, ...index.key.sort].map(({ name }) => name);
 }
 
-/** What a Query's conditions, given one way or the other, say about the index's key. */
+/** Resolves a Query's key condition, given as an expression or as KeyConditions, against the index's key. */
 export function resolveIndexCondition(
   request: RangeReadRequest & { readonly KeyConditions?: Readonly<Record<string, LegacyCondition>> },
   bindings: Bindings,
@@ -120,7 +119,7 @@ export function entryKeyItem(table: TableDefinition, index: IndexDefinition, ent
   return new Map(entryKeyNames(table, index).map((name) => [name, item.get(name)!] as const));
 }
 
-/** Where the item of an entry lies, below the table's prefix. */
+/** Returns the storage key of an entry's item, after the table's prefix. */
 export function itemKeyOfEntry(table: TableDefinition, entry: Uint8Array): Uint8Array {
   return positionOf(keyOfItem(table.key, decodeItem(entry))).key;
 }
@@ -149,8 +148,8 @@ function checkValues({ partitionValues, sorts }: ResolvedCompositeCondition, { k
 }
 
 /**
- * The entries that a condition stands for. Sort keys are delimited in entries, so a condition's interval ends behind
- * all that begins with its bound.
+ * Returns the range of entries that match a condition. Sort keys are delimited in entries, so the interval ends after
+ * all keys that begin with its bound.
  */
 export function indexRangeOf({ partitionValues, sorts }: ResolvedCompositeCondition): KeyRange {
   const partition = Buffer.concat(partitionValues.map((value) => delimited(value as KeyValue)));
@@ -180,7 +179,7 @@ function interval(prefix: Uint8Array, { operator, values }: SortCondition): Part
     case "between":
       return { start: low, end: endOf(at(values[1] as KeyValue)) };
     case "begins_with": {
-      // Without the two bytes that end a delimited value, what is longer begins with it, too.
+      // Without its two terminator bytes, a delimited value is also a prefix of longer values.
       const open = low.subarray(0, low.length - 2);
       return { start: open, end: endOf(open) };
     }

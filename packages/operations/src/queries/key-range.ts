@@ -1,6 +1,6 @@
-// Turns a key condition, written as KeyConditionExpression or as the older KeyConditions, into a range of keys. All
-// items of a partition key lie together in the order of their sort keys, so every condition DynamoDB allows on a sort
-// key is one interval of keys: [start, end).
+// Turns a key condition, given as KeyConditionExpression or as the legacy KeyConditions, into a key range. All items
+// with one partition key are stored together in sort key order, so every condition that DynamoDB allows on a sort key
+// is one interval of keys: [start, end).
 import { prefixEnd } from "@azimuth/foundation/bytes.ts";
 import { parseValue } from "@azimuth/model/attribute-json.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -53,7 +53,7 @@ export function rangeAfter(range: KeyRange, key: Uint8Array, reverse: boolean): 
   return reverse ? { ...range, end: key } : { ...range, start: successor(key) };
 }
 
-/** Whether a sort key fulfils a condition: a starting key has to. */
+/** Returns whether a sort key satisfies a condition, as a start key must. */
 export function sortKeyMatches(value: KeyValue, { operator, values }: SortCondition): boolean {
   const order = (against: number): number => compareValues(value, values[against]!) ?? Number.NaN;
   switch (operator) {
@@ -94,7 +94,7 @@ export function successor(key: Uint8Array): Uint8Array {
   return next;
 }
 
-/** The end of what begins with the prefix; empty, as in a command, when nothing comes after. */
+/** Returns the end of the range of keys with a prefix. As in a command, an empty end means unbounded. */
 function endOf(prefix: Uint8Array): Uint8Array {
   return prefixEnd(Uint8Array.from(prefix)) ?? new Uint8Array(0);
 }
@@ -103,7 +103,7 @@ const sortOperators: Partial<Record<ComparisonOperator, SortOperator>> = {
   EQ: "=", LT: "<", LE: "<=", GT: ">", GE: ">=", BETWEEN: "between", BEGINS_WITH: "begins_with",
 };
 
-/** KeyConditions, validated by themselves, against the key schema: in DynamoDB's order, attribute by attribute. */
+/** Resolves validated KeyConditions against the key schema, attribute by attribute, in DynamoDB's order. */
 export function resolveLegacyKeyConditions(
   conditions: Readonly<Record<string, LegacyCondition>>,
   schema: KeySchema,
@@ -120,7 +120,7 @@ export function resolveLegacyKeyConditions(
   return { partitionValue, sort };
 }
 
-/** The same for an index whose key has several attributes: by the rules of a KeyConditionExpression. */
+/** Resolves KeyConditions for an index with a multi-attribute key, by the rules of a KeyConditionExpression. */
 export function resolveLegacyCompositeConditions(
   conditions: Readonly<Record<string, LegacyCondition>>,
   schema: CompositeKeySchema,

@@ -76,7 +76,7 @@ function parse(input: unknown, context: ParseContext): RangeReadPlan {
   };
 }
 
-/** The values of the partition key that a request asks for, for its authorization. Throws if it cannot be told. */
+/** Returns the partition key values that a request reads, for authorization. Throws if they cannot be determined. */
 export function queriedPartition(input: unknown, table: TableDefinition, context: ParseContext) {
   const request = readRequest<QueryRequest>(input, members);
   checkMembers("Query", request, context, input);
@@ -101,7 +101,7 @@ function resolveTableCondition(
   return { partitionValues: [partitionValue], sorts: sort === undefined ? [] : [sort] };
 }
 
-/** The entries or items that the condition holds for, after the key `start`. */
+/** Returns the range of entries or items that match the condition and follow the key `start`. */
 function rangeOfPage(
   request: QueryRequest,
   condition: ResolvedCompositeCondition,

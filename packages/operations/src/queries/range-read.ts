@@ -1,9 +1,9 @@
 // The code that Query and Scan share to read a page of a range, on one replica or on several in turn.
 //
-// A page ends when `Limit` items were read, when the items read reach 1 MB, or when the range is exhausted; all
-// counting is before the filter. Where items are fetched for the entries of a local index, it is their size that
-// counts. Unless the range was exhausted the last key read is where the next page starts. A Scan's page goes on from
-// partition to partition with what is left of both budgets.
+// A page ends when `Limit` items have been read, when the items read reach 1 MB, or when the range is exhausted. All
+// counting happens before the filter. If items are fetched for the entries of a local index, the items' size counts.
+// Unless the range was exhausted, the next page starts after the last key read. A Scan's page continues from partition
+// to partition with the remainder of both budgets.
 import { encodedItemToJson, encodedItemsToJson } from "@azimuth/model/encoded-item-json.ts";
 import { decodeItem, encodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { keyAsItem, keyOfItem } from "@azimuth/model/key.ts";
@@ -22,18 +22,18 @@ import type { RangeReadRequest } from "./range-request.ts";
 export interface PageCommand extends RangeReadCommand, Projected {
   readonly filter: string | undefined;
   readonly countOnly: boolean;
-  /** How many items may still be read, and how many bytes; undefined: no limit but the bytes. */
+  /** The remaining number of items, and of bytes. An undefined `limit` leaves only the byte limit. */
   readonly limit: number | undefined;
   readonly bytesMax: number;
 }
 
 export interface PageOutcome extends Outcome {
-  /** Encoded, filtered and projected. */
+  /** The items: encoded, filtered and projected. */
   readonly items: readonly Uint8Array[];
   readonly count: number;
   readonly scanned: number;
   readonly bytes: number;
-  /** Blocks of 4 KB of the items fetched for entries of a local index. */
+  /** The number of 4 KB blocks in the items fetched for entries of a local index. */
   readonly fetchedBlocks?: number;
   /** Size of those items. */
   readonly fetchedBytes?: number;
@@ -102,7 +102,7 @@ function itemFilter(command: PageCommand): (value: Uint8Array) => boolean {
   return (value) => evaluateCondition(condition, bindings, decodeItem(value));
 }
 
-/** The command that goes on with a page at another range, with what is left; undefined when the page is complete. */
+/** Returns the command that continues a page in another range with the remaining budget, or undefined if it is full. */
 export function continued(
   command: PageCommand,
   outcomes: readonly Outcome[],

@@ -1,4 +1,4 @@
-// The members of the requests of Query and Scan, and their checks as far as they need no table.
+// The request members of Query and Scan, and the checks on them that need no table.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { CapacityMode } from "../request/capacity.ts";
@@ -46,7 +46,7 @@ export const rangeReadMembers: Members = {
   ...placeholderMembers,
 };
 
-/** Which attributes may be chosen together with which selection. */
+/** Checks that Select is compatible with the requested projection. */
 export function checkSelection(request: RangeReadRequest): void {
   const { Select, IndexName, ProjectionExpression, AttributesToGet } = request;
   if (Select === undefined) return;

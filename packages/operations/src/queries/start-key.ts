@@ -19,8 +19,9 @@ import { positionOf } from "../request/position.ts";
 const invalidStart = "The provided starting key is invalid";
 
 /**
- * Reads the key; the function gives it. A value that is not one value is refused at once, whatever else is wrong with
- * the values only when the key is asked for: DynamoDB tells it after everything else that needs no table.
+ * Parses the start key and returns a getter for it. A value without exactly one type is rejected immediately. Other
+ * errors in the values are thrown by the getter, because DynamoDB reports them after all other checks that need no
+ * table.
  */
 export function readStartKey(given: JsonObject | undefined): () => Item | undefined {
   if (given === undefined) return () => undefined;
@@ -36,7 +37,7 @@ export function readStartKey(given: JsonObject | undefined): () => Item | undefi
   }
 }
 
-/** Refuses what is not a key of the table or, with an index, of the index and the table together. */
+/** Rejects a start key that is not a key of the table or, with an index, of the index and the table together. */
 export function checkStartShape(start: Item, table: TableDefinition, index: IndexDefinition | undefined): void {
   const attributes = keyAttributes(table, index);
   const fits = start.size === attributes.length && attributes.every(({ name, type }) => start.get(name)?.type === type);
@@ -47,7 +48,7 @@ export function checkStartShape(start: Item, table: TableDefinition, index: Inde
   if (sort !== undefined) checkSortKeySize(sort);
 }
 
-/** A Scan looks first whether the types are those of an index's keys: of its own index, or of all in their order. */
+/** A Scan first checks the types against index keys: those of the scanned index, or else of all indexes in order. */
 export function checkStartOfScan(start: Item, table: TableDefinition, index: IndexDefinition | undefined): void {
   const indexes = index === undefined ? table.indexes ?? [] : [index];
   for (const looked of indexes.toSorted((left, right) => (left.name < right.name ? -1 : 1))) {
@@ -63,7 +64,7 @@ export function checkStartOfScan(start: Item, table: TableDefinition, index: Ind
   checkStartShape(start, table, index);
 }
 
-/** A Query can only go on from an item that its key condition holds for. */
+/** A Query can continue only from an item that satisfies its key condition. */
 export function checkStartOfQuery(
   start: Item,
   { partitionValues, sorts }: ResolvedCompositeCondition,
@@ -85,7 +86,7 @@ export function checkStartOfQuery(
     : "The provided starting key is outside query boundaries based on provided conditions");
 }
 
-/** Where the key lies; it has been checked. */
+/** Returns the position of a validated start key. */
 export function positionOfStart(
   start: Item,
   table: TableDefinition,

@@ -14,7 +14,7 @@ export function readUnits(bytes: number, consistent: boolean): number {
   return Math.max(1, Math.ceil(bytes / 4096)) * (consistent ? 1 : 0.5);
 }
 
-/** Vector indexes are charged by the byte: what the larger entry has, and 1 KB at least. */
+/** Vector indexes are charged by the byte: the size of the larger entry, and at least 1 KB. */
 export function vectorWriteBytes(sizeBefore: number, sizeAfter: number): number {
   return Math.max(1024, sizeBefore, sizeAfter);
 }
@@ -23,7 +23,7 @@ export function vectorWriteBytes(sizeBefore: number, sizeAfter: number): number 
 export interface IndexUnits {
   readonly local: Readonly<Record<string, number>>;
   readonly global: Readonly<Record<string, number>>;
-  /** Bytes written to vector indexes, which are no units and in no total; absent: there are none. */
+  /** Bytes written to vector indexes, if there are any. They are not capacity units and count in no total. */
   readonly vector?: Readonly<Record<string, number>>;
 }
 

@@ -1,6 +1,6 @@
-// The table of the checks that follow those of the members (members/member-order.ts) and need no table: for each route
-// by which values and expressions arrive, its stages in the service's order. A stage is the same code on every route.
-// PartiQL's writes become single writes or actions, and take their routes.
+// The checks that follow member validation (members/member-order.ts) and need no table. For each route by which values
+// and expressions arrive, this lists the stages in DynamoDB's order. A stage is the same code on every route. PartiQL
+// writes become single writes or transaction actions, and use those routes.
 import { checkItem, comparedNestingMax, nestingMax, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
@@ -19,15 +19,15 @@ import {
 import { withoutLegacy } from "./legacy-parameters.ts";
 
 export interface Content<Request> {
-  /** With expressions in the place of older parameters. */
+  /** The request, with its legacy parameters replaced by expressions. */
   readonly request: Request;
   readonly expressions: ParsedExpressions;
-  /** Encoded, on the routes that put one. */
+  /** The encoded item, on the routes that put one. */
   readonly item: Uint8Array | undefined;
   readonly start: Item | undefined;
 }
 
-/** What the stages read. Each route has only stages whose members it has. */
+/** The members that the stages read. A route lists only stages whose members it has. */
 type AnyContent = QueryRequest & ScanRequest & {
   readonly Item: JsonObject;
   readonly Key: JsonObject;
@@ -40,10 +40,10 @@ type Stage =
   | "key condition" | "expressions" | "action expressions" | "selection" | "segments" | "start values" | "size";
 
 interface Route {
-  /** In the order in which messages name them. */
+  /** The route's expression kinds, in the order in which messages name them. */
   readonly kinds: readonly ExpressionKind[];
   readonly stages: readonly Stage[];
-  /** Where the route words a stage's refusal in its own way. */
+  /** Rewords a stage's error, on routes that have their own messages. */
   readonly words?: (error: DynamoDbException) => DynamoDbException;
 }
 
@@ -89,7 +89,7 @@ const routes = {
 
 const tooLarge = "Item size has exceeded the maximum allowed size";
 
-/** Throws a ValidationException for the first fault. The members of `asSent` have been checked. */
+/** Throws a ValidationException for the first error. The members of `asSent` are already validated. */
 export function readContent<Request extends object>(name: keyof typeof routes, asSent: Request): Content<Request> {
   const route: Route = routes[name];
   try {
@@ -139,7 +139,7 @@ function ofWrite(error: DynamoDbException): DynamoDbException {
   return error.message === tooLarge ? error : counted(error);
 }
 
-/** Only the older layer says how long an expression is that is too long. */
+/** Only the older validator reports the size of an expression that is too long. */
 function withoutSize(error: DynamoDbException): DynamoDbException {
   const message = error.message.replace(/(?<=allowed size;) expression size: [0-9]+$/, "");
   return message === error.message ? error : validationException(message);

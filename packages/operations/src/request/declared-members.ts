@@ -7,7 +7,7 @@ import type { Members, Shape } from "./request-shape.ts";
 export interface Declared {
   readonly shape: Shape;
   readonly isRequired?: boolean;
-  /** Only called for a value that is there. */
+  /** Called only if the value is present. */
   constrain?(faults: ConstraintList, value: unknown, path: string): void;
 }
 

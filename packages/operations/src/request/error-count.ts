@@ -1,8 +1,8 @@
-// Where `1 validation error detected: ` stands before a message that is found after the members have been checked
-// (members/member-order.ts), and where it does not.
+// Adds or omits the prefix `1 validation error detected: ` for errors that are found after member validation
+// (members/member-order.ts).
 import { MalformedValueException, validationException, type DynamoDbException } from "@azimuth/model/exceptions.ts";
 
-/** A choice that is looked at by itself: told without the count of errors. */
+/** Rejects a value that is not in an enumeration. The message has no error count. */
 export function refuseOther(value: string | undefined, path: string, allowed: readonly string[]): void {
   if (value === undefined || allowed.includes(value)) return;
   throw validationException(
@@ -11,7 +11,7 @@ export function refuseOther(value: string | undefined, path: string, allowed: re
   );
 }
 
-/** The same fault, counted like one of a member. What is no attribute value is never counted. */
+/** Adds the error count to an error's message. A malformed attribute value is never counted. */
 export function counted(error: DynamoDbException): DynamoDbException {
   const stays = error.type !== "ValidationException" || error instanceof MalformedValueException
     || /^[0-9]+ validation errors? detected: /.test(error.message);

@@ -1,8 +1,8 @@
-// The expressions of a request: checked in the router, carried in the command as text with their names and values,
-// and compiled again (from a cache) where they are evaluated.
+// The expressions of a request: validated in the router, sent in the command as text with their names and values, and
+// compiled again (from a cache) where they are evaluated.
 //
-// The order of the checks is DynamoDB's: parameters that exclude each other; names and values by themselves; names and
-// values without an expression; one expression after the other; placeholders that nothing uses.
+// Validation follows DynamoDB's order: mutually exclusive parameters; each name and value; names and values without an
+// expression; each expression in turn; unused placeholders.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -26,11 +26,11 @@ export interface ExpressionParameters {
   readonly ProjectionExpression?: string;
   readonly ExpressionAttributeNames?: Readonly<Record<string, string>>;
   readonly ExpressionAttributeValues?: JsonObject;
-  /** No member of the API: the router wrote the expressions for a statement, which may be longer and nest more. */
+  /** Not an API member. Set if the router generated the expressions from a statement; they may be longer and deeper. */
   readonly isStatement?: boolean;
 }
 
-/** What travels in a command: names as a plain object, values encoded. */
+/** The placeholders as a command holds them: names as a plain object, values encoded. */
 export interface CarriedPlaceholders {
   readonly names: Readonly<Record<string, string>> | undefined;
   readonly values: Uint8Array | undefined;
@@ -43,7 +43,7 @@ export interface ParsedExpressions extends CarriedPlaceholders {
 const nonExpressions = ["AttributesToGet", "AttributeUpdates", "QueryFilter", "ScanFilter", "Expected",
   "ConditionalOperator", "KeyConditions"] as const;
 
-/** Nearly no request has an older parameter. Asking by their names is cheaper than going through the list. */
+/** Legacy parameters are rare. Testing each by name is cheaper than iterating over the list. */
 export function hasLegacy(request: object): boolean {
   const given = request as Record<(typeof nonExpressions)[number], unknown>;
   return (given.AttributesToGet ?? given.AttributeUpdates ?? given.QueryFilter ?? given.ScanFilter ?? given.Expected
@@ -51,8 +51,8 @@ export function hasLegacy(request: object): boolean {
 }
 
 /**
- * Refuses expressions beside the parameters they replaced. KeyConditions alone may stand beside other expressions.
- * `kinds` are in the order in which the message names them.
+ * Rejects a request that mixes expressions with legacy parameters. Only KeyConditions may be combined with other
+ * expressions. `kinds` are in the order in which the message names them.
  */
 export function refuseParameterMix(request: ExpressionParameters, kinds: readonly ExpressionKind[]): void {
   if (!hasLegacy(request)) return;
@@ -68,8 +68,8 @@ export function refuseParameterMix(request: ExpressionParameters, kinds: readonl
 }
 
 /**
- * The names and values of a request by themselves; refuses them when no expression could use them. `depth`: where the
- * values' levels are counted from (item-codec.ts).
+ * Validates a request's names and values, and rejects them if it has no expression that could use them. `depth` is the
+ * nesting level at which the values start (item-codec.ts).
  */
 export function readPlaceholders(
   request: ExpressionParameters,
@@ -106,7 +106,7 @@ export const noExpressions: ParsedExpressions = {
   bindings: { names: new Map(), values: new Map() }, names: undefined, values: undefined,
 };
 
-/** In which order expressions are looked at. */
+/** The order in which expressions are validated. */
 const checkedKinds: readonly ExpressionKind[] = ["ConditionExpression", "UpdateExpression", "KeyConditionExpression",
   "FilterExpression", "SearchConditionExpression", "ProjectionExpression"];
 
@@ -131,10 +131,7 @@ export function parseExpressions(
   return { bindings, names: placeholders.names, values: placeholders.values };
 }
 
-/**
- * The same for an action of a transaction: names beside no expression at all are overlooked there, where a request is
- * refused.
- */
+/** Like `parseExpressions`, for a transaction action. Names without any expression are ignored there, not rejected. */
 export function parseActionExpressions(
   action: ExpressionParameters,
   kinds: readonly ExpressionKind[],
@@ -144,8 +141,8 @@ export function parseActionExpressions(
 }
 
 /**
- * The same for a request whose older parameters may have become expressions (legacy-parameters.ts). Those have been
- * checked by their own rules, and the limits of expressions do not apply to them.
+ * Like `parseExpressions`, for a request whose legacy parameters may have become expressions (legacy-parameters.ts).
+ * Those were validated by their own rules, and the expression limits do not apply to them.
  */
 export function parseTranslated<Request extends ExpressionParameters>(
   asSent: Request,

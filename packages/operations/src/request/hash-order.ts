@@ -1,9 +1,9 @@
-// The order of Java's hash tables, which shows wherever the service's older layer answers: in the attribute whose fault
-// it tells first, and in the members of number sets that statements and change streams return.
+// The iteration order of Java's hash tables, which is visible wherever DynamoDB's older validator is involved: in which
+// attribute's error is reported first, and in the number sets that statements and change streams return.
 
 const numberSet = /(?<=\{"NS":\[")[^\]]+(?="\])/g;
 
-/** As a HashMap that was made for these names gives them back. */
+/** Returns the names in the iteration order of a HashMap that was sized for them. */
 export function hashOrder(names: readonly string[]): readonly string[] {
   return inSlots(names, Math.floor(names.length / 0.75 + 1), (name) => {
     let hash = 0;
@@ -12,7 +12,7 @@ export function hashOrder(names: readonly string[]): readonly string[] {
   });
 }
 
-/** `json`: of items, as the router writes them. No text in it looks like a set, because its quotes are escaped. */
+/** Reorders the number sets in the router's JSON for items. No string looks like a set, as its quotes are escaped. */
 export function withHashedSets(json: string): string {
   if (!json.includes('{"NS":[')) return json;
   return json.replace(numberSet, (members) => {
@@ -21,7 +21,7 @@ export function withHashedSets(json: string): string {
   });
 }
 
-/** That of a BigDecimal without trailing zeros. `number` is in plain notation. */
+/** Returns the hash code of a BigDecimal without trailing zeros. `number` is in plain notation. */
 function hashOfDecimal(number: string): number {
   if (number === "0") return 0;
   const [whole = "", fraction = ""] = number.replace("-", "").split(".");

@@ -1,6 +1,5 @@
-// Refuses expressions that look inside a key attribute, of the table or of an index. Key attributes are scalars, but
-// only the table's key schema tells which ones they are, so this check comes after all that an expression shows by
-// itself.
+// Rejects expressions with a path into a key attribute of the table or of an index. Key attributes are scalars, but
+// only the key schema identifies them, so this check follows all checks that need only the expression.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { keyNames } from "@azimuth/model/key.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";

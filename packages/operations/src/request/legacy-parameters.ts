@@ -87,7 +87,7 @@ export function withoutLegacy<Request extends ExpressionParameters & LegacyParam
   return { ...request, ...placeholders.members(), ...Object.fromEntries(expressions) };
 }
 
-/** The names of attributes obey the rule of all names, and stand for something. */
+/** Attribute names must obey the general rules for names, and must not map to null. */
 function checkNames(request: LegacyParameters): void {
   request.AttributesToGet?.forEach((name) => checkAttributeName(name ?? ""));
   const { Expected, AttributeUpdates, QueryFilter, ScanFilter, KeyConditions } = request;
@@ -108,7 +108,7 @@ function refuseNull(byName: object | undefined, message: (name: string) => strin
   if (found !== undefined) throw new MalformedValueException(message(found[0]));
 }
 
-/** It joins the conditions of Expected or of a filter, which have to be two at least. */
+/** ConditionalOperator joins the conditions of Expected or of a filter, and requires at least two. */
 function checkConditionalOperator(operator: string | undefined, conditionCount: number): void {
   if (operator === undefined) return;
   if (conditionCount === 0) {
@@ -122,7 +122,7 @@ function checkConditionalOperator(operator: string | undefined, conditionCount: 
   refuseOther(operator, "conditionalOperator", ["AND", "OR"]);
 }
 
-/** Names and values met so far, under placeholders of their own. */
+/** The names and values seen so far, each under a generated placeholder. */
 class Placeholders {
   readonly #names: Record<string, string> = {};
   readonly #values: Record<string, Json> = {};
@@ -224,7 +224,7 @@ function checkValues(operator: ComparisonOperator, list: readonly Json[]): reado
   return values;
 }
 
-/** Validates Expected, and brings both of its forms into that of a condition. */
+/** Validates Expected, and converts both of its forms to conditions. */
 function checkedExpectations(expected: ByAttribute<LegacyExpectation>): ByAttribute<LegacyCondition> {
   const conditions: [string, LegacyCondition][] = [];
   for (const [name, expectation] of Object.entries(expected)) {

@@ -18,7 +18,7 @@ export const attributesToGetMax = 255;
 export const listTablesMax = 100;
 export const listBackupsMax = 100;
 export const listInsightsMax = 100;
-/** Of exports, and of imports. */
+/** The maximum page size of ListExports and ListImports. */
 export const listExportsMax = 25;
 export const streamArnLengthMin = 37;
 
@@ -31,15 +31,15 @@ export const tableUnitsMax = 40_000;
 export const accountUnitsMax = 80_000;
 
 export const localIndexesMax = 5;
-/** Partition key attributes, and sort key attributes, of a global index. */
+/** The maximum number of partition key attributes, and of sort key attributes, in a global index. */
 export const indexKeyAttributesMax = 4;
-/** Of one index that projects by INCLUDE. */
+/** The maximum number of NonKeyAttributes in one index with an INCLUDE projection. */
 export const nonKeyAttributesMax = 20;
 
-/** Of the buckets and objects that exports and imports name. */
+/** Limits on the bucket and object names of exports and imports. */
 export const bucketNameMax = 255;
 export const bucketNamePattern = "[a-z0-9A-Z]+[\\.\\-\\w]*[a-z0-9A-Z]+";
-/** Matches the same names. The service's own pattern takes cubic time for a name that ends in a wrong character. */
+/** A linear-time equivalent of DynamoDB's pattern, which takes cubic time if a name ends in an invalid character. */
 export const linearBucketNamePattern = "[a-z0-9A-Z][\\.\\-\\w]*[a-z0-9A-Z]";
 export const ownerPattern = "[0-9]{12}";
 export const keyPrefixMax = 1024;
@@ -50,5 +50,5 @@ export const clientTokenLengthMax = 36;
 export const batchStatementsMax = 25;
 export const statementLengthMax = 8192;
 export const nextTokenLengthMax = 32_768;
-/** Of an attribute that an index projects by name, or has as its vector. */
+/** The maximum name length of an attribute that an index projects by name or uses as its vector. */
 export const indexedNameLengthMax = 255;

@@ -1,7 +1,7 @@
-// Attribute values in the words of the service's older layer: numbers are read as Java's BigDecimal reads them,
-// repeated members are shown as sent, and the members of a map are met in the order of a hash map. The parameters of
-// statements are always judged so; other values when their request holds one that the newer layer does not read
-// (older-layer.ts). Only what was refused is looked at again here, so the words cost nothing where all is well.
+// Validates attribute values as DynamoDB's older validator does: numbers are parsed like Java's BigDecimal, duplicate
+// set members are shown as sent, and map members are visited in hash map order. Statement parameters are always
+// validated this way; other values only if their request has one that the newer validator cannot parse
+// (older-layer.ts). Only rejected requests are checked again here, so valid requests pay nothing.
 import {
   comparedNestingMax, nestingMax, parseValue, refuseNullMember, soleType, tooManyLevels, type Json, type JsonObject,
 } from "@azimuth/model/attribute-json.ts";
@@ -12,8 +12,8 @@ import { parseBigDecimal } from "@azimuth/model/number.ts";
 import { hashOrder } from "./hash-order.ts";
 
 /**
- * A value that the newer layer does not read: none, or of several members, or a boolean written as text, or with too
- * many lists and maps.
+ * Returns whether the newer validator cannot parse a value: it has no type or several, is a boolean written as a
+ * string, or has too many nested lists and maps.
  */
 export function isUnread(value: Json, depth = 0): boolean {
   if (depth > comparedNestingMax) return true;
@@ -31,7 +31,7 @@ export function isUnread(value: Json, depth = 0): boolean {
   }
 }
 
-/** Throws for the first fault within an item, a key or the content of M. */
+/** Throws for the first error in an item, a key or the content of an M. */
 export function refuseValues(values: JsonObject, depth = 0): void {
   for (const name of hashOrder(Object.keys(values))) {
     refuseNullMember(values[name], name);
@@ -39,7 +39,7 @@ export function refuseValues(values: JsonObject, depth = 0): void {
   }
 }
 
-/** Throws for the first fault within the value. */
+/** Throws for the first error in the value. */
 export function refuseValue(value: Json, depth = 0): void {
   const type = soleType(value);
   const content = (value as JsonObject)[type];
@@ -80,7 +80,7 @@ function refuseRepeated(set: Json, inOlderWords: (shown: string) => DynamoDbExce
   }
 }
 
-/** The same for expression values: what is said of one names its placeholder. */
+/** Throws for the first error in ExpressionAttributeValues. The message names the placeholder. */
 export function refusePlaceholders(values: JsonObject): void {
   for (const name of hashOrder(Object.keys(values))) {
     try {

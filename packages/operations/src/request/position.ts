@@ -12,7 +12,7 @@ export function positionOf(key: Key): ItemPosition {
   return { token, key: itemKey(token, partition, key.sort && sortKeyBytes(key.sort)) };
 }
 
-/** What all keys of one partition key begin with. */
+/** Returns the token and the prefix that all storage keys with one partition key share. */
 export function partitionPrefix(partition: KeyValue): { readonly token: Token; readonly prefix: Uint8Array } {
   const bytes = encodeKeyAttribute(partition.type, partition.value, "delimited");
   const token = tokenOf(bytes);

@@ -1,24 +1,24 @@
-// Finds a name that stands twice in one object of a request. DynamoDB refuses that, except among the members of an M,
-// while JSON.parse keeps the last value and leaves no trace.
+// Finds a duplicate name in a JSON object of a request. DynamoDB rejects duplicates, except among the members of an M,
+// whereas JSON.parse silently keeps the last value.
 //
-// No SDK sends such a request, so the text is not read again without cause. A body that is no longer than its parsed
-// document needs has no room for a dropped member. One with white space or escapes has its strings counted. Only one
-// with more strings than its document is searched.
+// No SDK sends such a request, so the text is scanned again only if necessary. A body no longer than the minimal
+// encoding of its parsed document cannot contain a dropped member. In a body with white space or escapes, the strings
+// are counted. Only a body with more strings than its document is searched.
 import type { Json, JsonObject } from "@azimuth/model/attribute-json.ts";
 
 const memberBytesMin = '"":0,'.length;
-/** What lies deeper in a document counts as nothing, which leads to the search: that needs no stack. */
+/** Anything nested deeper is not counted, which falls back to the search. The search uses no recursion. */
 const levelsMax = 200;
 const backslash = 0x5c;
 
-/** `document`: what JSON.parse made of `body`. */
+/** Returns whether `body` has a duplicate name. `document` is the result of JSON.parse on `body`. */
 export function repeatsName(body: Buffer, document: Json): boolean {
   if (body.length - leastBytes(document, levelsMax) < memberBytesMin) return false;
   const text = body.toString("utf8");
   return stringsInText(text) > stringsIn(document, levelsMax) && search(text);
 }
 
-/** No text of this JSON is shorter. */
+/** Returns a lower bound on the length of any text that encodes this JSON. */
 function leastBytes(json: Json, levels: number): number {
   if (typeof json === "string") return json.length + 2;
   if (typeof json === "number" || levels === 0) return 1;
@@ -29,7 +29,7 @@ function leastBytes(json: Json, levels: number): number {
   return bytes;
 }
 
-/** Names are strings, too. */
+/** Counts the strings in a document, including member names. */
 function stringsIn(json: Json, levels: number): number {
   if (typeof json !== "object" || levels === 0) return typeof json === "string" ? 1 : 0;
   let count = 0;
@@ -45,7 +45,7 @@ function stringsInText(text: string): number {
 }
 
 function search(text: string): boolean {
-  /** The names so far of each open object; undefined where they may be repeated. */
+  /** The names seen so far in each open object; undefined where duplicates are allowed. */
   const open: (Set<string> | undefined)[] = [];
   let [quoted, name] = ["", ""];
   for (let at = 0; at < text.length; at++) {

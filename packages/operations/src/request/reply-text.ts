@@ -1,5 +1,5 @@
-// Builds the JSON text of responses from members that are JSON text already, so that items are never parsed for it.
-// When a partition or the control plane has refused the request, it throws the exception that the client gets.
+// Builds the JSON text of responses from members that are already JSON text, so that items need not be parsed. If a
+// partition or the control plane rejected the request, it throws the exception that the client receives.
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
@@ -16,7 +16,7 @@ export function objectText(members: { readonly [name: string]: string | undefine
   return text === "" ? "{}" : `${text}}`;
 }
 
-/** Throws the exception that a refused outcome stands for. */
+/** Throws the exception for an outcome that is an error. */
 export function throwIfRefused(outcome: Pick<Outcome, "refused">): void {
   const { refused } = outcome;
   if (refused === undefined || refused === null) return;
@@ -29,8 +29,8 @@ export function throwIfRefused(outcome: Pick<Outcome, "refused">): void {
 }
 
 /**
- * One of the exceptions spells the member in another way. Reads of a hot key of an on-demand table are refused without
- * a reason.
+ * One of the exceptions spells the member differently. Reads of a hot key in an on-demand table are throttled without a
+ * ThrottlingReason.
  */
 function throttlingMembers({ type, reasons = [] }: NonNullable<Outcome["refused"]>): object {
   const isHotRead = type === "ThrottlingException" && reasons.some(({ reason }) => /ReadKeyRange/.test(reason));

@@ -1,6 +1,6 @@
-// The first stage of reading a request: checks that its JSON fits the members that the API declares. A member that
-// does not fit is refused with a SerializationException and DynamoDB's text. Members that the API does not know,
-// and nulls, are ignored. Values of attributes are only looked at, not copied (model/attribute-json.ts).
+// The first stage of reading a request: checks that its JSON matches the member types that the API declares. A mismatch
+// is rejected with a SerializationException and DynamoDB's message. Unknown members and nulls are ignored. Attribute
+// values are only inspected, not copied (model/attribute-json.ts).
 import {
   booleanToken, checkAttributeMapType, checkAttributeValueType, checkPaddedBinaryType, checkBooleanType, checkListType,
   checkStringType, isJsonObject, misplaced, parseBinary, parseBoolean, serializationException, type Json,
@@ -20,9 +20,9 @@ export type Shape =
   /** A map from names to attribute values. */
   | "Attributes"
   | { readonly list: Shape; readonly parameterized?: boolean }
-  /** `keepsNull`: a member that is null is kept, so that the code that reads the map can refuse it. */
+  /** With `keepsNull`, null members are kept, so that the code that reads the map can reject them. */
   | { readonly map: Shape; readonly keepsNull?: boolean }
-  /** `element`: of a list or map, which is refused in other words. */
+  /** `element` marks a structure inside a list or map, which has different error messages. */
   | { readonly members: Members; readonly element?: boolean }
   /** A key in a list of keys. */
   | "Key";
@@ -36,7 +36,7 @@ export function readRequest<Request>(input: Json, members: Members): Request {
   throw Array.isArray(input) ? misplaced(input) : serializationException("Unexpected value type in payload");
 }
 
-/** Nearly every structure is right as it came, and then it is not copied. */
+/** Nearly every structure is valid as sent, and is then not copied. */
 function readMembers(json: JsonObject, members: Members): JsonObject {
   let copy: Record<string, Json> | undefined;
   // A request has few of the members that it may have.
@@ -87,7 +87,7 @@ function readNumber(json: Json, type: "Integer" | "Long" | "Double"): number {
   throw misplaced(json);
 }
 
-/** Fractions are cut off; what does not fit into 32 bits becomes the nearest number that does. */
+/** Truncates fractions, and clamps a number that does not fit into 32 bits. */
 function wholeNumber(json: number, type: "Integer" | "Long"): number {
   const whole = Math.trunc(json) + 0;
   return type === "Long" ? whole : Math.min(Math.max(whole, -(2 ** 31)), 2 ** 31 - 1);

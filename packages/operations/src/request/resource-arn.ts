@@ -8,7 +8,7 @@ import { accessDenied, namePattern } from "./table-name.ts";
 
 const arnForm = new RegExp(`^arn:[a-z-]+:dynamodb:([a-z0-9-]+):([0-9]{12}):table/(${namePattern})(?:/(index|stream)/.+)?$`);
 
-/** What is said of a resource that is elsewhere. */
+/** The errors for a resource in another region or account. */
 const elsewhere = {
   tags: {
     region: (arn: string) => validationException(`Invalid TableArn: Invalid ResourceArn provided as input ${arn}`),
@@ -21,7 +21,7 @@ const elsewhere = {
   },
 } as const;
 
-/** The table's name; throws for what is not the ARN of a table that could be here. No table has a stream yet. */
+/** Returns the table name. Throws unless the ARN could name a table in this cluster. */
 export function tableOfArn(
   arn: string, { region, accountId }: ParseContext, purpose: keyof typeof elsewhere,
 ): string {
@@ -39,7 +39,7 @@ export function tableOfArn(
   return table as string;
 }
 
-/** Throws what the outcome stands for. A table that is not there is named by its ARN; one that goes is not there. */
+/** Throws if the outcome is an error. A missing table is named by its ARN; one being deleted counts as missing. */
 export function throwIfNotThere(outcome: TableCommandOutcome, arn: string): void {
   const { status } = outcome.table ?? {};
   if (status === "DELETING" || outcome.refused?.type === "ResourceNotFoundException") throw resourceNotFound(arn);

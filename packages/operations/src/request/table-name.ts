@@ -12,7 +12,7 @@ export const nameRequired = "The parameter 'TableName' is required but was not p
 
 const plainName = /^[a-zA-Z0-9_.-]{3,255}$/;
 const arnPattern = /^arn:[a-z-]+:dynamodb:([a-z0-9-]+):([0-9]{12}):table\/([a-zA-Z0-9_.-]+)$/;
-/** Of any kind of resource: what is wrong with another kind's ARN is told in other words. */
+/** Matches the ARN of any DynamoDB resource. ARNs of resources other than tables get different error messages. */
 const resourceForm = /^arn:([^:]+):dynamodb:([^:]+):[0-9]{12}:([^:/]+)\/[a-zA-Z0-9_.-]{3,255}$/;
 export const arnRule = "Valid ARN format is 'arn:<awsPartition>:<vendor>:<region>:<subscriber>:resourceType/resourceName', " +
   `where Resource name must have length less than or equal to ${tableNameLengthMax}, Resource name must have length ` +
@@ -27,12 +27,12 @@ export function isTableArn(name: string): boolean {
   return name.startsWith("arn:") && arnPattern.test(name);
 }
 
-/** A name, or the ARN of a table in this region. */
+/** Returns whether the text is a plain name, or the ARN of a table in this region. */
 export function isOfRegion(nameOrArn: string, { region }: ParseContext): boolean {
   return (arnPattern.exec(nameOrArn)?.[1] ?? region) === region;
 }
 
-/** Adds what is wrong with a TableName to the list. An empty name breaks the API's own minimum, which is 1. */
+/** Adds the violations of a TableName to the list. An empty name violates the API model's minimum length of 1. */
 export function constrainTableName(constraints: ConstraintList, name: unknown, path = "tableName"): void {
   if (typeof name === "string" && plainName.test(name)) return;
   if (!constraints.required(name, path)) return;
@@ -50,7 +50,7 @@ export function nameOfTable(nameOrArn: string, context: ParseContext): string | 
   return arn[1] === context.region && arn[2] === context.accountId ? arn[3] : undefined;
 }
 
-/** Throws for what cannot be the TableName of an operation on tables. */
+/** Throws unless the name is a valid TableName for a table operation. */
 export function checkTableName(name: string | undefined, context: ParseContext): asserts name is string {
   if (name === undefined) throw validationException(nameRequired);
   if (name.startsWith("arn:")) return checkTableArn(name, context);
@@ -72,7 +72,7 @@ function checkTableArn(arn: string, { region }: ParseContext): void {
   if (wrong !== undefined) throw validationException(`1 validation error detected: Invalid ${wrong} in '${arn}'`);
 }
 
-/** The name where a checked TableName may be an ARN; no key has access to the tables of another account. */
+/** Returns the name in a validated TableName, which may be an ARN. Access to another account's tables is denied. */
 export function namedTable(nameOrArn: string, context: ParseContext): string {
   const name = nameOfTable(nameOrArn, context);
   if (name === undefined) throw accessDenied();
@@ -89,7 +89,7 @@ export interface NamedTable {
   readonly path: string;
 }
 
-/** Throws for tables, one at least, of another region or account; `denial` is what the operation says of the latter. */
+/** Throws if any table is in another region or account. `denial` is the operation's message for another account. */
 export function refuseElsewhere(
   tables: readonly NamedTable[], context: ParseContext, denial = "Access is denied",
 ): void {
@@ -105,12 +105,12 @@ export function refuseElsewhere(
   if (!accounts.has(context.accountId)) throw new DynamoDbException("AccessDeniedException", denial);
 }
 
-/** What the operations on single items say of another account's table, and with them Query, Scan and BatchGetItem. */
+/** The message for another account's table in single-item operations, Query, Scan and BatchGetItem. */
 export const callerDenied = "The caller is not authorized to access the specified resource.";
 
 /**
- * The table of an item operation; throws when it is elsewhere, and ResourceNotFoundException when there is none that
- * serves.
+ * Returns the table of an item operation. Throws if it is in another region or account, and throws
+ * ResourceNotFoundException if it is missing or not serving requests.
  */
 export function findActiveTable(nameOrArn: string, context: ParseContext): TableDefinition {
   if (nameOrArn.startsWith("arn:")) refuseElsewhere([{ name: nameOrArn, path: "tableName" }], context, callerDenied);

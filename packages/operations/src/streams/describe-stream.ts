@@ -1,6 +1,6 @@
-// DescribeStream: a stream and its shards. Each partition of the table knows the shards that it has or had; the router
-// asks one after the other, as for a Scan, and shows them in the order in which they began. So a shard is never seen to
-// be closed by a split before its children are there.
+// DescribeStream: a stream and its shards. Each partition of the table knows its current and past shards. The router
+// queries the partitions in turn, as for a Scan, and lists the shards in order of creation. A client therefore never
+// sees a shard closed by a split before its children exist.
 import { firstToken, nextToken } from "@azimuth/placement/token.ts";
 import { shardsPerPageMax } from "@azimuth/streams/limits.ts";
 import { sequenceNumber } from "@azimuth/streams/sequence-number.ts";

@@ -1,5 +1,5 @@
-// Finds the stream that a request names by its ARN. A table's streams can be read for a day after they were disabled,
-// and after the table was deleted; another table may have its name by then.
+// Finds the stream that a request names by ARN. A stream stays readable for a day after it is disabled or its table is
+// deleted. Another table may have the same name by then.
 import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { StreamDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { isStreamKept } from "@azimuth/streams/limits.ts";
@@ -16,7 +16,7 @@ export interface FoundStream {
   readonly arn: string;
 }
 
-/** All that can be read, those of one table together, the newest first. */
+/** Returns all readable streams, grouped by table, newest first. */
 export function streamsOf({ region, accountId, tables, now = 0 }: ParseContext): readonly FoundStream[] {
   const found = [...tables?.() ?? []].flatMap((table) => {
     const tableName = table.formerName ?? table.name;
@@ -35,7 +35,7 @@ export function compareStreams(
   return left.stream.label === right.stream.label ? 0 : left.stream.label > right.stream.label ? -1 : 1;
 }
 
-/** Throws for an ARN that no stream has; `missing` is what the operation says of it. */
+/** Throws if no stream has the ARN. `missing` is the operation's message for that case. */
 export function findStream(arn: string, context: ParseContext, missing: string): FoundStream {
   if (!arnForm.test(arn)) throw invalidArn();
   const found = streamsOf(context).find((stream) => stream.arn === arn);
@@ -54,7 +54,7 @@ export function mentionedStream(input: unknown): readonly string[] {
   return typeof named === "string" ? [named.split("|", 1)[0] as string] : [];
 }
 
-/** `called`: ListStreams has a word of its own for it. */
+/** `called` is the message's word for the limit, which differs in ListStreams. */
 export function aboveMaximum(maximum: number, called = "maximum"): Error {
   return invalidParameter(`Limit cannot be greater than the ${called}: ${maximum}`);
 }

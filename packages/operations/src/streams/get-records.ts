@@ -1,5 +1,5 @@
-// GetRecords: the changes after an iterator, at most 1,000 and about 1 MB, and the iterator for the next call. There is
-// none when the shard was closed and has been read to its end: then its children follow.
+// GetRecords: the changes after an iterator, at most 1,000 and about 1 MB, and the iterator for the next request. There
+// is no next iterator once a closed shard has been read to its end; the reader continues with its children.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { recordsPerReadMax } from "@azimuth/streams/limits.ts";
 import { tokenOfShard } from "@azimuth/streams/shard-id.ts";

@@ -1,6 +1,6 @@
-// GetShardIterator: where in a shard GetRecords is to begin. The partition that has the shard's records finds the
-// place; the iterator itself is nothing but that place, written down (packages/streams, shard-iterator.ts). Errors in
-// the request are told in the service's order, some of them only when the shard is there.
+// GetShardIterator: the position in a shard at which GetRecords starts. The partition with the shard's records finds
+// the position, and the iterator simply encodes it (packages/streams, shard-iterator.ts). Errors are reported in
+// DynamoDB's order, some of them only if the shard exists.
 import { misplaced, serializationException, type Json } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { readSequenceNumber } from "@azimuth/streams/sequence-number.ts";
@@ -23,7 +23,7 @@ interface GetShardIteratorRequest {
 const members: Members = {
   StreamArn: "String", ShardId: "String", ShardIteratorType: "String", SequenceNumber: "String",
 };
-/** A client's clock may be ahead by so much. */
+/** How far a client's clock may be ahead. */
 const aheadMsMax = 1000;
 
 export const getShardIteratorOnRouter: RouterOperation = {
@@ -69,7 +69,7 @@ function hasSequence({ type }: StreamStart): boolean {
   return type === "AT_SEQUENCE_NUMBER" || type === "AFTER_SEQUENCE_NUMBER";
 }
 
-/** Milliseconds since 1970; undefined when there is none. */
+/** Returns the time in milliseconds since 1970, or undefined if there is none. */
 export function readTime(seconds: Json): number | undefined {
   if (seconds === undefined || seconds === null) return undefined;
   if (typeof seconds === "number") return Math.round(seconds * 1000);

@@ -1,4 +1,4 @@
-// ListStreams: the change streams of all tables or of one. The router answers from its copy of the cluster map.
+// ListStreams: the change streams of all tables or of one. The router responds from its copy of the cluster map.
 import { streamsPerPageMax } from "@azimuth/streams/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { Plan, RouterOperation } from "../plan.ts";

@@ -17,7 +17,7 @@ export interface RecordPlace {
   readonly region: string;
   readonly shardId: string;
   readonly position: SequencePosition;
-  /** Times have milliseconds. */
+  /** Whether times have millisecond precision. */
   readonly isExact: boolean;
 }
 
@@ -25,7 +25,7 @@ export function recordText(bytes: Uint8Array, { found, region, shardId, position
   const record = decodeRecord(bytes);
   const { name, time, isExpiry } = record;
   const { view } = found.stream;
-  // It may hold more than the stream shows.
+  // The record may contain more than the stream's view type shows.
   const before = showsBefore(view) ? record.before : undefined;
   const after = showsAfter(view) ? record.after : undefined;
   const keys = encodeItem(keysOf(record, found.table.key));

@@ -1,8 +1,7 @@
-// Reads the capacity settings of a table or of one of its global indexes, from CreateTable and UpdateTable: a billing
-// mode, units when it is PROVISIONED, a maximum when it is not, and warm throughput. The last two are kept and
-// described; a cluster on one machine has nothing to warm, and enforces no maximum.
+// Reads the capacity settings of a table or global index from CreateTable and UpdateTable: the billing mode, the units
+// for PROVISIONED, the on-demand maximum otherwise, and the warm throughput.
 //
-// Errors that the request alone shows are refused here, with DynamoDB's messages, which differ between tables and
+// Errors that depend only on the request are thrown here, with DynamoDB's messages, which differ between tables and
 // indexes and between the two operations. The control plane checks the rules that depend on the table
 // (control-plane/src/decide/capacity.ts).
 import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -19,7 +18,7 @@ export interface ProvisionedThroughput {
   readonly WriteCapacityUnits: number;
 }
 
-/** Of a table or an index. */
+/** The capacity settings of a table or an index. */
 export interface CapacityOfOne {
   readonly ProvisionedThroughput?: ProvisionedThroughput;
   readonly OnDemandThroughput?: { readonly MaxReadRequestUnits?: number; readonly MaxWriteRequestUnits?: number };
@@ -30,9 +29,9 @@ export interface CapacitySettings extends CapacityOfOne {
   readonly BillingMode?: BillingMode;
 }
 
-/** Whose capacity it is, for messages. */
+/** The table or index that the capacity belongs to, for error messages. */
 export interface CapacityOwner {
-  /** Undefined: the table's. */
+  /** The index name; undefined for the table itself. */
   readonly index?: string;
   readonly region: string;
 }
@@ -71,7 +70,7 @@ export function constrainProvisioned(
   }
 }
 
-/** Units belong to PROVISIONED, which cannot be without them. */
+/** Units are required with PROVISIONED, and not allowed otherwise. */
 export function checkUnitsFitMode(mode: BillingMode, provisioned: ProvisionedThroughput | undefined): void {
   if (mode === "PAY_PER_REQUEST") {
     if (provisioned === undefined) return;
@@ -101,7 +100,7 @@ export function checkUnitsInBounds(provisioned: ProvisionedThroughput | undefine
   }
 }
 
-/** -1 takes a maximum away, so that it is no value to begin with. */
+/** The value -1 removes a maximum, so it is not valid at creation. */
 export function checkOnDemandInBounds(
   { OnDemandThroughput: requested }: CapacityOfOne,
   owner: CapacityOwner,
@@ -143,7 +142,7 @@ function warmOwner({ index }: CapacityOwner): string {
   return index === undefined ? "table" : `index ${index}`;
 }
 
-/** What a new table or index has besides its units. */
+/** Returns the capacity settings of a new table or index other than its provisioned units. */
 export function furtherCapacityAtCreation(
   mode: BillingMode,
   settings: CapacityOfOne,
@@ -188,7 +187,7 @@ export function throughputOf(provisioned: ProvisionedThroughput | undefined): Th
   return { readUnits: provisioned?.ReadCapacityUnits ?? 0, writeUnits: provisioned?.WriteCapacityUnits ?? 0 };
 }
 
-/** The members that are there; undefined when none is. */
+/** Returns the on-demand maximums that the request sets, or undefined if it sets none. */
 export function onDemandMaximumOf({ OnDemandThroughput }: CapacityOfOne): OnDemandMaximum | undefined {
   return someUnits(OnDemandThroughput?.MaxReadRequestUnits, OnDemandThroughput?.MaxWriteRequestUnits);
 }

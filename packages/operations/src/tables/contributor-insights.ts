@@ -1,5 +1,5 @@
-// The operations on contributor insights: lists of the keys of a table or index that were asked for or throttled most.
-// They are switched on here and read by CloudWatch's GetInsightRuleReport, under the names of four rules.
+// The Contributor Insights operations, which track the most accessed and most throttled keys of a table or index.
+// Insights are enabled here and read with CloudWatch's GetInsightRuleReport, under the names of four rules.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { KeyInsights, TableDefinition } from "@azimuth/model/table.ts";
 import type { TableOutcome } from "@azimuth/model/table-commands.ts";
@@ -80,11 +80,11 @@ function describe(table: TableDefinition, index: string | undefined): object {
 export interface InsightRule {
   readonly name: string;
   readonly counts: "accessed" | "throttled";
-  /** Of partition keys alone, or of partition and sort keys. */
+  /** Whether the rule tracks partition keys alone, or partition and sort keys. */
   readonly of: "partition" | "item";
 }
 
-/** CloudWatch's rules for it: of keys accessed (C) or throttled (T), by partition key (PK) or by both keys (SK). */
+/** Returns the CloudWatch rules: for keys accessed (C) or throttled (T), by partition key (PK) or both keys (SK). */
 export function insightRules(
   { name, createdAt, key }: TableDefinition, { index, mode }: KeyInsights,
 ): readonly InsightRule[] {

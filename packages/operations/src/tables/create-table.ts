@@ -1,6 +1,7 @@
-// CreateTable: validated in the router into a table definition, to which the control plane gives ids and partitions.
+// CreateTable: the router validates the request and builds a table definition, to which the control plane assigns ids
+// and partitions.
 //
-// A feature that is not built yet is refused by name if a table without it would not be the one requested.
+// An unimplemented feature is rejected by name if ignoring it would create a different table than requested.
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import type { KeySchema, NewIndex } from "@azimuth/model/table.ts";
@@ -148,7 +149,7 @@ function refuseWhatIsNotBuilt(input: Readonly<Record<string, unknown>>): void {
   throw invalidParameter(`${refused.join(", ")}: not supported by this version of Azimuth`);
 }
 
-/** Without indexes, every attribute is of the table's key; with them, their reader looks for one that is in none. */
+/** Without indexes, every attribute must be in the table's key. With indexes, `readIndexes` checks for unused ones. */
 function checkAttributeCount(request: CreateTableRequest): void {
   const { LocalSecondaryIndexes, GlobalSecondaryIndexes, VectorIndexes } = request;
   const hasIndexes = (LocalSecondaryIndexes ?? GlobalSecondaryIndexes ?? VectorIndexes) !== undefined;

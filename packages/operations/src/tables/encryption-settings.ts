@@ -1,6 +1,6 @@
-// Reads the SSESpecification of CreateTable and UpdateTable, which names the KMS key for a table. A key is kept by
-// its ARN. Until the account has keys of its own, every well-formed key of this account is taken to exist, so that
-// templates which name keys on AWS work. An alias then stands for a key whose id is made from the alias.
+// Reads the SSESpecification of CreateTable and UpdateTable, which names a table's KMS key. The key is stored as its
+// ARN. Until the account has keys of its own, every well-formed key of this account is assumed to exist, so that
+// templates which name keys on AWS work. An alias then resolves to a key whose id is derived from the alias.
 import { aliasOfDynamoDb, keyIdFrom } from "@azimuth/iam/kms/find-key.ts";
 import { regionalArn } from "@azimuth/model/arn.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
@@ -40,7 +40,7 @@ export function chosenKeyIn(input: unknown): unknown {
   return (request?.SSESpecification ?? request?.SSESpecificationOverride ?? ofImport)?.KMSMasterKeyId;
 }
 
-/** Undefined when the request does not say. */
+/** Returns the requested encryption, or undefined if the request does not specify it. */
 export function encryptionOf(
   { SSESpecification: asked }: EncryptionSettings, context: ParseContext,
 ): EncryptionChange | undefined {

@@ -142,8 +142,8 @@ export function constrainProjection(constraints: ConstraintList, index: Projecti
 }
 
 /**
- * The indexes of a new table; every rule of DynamoDB's that needs more than one member. First the keys of them all,
- * then whether every defined attribute is used, then the rest of each. `others`: keys of indexes of another kind.
+ * Reads the indexes of a new table and checks the rules that involve several members: first all keys, then that every
+ * defined attribute is used, then the rest of each index. `others` are the keys of indexes of another kind.
  */
 export function readIndexes(
   request: IndexRequests & { readonly AttributeDefinitions: readonly AttributeDefinition[] },
@@ -230,7 +230,7 @@ export function readGlobalIndex(
   return { name, kind: "global", key, projection, tiesHashed: true, throughput, ...further };
 }
 
-/** In the words of CreateTable; UpdateTable's are the control plane's, which knows the table's mode. */
+/** Uses CreateTable's messages. For UpdateTable the control plane checks this, because it knows the billing mode. */
 function checkUnitsOfIndex(
   { IndexName: name, ProvisionedThroughput }: IndexRequest,
   billingMode: TableDefinition["billingMode"],

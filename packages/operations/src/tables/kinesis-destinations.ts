@@ -1,5 +1,5 @@
-// The operations on a table's Kinesis destinations: streams of Kinesis to which all its changes are sent. The control
-// plane keeps them and decides what can be asked of them; the routers deliver.
+// The operations on a table's Kinesis destinations: Kinesis streams that receive all of its changes. The control plane
+// stores the destinations and validates changes to them; the routers deliver the records.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { KinesisDestination, TableDefinition } from "@azimuth/model/table.ts";
 import type { SetKinesisDestinationCommand, TableOutcome } from "@azimuth/model/table-commands.ts";

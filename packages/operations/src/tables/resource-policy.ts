@@ -21,7 +21,7 @@ const policyBytesMax = 20_480;
 export const resourcePolicyOnRouter: readonly RouterOperation[] = (["Get", "Put", "Delete"] as const).map((verb) =>
   ({ name: `${verb}ResourcePolicy`, tableNames: () => [], parse: (input, context) => parse(input, context, verb) }));
 
-/** The document as it is kept; throws for one that is no resource's policy. */
+/** Returns the document in its stored, normalised form. Throws unless it is a valid resource policy. */
 export function checkedResourcePolicy(text: string): string {
   if (Buffer.byteLength(text) > policyBytesMax) {
     throw invalidParameter(`Maximum policy size of ${policyBytesMax} bytes exceeded`);

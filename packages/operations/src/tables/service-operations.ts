@@ -1,11 +1,11 @@
-// DescribeLimits and DescribeEndpoints: questions about the service itself. The router answers them alone.
+// DescribeLimits and DescribeEndpoints, which describe DynamoDB itself. The router responds without contacting a node.
 import { accountUnitsMax, tableUnitsMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { BatchPlan, RouterOperation } from "../plan.ts";
 import { readRequest } from "../request/request-shape.ts";
 import { answerAtOnce } from "./table-lookup.ts";
 
-/** How long a client may keep the answer of DescribeEndpoints, as the service says. */
+/** How long a client may cache the response of DescribeEndpoints. The value is DynamoDB's. */
 const cachePeriodInMinutes = 1440;
 
 export const describeLimitsOnRouter: RouterOperation = {
@@ -19,7 +19,7 @@ export const describeLimitsOnRouter: RouterOperation = {
   }),
 };
 
-/** The endpoint is the one that the client found: whatever it calls this router. */
+/** Returns the endpoint by which the client reached this router. */
 export const describeEndpointsOnRouter: RouterOperation = {
   name: "DescribeEndpoints",
   tableNames: () => [],

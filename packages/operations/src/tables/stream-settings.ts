@@ -1,5 +1,4 @@
-// StreamSpecification of CreateTable and UpdateTable: how the request says it, and what is wrong with it, in the
-// service's words.
+// Reads and validates the StreamSpecification of CreateTable and UpdateTable, with DynamoDB's error messages.
 import { invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { StreamView } from "@azimuth/model/table.ts";

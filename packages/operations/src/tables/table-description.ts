@@ -1,6 +1,6 @@
-// Makes the TableDescription in the answers of the operations on tables, with each member as DynamoDB shows it
-// (measured: packages/operations/docs/messages.md, Q). Most settings appear only once they were given or changed, and
-// for a table that is being deleted neither keys nor indexes do.
+// Builds the TableDescription in the responses of the table operations, with each member as DynamoDB shows it (source:
+// packages/operations/docs/messages.md, Q). Most settings appear only once they have been set or changed. A table that
+// is being deleted shows neither keys nor indexes.
 import type { TableSizes } from "@azimuth/model/table-commands.ts";
 import type {
   IndexDefinition, IndexKeySchema, OnDemandMaximum, Projection, TableDefinition, Throughput, UnitChanges,
@@ -15,12 +15,12 @@ import { tableArn } from "../request/table-name.ts";
 export interface DescriptionContext {
   readonly region: string;
   readonly accountId: string;
-  /** The reply to CreateTable tells of capacity only what was asked for. */
+  /** Set for CreateTable, whose response shows only the capacity settings that were requested. */
   readonly isCreation?: boolean;
   readonly keys?: TableKeys;
 }
 
-/** Of a table and of a global index. */
+/** The capacity settings of a table or a global index. */
 interface Capacity {
   readonly status: string;
   readonly throughput: Throughput;
@@ -92,7 +92,7 @@ function describeBillingMode(table: TableDefinition, { isCreation = false }: Des
   return { BillingModeSummary: { BillingMode: billingMode, ...(isCreation ? {} : since) } };
 }
 
-/** The latest stream is told of also when it is disabled. */
+/** The latest stream is described even if it is disabled. */
 function describeStream(table: TableDefinition, arn: string): object {
   const latest = latestStream(table);
   if (latest === undefined) return {};

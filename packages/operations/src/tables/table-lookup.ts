@@ -1,6 +1,6 @@
-// Helpers for operations on features that no table here has, such as backups (absent-features/). Infrastructure tools
-// ask for these features on every run. The router gives the answer that DynamoDB gives for a table without them, after
-// it has asked the control plane whether the table exists. Nothing is changed.
+// Helpers for operations that need only a table's definition, or no table at all, such as those on unimplemented
+// features (absent-features/). Infrastructure tools query these features on every run. The router asks the control
+// plane whether the table exists, and then responds as DynamoDB does for a table without them. Nothing is changed.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
 import type { TableCommandOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
@@ -10,12 +10,12 @@ import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
 import { checkMembers, type OperationName } from "../request/members/member-order.ts";
 
-/** A plan without commands: the router answers alone. */
+/** Returns a plan without commands, for which the router contacts no node. */
 export function answerAtOnce(response: object): BatchPlan {
   return { kind: "batch", parts: [], reply: () => JSON.stringify(response) };
 }
 
-/** `answer` gives the response, or throws, for a table that is there. */
+/** Returns a plan that looks up a table. If it exists, `answer` returns the response or throws. */
 export function answerAboutTable(name: string, answer: (table: TableDefinition) => object): ControlPlan {
   return {
     kind: "control",
@@ -36,8 +36,8 @@ export function settledTable(outcome: TableCommandOutcome): TableDefinition {
 }
 
 /**
- * An operation that uses nothing but its table. `plan` gets its name, and the name or ARN of the request. `others`: the
- * members that are only checked.
+ * Defines an operation that uses only its table. `plan` receives the table's name, and the name or ARN as the request
+ * gave it. `others` are members that are only validated.
  */
 export function onTable(
   name: OperationName, plan: (table: string, nameOrArn: string) => ControlPlan, others: Members = {},

@@ -1,5 +1,5 @@
-// The DescribeTable, DeleteTable and ListTables operations. The router checks the request and describes the table in
-// the response; the control plane decides or answers in between.
+// The DescribeTable, DeleteTable and ListTables operations. The router validates the request, the control plane
+// executes it, and the router describes the table in the response.
 import type { TableCommandOutcome, TableListOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
 import { listTablesMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";

@@ -1,5 +1,5 @@
-// Checks three settings of CreateTable and UpdateTable that need no translation: deletion protection, the table
-// class, and whether a global table's replicas would share their settings, which a table in one region only keeps.
+// Checks three settings of CreateTable and UpdateTable that need no translation: deletion protection, the table class,
+// and whether a global table's replicas would share their settings, which a single-region table only stores.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";

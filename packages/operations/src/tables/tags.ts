@@ -1,5 +1,5 @@
-// TagResource, UntagResource and ListTagsOfResource. A table's tags are in its definition; the control plane changes
-// them one request at a time, so that two requests never lose each other's tags, and holds the limit of 50.
+// TagResource, UntagResource and ListTagsOfResource. A table's tags are stored in its definition. The control plane
+// changes them one request at a time, so that concurrent requests never lose tags, and enforces the limit of 50.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { tagKeyLengthMax, tagsPerTableMax, tagValueLengthMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";

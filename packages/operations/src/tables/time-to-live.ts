@@ -1,6 +1,6 @@
-// UpdateTimeToLive and DescribeTimeToLive: which attribute says when an item expires. The change holds at once. The
-// service refuses a second one within half an hour, which would only hamper here: a cluster does so when it is asked
-// to (--ttl-update-interval-ms of its nodes, control-plane/src/decide/table.ts).
+// UpdateTimeToLive and DescribeTimeToLive: which attribute holds an item's expiry time. A change takes effect
+// immediately. DynamoDB rejects a second change within half an hour. That would slow tests down, so a cluster does so
+// only on request (the nodes' --ttl-update-interval-ms, control-plane/src/decide/table.ts).
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";

@@ -1,6 +1,6 @@
-// Checks which settings one UpdateTable may change together: mostly one concern at a time. A billing mode goes with
-// units, maxima, indexes and streams; units go with those of indexes. Other combinations are refused from the
-// request alone, with messages that sound as if the table were busy (measured:
+// Checks which settings one UpdateTable may change together: mostly one at a time. A billing mode may be combined with
+// units, maximums, indexes and streams, and a table's units with those of its indexes. Other combinations are rejected
+// based on the request alone, with messages that sound as if the table were busy (source:
 // packages/operations/docs/messages.md, Q).
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { onDemandMaximumOf, warmUnitsOf, type CapacitySettings } from "./capacity-settings.ts";
@@ -15,7 +15,7 @@ type Concern = keyof TableChanges;
 
 const warmUnits = "WarmThroughput must have at least one of ReadUnitsPerSecond or WriteUnitsPerSecond specified";
 
-/** What a request that changes nothing could have changed. */
+/** The error for a request that changes nothing. */
 const nothingToChange =
   "At least one of ProvisionedThroughput, BillingMode, UpdateStreamEnabled, GlobalSecondaryIndexUpdates, " +
   "SSESpecification, ReplicaUpdates, MultiAccountReplicaReady, ReplicaTransitRoleArn, MultiRegionConsistency, " +
@@ -44,7 +44,7 @@ export function checkConcerns(request: TableChanges): void {
   if (problem !== undefined) throw invalidParameter(problem);
 }
 
-/** A structure without members counts as if it were not there. */
+/** Returns the settings that the request changes. An empty structure counts as absent. */
 function concernsOf(request: TableChanges): ReadonlySet<Concern> {
   const { AttributeDefinitions: _declared, GlobalSecondaryIndexUpdates: updates, ...rest } = request;
   const given = new Set(Object.keys(rest).filter((name) => name !== "TableName") as Concern[]);
@@ -54,7 +54,7 @@ function concernsOf(request: TableChanges): ReadonlySet<Concern> {
   return given;
 }
 
-/** Why some of what is given cannot change together; the first in the service's order. */
+/** Returns the first reason, in DynamoDB's order, why the given settings cannot change together. */
 function problemTogether(request: TableChanges, given: ReadonlySet<Concern>): string | undefined {
   const hasUnits = given.has("ProvisionedThroughput");
   const hasStream = given.has("StreamSpecification");
@@ -78,7 +78,7 @@ function problemTogether(request: TableChanges, given: ReadonlySet<Concern>): st
   return hasWarm && !isWithIndexes ? "WarmThroughput must be the only operation in the request" : undefined;
 }
 
-/** What the request does to the list of indexes itself. */
+/** Returns whether the request creates or deletes an index. */
 function onlineAction(
   updates: readonly { readonly Create?: unknown; readonly Delete?: unknown }[] = [],
 ): "Create" | "Delete" | undefined {

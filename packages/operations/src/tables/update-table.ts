@@ -1,9 +1,7 @@
 // UpdateTable: billing mode and capacity, table class, deletion protection, encryption, streams, global secondary
-// indexes.
-// The other settings of the API are not built yet and are refused by name.
+// indexes. The API's other settings are not implemented and are rejected by name.
 //
-// update-concerns.ts says which settings a request may change together. The control plane applies the change to the
-// table.
+// update-concerns.ts defines which settings a request may change together. The control plane applies the change.
 import { invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { UpdateTableCommand } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -90,7 +88,7 @@ function changeOf(request: UpdateTableRequest, context: ParseContext): Change {
   return change;
 }
 
-/** In the words of UpdateTable; CreateTable has others. */
+/** Uses UpdateTable's messages, which differ from CreateTable's. */
 function checkUnitsOfMode(mode: TableDefinition["billingMode"], hasUnits: boolean): void {
   if (mode === "PROVISIONED" && !hasUnits) {
     throw invalidParameter("ProvisionedThroughput must be specified when BillingMode is PROVISIONED");

@@ -1,5 +1,5 @@
-// Vector indexes as CreateTable and UpdateTable define them: the members of the requests, their constraints, and the
-// rules that DynamoDB checks afterwards. What a live table refuses is decided by the control plane. Sources of the
+// Vector indexes as CreateTable and UpdateTable define them: the request members, their constraints, and the rules that
+// DynamoDB checks afterwards. The control plane checks the rules that depend on an existing table. Sources of the
 // messages: docs/messages.md, vector indexes.
 import { invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
@@ -68,7 +68,7 @@ export function constrainVectorIndex(constraints: ConstraintList, index: VectorI
   }
 }
 
-/** Which defined attributes the indexes use; throws for one that is not defined, or is and may not be. */
+/** Returns the defined attributes that the indexes use. Throws if one is undefined, or is defined but must not be. */
 export function readSearchSchemas(
   requests: readonly VectorIndexRequest[], definitions: readonly AttributeDefinition[],
 ): readonly IndexKeySchema[] {
@@ -78,7 +78,7 @@ export function readSearchSchemas(
   });
 }
 
-/** The vector indexes of a new table. `names`: of its other indexes; these join them. */
+/** Reads the vector indexes of a new table, and adds their names to `names`, the names of its other indexes. */
 export function readVectorIndexes(
   requests: readonly VectorIndexRequest[] | undefined,
   definitions: readonly AttributeDefinition[],

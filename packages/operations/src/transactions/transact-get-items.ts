@@ -1,6 +1,6 @@
-// The TransactGetItems operation: up to 100 items of any tables, all as they were at one moment. This file checks the
-// request and makes the response, in the router. How the items are read together is in
-// packages/partition/src/transactions/transaction-reader.ts.
+// The TransactGetItems operation: reads up to 100 items from any tables at one point in time. This file validates the
+// request and builds the response, in the router. packages/partition/src/transactions/transaction-reader.ts performs
+// the read.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
@@ -102,7 +102,7 @@ export function commandOf({ get, expressions }: ReadGet, table: TableDefinition)
   };
 }
 
-/** A part of a read, for its reply: the table as the client named it, and its item as JSON text. */
+/** The data that the response needs for one Get: the table as the client named it, and its item as JSON text. */
 export interface RepliedGet {
   readonly table: string;
   readonly toJson: (item: Uint8Array) => string;

@@ -1,6 +1,6 @@
-// The code that the transactional operations share: their limits, checks of the actions as a whole, the exception
-// that a cancelled transaction becomes, and consumed capacity. Each item costs twice what it costs alone: once to
-// prepare, once to commit. What its indexes cost is not doubled (operations/docs/messages.md, Transactions).
+// The code that the transactional operations share: their limits, checks across all actions, the exception for a
+// cancelled transaction, and consumed capacity. Each item costs twice as much as outside a transaction: once to
+// prepare, once to commit. Index costs are not doubled (operations/docs/messages.md, Transactions).
 import { itemToJson, type Json } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
@@ -13,7 +13,7 @@ export const transactionFactor = 2;
 
 type Refusal = Outcome["refused"];
 
-/** Codes of CancellationReasons by the exception that the action alone would have met. */
+/** The CancellationReasons code for each exception that the action would have thrown outside a transaction. */
 const codes: Readonly<Record<string, string>> = {
   ConditionalCheckFailedException: "ConditionalCheckFailed",
   TransactionConflictException: "TransactionConflict",
@@ -28,8 +28,8 @@ const codes: Readonly<Record<string, string>> = {
 const emptyKeyValue = /cannot contain an empty/;
 
 /**
- * One reason per action, in the order of the request; "None" for those that nothing was wrong with. An empty value for
- * a key, the table's or an index's, refuses the request instead.
+ * Returns the exception with one reason per action, in request order; "None" marks actions without an error. An empty
+ * value for a table or index key yields a validation error for the whole request instead.
  */
 export function transactionCancelled(refusals: readonly Refusal[]): DynamoDbException {
   const empty = refusals.find((refusal) => refusal && emptyKeyValue.test(refusal.message));
@@ -49,7 +49,7 @@ function reasonOf(refusal: Refusal): { readonly Code: string; readonly [member: 
   return { Code, ...Item, Message: refusal.message };
 }
 
-/** Every part's command; what is wrong with some of them for their table cancels the transaction, as if tried. */
+/** Returns every part's command. A part that is invalid for its table cancels the transaction, as if it had run. */
 export function commandsOrCancel<Command>(makers: readonly (() => Command)[]): readonly Command[] {
   const refusals: Refusal[] = [];
   const commands: Command[] = [];
@@ -66,7 +66,7 @@ export function commandsOrCancel<Command>(makers: readonly (() => Command)[]): r
   return commands;
 }
 
-/** Refuses two actions on one item. */
+/** Rejects two actions on the same item. */
 export function refuseSharedItems(parts: readonly { tableId: number; position: ItemPosition }[]): void {
   const seen = new Set<string>();
   for (const { tableId, position } of parts) {

@@ -1,11 +1,10 @@
-// The TransactWriteItems operation: up to 100 actions on items of any tables, done together or not at all. This file
-// checks the request and makes the response, in the router;
-// packages/partition/src/transactions/transaction-coordinator.ts carries the actions out.
+// The TransactWriteItems operation: up to 100 actions on items of any tables, executed atomically. This file validates
+// the request and builds the response, in the router; packages/partition/src/transactions/transaction-coordinator.ts
+// executes the actions.
 //
-// The checks are in DynamoDB's order: the members by themselves; then, action by action, expressions with their
-// values and the item or the key; then tables; then keys. What is wrong with one action's key or with its paths
-// cancels the transaction with a reason, as if the action had been tried, except an empty key value, which refuses
-// the request.
+// Validation follows DynamoDB's order: each member; then, action by action, expressions with their values and the item
+// or key; then tables; then keys. An error in an action's key or paths cancels the transaction with a reason, as if the
+// action had run. The exception is an empty key value, which fails the request's validation.
 import { hash } from "node:crypto";
 import type { Json, JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
@@ -44,10 +43,10 @@ interface Action extends ExpressionParameters {
   readonly ReturnValuesOnConditionCheckFailure?: string;
 }
 
-/** An element of TransactItems, which is to hold one action. */
+/** An element of TransactItems, which must contain exactly one action. */
 export type ActionEntry = Readonly<Partial<Record<ActionName, Action>>>;
 
-/** What a request wants its reply to tell. */
+/** The request members that select what the response includes. */
 interface ReplyChoices {
   readonly ReturnConsumedCapacity?: CapacityMode;
   readonly ReturnItemCollectionMetrics?: string;
@@ -117,8 +116,8 @@ function parse(input: unknown, context: ParseContext): TransactWritePlan {
 }
 
 /**
- * What has to be the same when a token is used again: the actions, and what is to be returned. Without such a choice
- * it is the actions alone, as in the ledger's records of earlier versions.
+ * Returns what must match when a token is reused: the actions and the return options. Without return options it is only
+ * the actions, as in ledger records written by earlier versions.
  */
 function identityOf(request: TransactWriteItemsRequest): Json {
   const choices = [request.ReturnConsumedCapacity ?? "NONE", request.ReturnItemCollectionMetrics ?? "NONE"];
@@ -196,7 +195,7 @@ export function replyOfActions(
   }
 }
 
-/** A repetition wrote nothing: it is charged for reading. */
+/** A replayed request writes nothing, so it is charged for reads. */
 function capacity(
   request: ReplyChoices,
   actions: readonly ReadAction[],

@@ -1,15 +1,15 @@
-// The ledger of transactions: a hidden table with one record for each, which decides whether it is committed or
-// aborted. It is partitioned and replicated like any table. Its operations are writes to one item, decided in the
-// order of that partition's log, so each transaction has one outcome, however many processes try to settle it.
+// The transaction ledger: a system table with one record per transaction, which decides whether it commits or aborts.
+// It is partitioned and replicated like any table. Its operations are single-item writes, decided in the order of that
+// partition's log, so each transaction has one outcome, however many processes try to resolve it.
 //
 //   (none) --begin--> pending --commit--> committed --finish--> done --(10 minutes)--> (none)
 //                        '-----settle---> aborted  --(10 minutes)--> (none); a new begin makes it pending again
 //
-// A record names the present `run`, an attempt to carry the transaction out; its name is never used again. If a
-// process finds another run in the record, or no record, its own run is over, and locks of that run may be
-// released. `committed` is the commit point. Only when every participant has applied it does `finish` make it
-// `done`; so a lock whose run is not found pending or committed belongs to a transaction that was aborted, or that
-// this participant has already applied.
+// A record names the current `run`, one attempt to execute the transaction; a run's id is never reused. If a process
+// finds another run in the record, or no record, its own run is over, and that run's locks may be released. `committed`
+// is the commit point. `finish` makes the record `done` only after every participant has applied it. So a lock whose
+// run is neither pending nor committed belongs to a transaction that was aborted, or that this participant has already
+// applied.
 import { probe } from "@azimuth/foundation/probe.ts";
 import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";
@@ -19,7 +19,7 @@ import type { Decision, ItemPosition, WriteCommand, WriteContext, WriteOperation
 import { positionOf } from "../request/position.ts";
 import type { PartAnswer } from "../transact-plan.ts";
 
-/** No table of a client's can have this name. */
+/** The ledger's table name, which is invalid for a client's table. */
 export const ledgerTableName = "$transactions";
 export const ledgerKey: KeySchema = { partition: { name: "id", type: "B" }, sort: undefined };
 
@@ -33,11 +33,11 @@ export interface ParticipantItem {
   readonly position: ItemPosition;
 }
 
-/** Which of a client's attempts begins a transaction. Absent in old records. */
+/** Identifies the client attempt that begins a transaction. Absent in old records. */
 export interface ClientAttempt {
-  /** The same for all attempts of one call. */
+  /** The id that all attempts of one SDK call share. */
   readonly call: string;
-  /** Higher for later ones. */
+  /** The attempt number, which increases with each retry. */
   readonly number: number;
 }
 
@@ -47,15 +47,15 @@ export interface LedgerRecord {
   readonly payloadHash: string;
   /** The process that coordinates the transaction. */
   readonly owner: string;
-  /** By the leader's wall clock: when it came into this state, or under this owner. */
+  /** When the record entered this state or got this owner, by the leader's wall clock. */
   readonly since: number;
-  /** The latest that has begun it. */
+  /** The latest client attempt that began the transaction. */
   readonly attempt?: ClientAttempt | undefined;
-  /** Until it is done. */
+  /** The items of the transaction, kept until it is done. */
   readonly participants: readonly ParticipantItem[];
-  /** Once it is committed. */
+  /** The outcomes of the parts, once the transaction is committed. */
   readonly answers: readonly PartAnswer[];
-  /** The time that its changes have in archives, in milliseconds since 1970. Absent: no table in it is archived. */
+  /** The timestamp of the changes in archives, in milliseconds since 1970. Absent if no table involved is archived. */
   readonly committedAt?: number;
 }
 
@@ -66,30 +66,30 @@ export type LedgerEvent =
   }
   | {
     readonly event: "commit"; readonly run: string; readonly answers: readonly PartAnswer[];
-    /** The latest time at any of its items. Absent: no table in it is archived. */
+    /** The latest timestamp at any of the transaction's items. Absent if no table involved is archived. */
     readonly notBefore?: number | undefined;
   }
-  /** Aborts it if it is pending and `force`, and tells its state. */
+  /** Returns the transaction's state. With `force`, a pending transaction is aborted first. */
   | { readonly event: "settle"; readonly run: string; readonly force: boolean }
   | { readonly event: "finish"; readonly run: string }
-  /** Removes the record if its time is over. */
+  /** Removes the record if it has expired. */
   | { readonly event: "forget"; readonly run: string };
 
 export type LedgerCommand = WriteCommand & LedgerEvent & { readonly operation: "Ledger" };
 
 export type LedgerAnswer =
-  /** begin: it is this owner's, as this run. */
+  /** The result of `begin`: this owner now coordinates the transaction, as this run. */
   | { readonly state: "begun"; readonly run: string }
   | { readonly state: "in-progress" }
   | { readonly state: "mismatch" }
-  /** settle: it may still be committed. */
+  /** The result of `settle` for a transaction that may still commit. */
   | { readonly state: "pending" }
   | { readonly state: "committed" | "done"; readonly record: LedgerRecord }
-  /** The run is no more: aborted, or done and forgotten. */
+  /** The run has ended: it was aborted, or it finished and its record was removed. */
   | { readonly state: "over" };
 
 export interface LedgerDecision {
-  /** Undefined: it stays as it is; null: it goes. */
+  /** The new record. Undefined leaves it unchanged, and null deletes it. */
   readonly next?: LedgerRecord | null;
   readonly answer: LedgerAnswer;
 }
@@ -111,7 +111,7 @@ function decide(stored: Uint8Array | undefined, command: LedgerCommand, { now }:
   return { after: next && encodeLedgerRecord(command["id"] as Uint8Array, next), outcome };
 }
 
-/** What an event does to a record, and what is answered. Pure. */
+/** Returns the new record and the response for an event. This function is pure. */
 export function decideLedger(record: LedgerRecord | undefined, event: LedgerEvent, now: number): LedgerDecision {
   if (event.event === "begin") return begin(record, event, now);
   if (record === undefined || record.run !== event.run) return { answer: { state: "over" } };
@@ -139,9 +139,9 @@ function begin(
   const fresh: LedgerRecord = attempt === undefined ? made : { ...made, attempt };
   if (record === undefined) return { next: fresh, answer: { state: "begun", run } };
   if (record.state === "aborted") {
-    // A copy of the request that began the aborted run must not bring it back to life.
+    // A duplicate of the request that began the aborted run must not restart it.
     if (record.run === run) return { answer: { state: "over" } };
-    // Nor may an attempt that was long under way: its client has heard from a later one that nothing was done.
+    // Nor may a delayed attempt: a later attempt has already reported to the client that nothing was written.
     if (isOvertaken(attempt, record.attempt)) return { answer: { state: "over" } };
     return { next: fresh, answer: { state: "begun", run } };
   }
@@ -149,7 +149,7 @@ function begin(
   if (record.state !== "pending") return { answer: { state: record.state, record } };
   if (record.owner === owner) return { answer: { state: "begun", run: record.run } };
   if (!isOld(record, takeOverAfterMs, now)) return { answer: { state: "in-progress" } };
-  // Tables were made anew since, so the same request is about other items: the run that was to change theirs is over.
+  // The tables have been recreated, so the same request now names other items, and the earlier run is over.
   if (!areSameTables(record.participants, participants)) return { next: fresh, answer: { state: "begun", run } };
   probe("a transaction was taken over");
   return { next: { ...fresh, run: record.run }, answer: { state: "begun", run: record.run } };
@@ -186,7 +186,7 @@ function isToForget(record: LedgerRecord, { event }: LedgerEvent, now: number): 
   return event === "forget" && isOld(record, rememberedForMs, now);
 }
 
-/** In either direction: a clock that was wrong must not keep a transaction for ever. */
+/** Compares in both directions, so that a wrong clock cannot keep a transaction forever. */
 function isOld({ since }: LedgerRecord, ageMs: number, now: number): boolean {
   return Math.abs(now - since) >= ageMs;
 }

@@ -1,24 +1,24 @@
-// An export as the routers keep it while they carry it out and for 90 days after, and as DescribeExport and ListExports
-// show it. Plain data: it is stored as JSON. Times are milliseconds since 1970.
+// An export job, as the routers store it while it runs and for 90 days afterwards, and as DescribeExport and
+// ListExports show it. It is plain data, stored as JSON. Times are milliseconds since 1970.
 import { tableArn } from "../request/table-name.ts";
 import type { ArnContext, TransferState } from "./import-job.ts";
 
 export interface ExportSpec {
   readonly table: string;
-  /** Absent: now. */
+  /** The point in time to export; the current time if absent. */
   readonly time?: number | undefined;
   readonly bucket: string;
   readonly owner?: string | undefined;
   readonly prefix?: string | undefined;
   readonly format: "DYNAMODB_JSON" | "ION";
   readonly encryption: "AES256" | "KMS";
-  /** False or absent: `encryption` is only the default, and the bucket decides. */
+  /** If false or absent, `encryption` is only the default, and the bucket's setting applies. */
   readonly isEncryptionRequested?: boolean;
   readonly encryptionKey?: string | undefined;
-  /** The changes between two moments; absent: all items at one. */
+  /** The period of an incremental export. Absent for a full export. */
   readonly changes?: {
     readonly from: number;
-    /** Not included; absent: now. */
+    /** The exclusive end of the period; the current time if absent. */
     readonly to?: number | undefined;
     readonly view: "NEW_IMAGE" | "NEW_AND_OLD_IMAGES";
   } | undefined;
@@ -35,12 +35,12 @@ export interface ExportFilter {
   readonly ExpressionAttributeValues?: object;
 }
 
-/** A data file that is whole. */
+/** A data file that has been written completely. */
 export interface ExportedFile {
   readonly key: string;
   readonly items: number;
   readonly bytes: number;
-  /** In base 64. */
+  /** The file's MD5 digest, in base64. */
   readonly md5: string;
   readonly etag: string;
 }
@@ -52,13 +52,13 @@ export interface ExportState extends TransferState {
 }
 
 export interface ExportJob {
-  /** The last part of its ARN. */
+  /** The last part of the export's ARN. */
   readonly id: string;
   readonly startedAt: number;
   readonly wish: ExportSpec;
   /** UUID of the table. */
   readonly tableId: string;
-  /** The table is exported as it was at this moment. */
+  /** The point in time at which the table is exported. */
   readonly time: number;
   readonly state: ExportState;
 }

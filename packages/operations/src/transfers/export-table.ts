@@ -1,5 +1,5 @@
-// ExportTableToPointInTime: writes a table as it was at one moment, or what changed between two, to files in a bucket.
-// The router checks the request and begins the export; what becomes of it, DescribeExport tells.
+// ExportTableToPointInTime: writes a table as of one point in time, or its changes during a period, to files in a
+// bucket. The router validates the request and starts the export. DescribeExport reports its progress.
 import { hash } from "node:crypto";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
@@ -14,7 +14,7 @@ import { isOfRegion, namedTable } from "../request/table-name.ts";
 
 interface ExportRequest {
   readonly TableArn: string;
-  /** In seconds. */
+  /** Seconds since 1970. */
   readonly ExportTime?: number;
   readonly ClientToken?: string;
   readonly S3Bucket: string;

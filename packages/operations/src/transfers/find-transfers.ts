@@ -1,4 +1,4 @@
-// DescribeImport, ListImports and their twins for exports.
+// DescribeImport, ListImports, DescribeExport and ListExports.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { RouterOperation } from "../plan.ts";
 import { listExportsMax } from "../request/limits.ts";
@@ -15,7 +15,7 @@ interface ListRequest {
   readonly NextToken?: string;
 }
 
-/** An id in hexadecimal digits, filled up to the least length that clients check. */
+/** The size of a NextToken: an id in hexadecimal, padded to the minimum length that clients check. */
 const tokenBytes = 56;
 
 export const describeImportOnRouter: RouterOperation = {
@@ -93,7 +93,7 @@ export const listExportsOnRouter: RouterOperation = {
   },
 };
 
-/** The newest first. */
+/** Returns a page of jobs, newest first. */
 function pageOf<Job extends { readonly id: string }>(
   jobs: readonly Job[], before: string | undefined, size: number,
 ): { readonly page: readonly Job[]; readonly next: { readonly NextToken?: string } } {
@@ -118,7 +118,7 @@ function idOf(arn: string): string {
 }
 
 function notFound(kind: "Export" | "Import", arn: string): DynamoDbException {
-  // The service says it twice of an export.
+  // DynamoDB repeats the prefix in the message for an export.
   const detail = kind === "Export" ? `Export not found: ${arn}` : `Import with arn: ${arn} doesn't exist`;
   return new DynamoDbException(`${kind}NotFoundException`, `${kind} not found: ${detail}`);
 }

@@ -1,5 +1,5 @@
-// An import as the routers keep it while they carry it out and for 90 days after, and as DescribeImport and ListImports
-// show it. Plain data: it is stored as JSON.
+// An import job, as the routers store it while it runs and for 90 days afterwards, and as DescribeImport and
+// ListImports show it. It is plain data, stored as JSON.
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import { tableArn } from "../request/table-name.ts";
@@ -8,13 +8,13 @@ export interface ImportSpec {
   readonly definition: NewTable;
   readonly bucket: string;
   readonly owner?: string | undefined;
-  /** All objects whose keys begin with it. */
+  /** The key prefix of the objects to import. */
   readonly prefix: string;
   readonly format: "CSV" | "DYNAMODB_JSON" | "ION";
   readonly compression: "GZIP" | "ZSTD" | "NONE";
-  /** Absent: it is found out. */
+  /** The CSV delimiter; detected if absent. */
   readonly delimiter?: string | undefined;
-  /** Names of the columns; absent: the first row of each object has them. */
+  /** The column names. If absent, they are read from the first row of each object. */
   readonly headers?: readonly string[] | undefined;
   /** TableCreationParameters and InputFormatOptions as they were given. */
   readonly parameters: object;
@@ -27,7 +27,7 @@ export interface TransferFailure {
   readonly message: string;
 }
 
-/** What every kind of transfer has. Times are milliseconds since 1970. */
+/** The state that imports and exports share. Times are milliseconds since 1970. */
 export interface TransferState {
   readonly status: "IN_PROGRESS" | "COMPLETED" | "FAILED";
   readonly endedAt?: number;
@@ -35,20 +35,20 @@ export interface TransferState {
 }
 
 export interface ImportState extends TransferState {
-  /** UUID of the table; absent: it has not been made. */
+  /** The UUID of the table; absent until the table is created. */
   readonly table?: string;
   readonly processedBytes: number;
   readonly processedItems: number;
   readonly importedItems: number;
   readonly errors: number;
-  /** How it ended, noted before the table can be used; then nothing is written any more. */
+  /** The result of the import, recorded before the table becomes usable. Nothing is written afterwards. */
   readonly ending?: { readonly failure?: TransferFailure };
-  /** Where it goes on: behind so many items of this object. What is before it is done and counted. */
+  /** The checkpoint: resume after `items` items of this object. Everything before it is written and counted. */
   readonly at?: { readonly key: string; readonly items: number; readonly bytesBefore: number };
 }
 
 export interface ImportJob {
-  /** The last part of its ARN. */
+  /** The last part of the import's ARN. */
   readonly id: string;
   readonly startedAt: number;
   readonly wish: ImportSpec;

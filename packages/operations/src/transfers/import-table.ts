@@ -1,5 +1,5 @@
-// ImportTable: makes a new table of the items in the objects of a bucket. The router checks the request and begins the
-// import; what becomes of it, DescribeImport tells.
+// ImportTable: creates a new table from the items in a bucket's objects. The router validates the request and starts
+// the import. DescribeImport reports its progress.
 import { hash } from "node:crypto";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -35,7 +35,7 @@ const members: Members = {
   TableCreationParameters: { members: {} },
 };
 
-/** What a table is made with here; CreateTable has more. */
+/** The members of TableCreationParameters, a subset of CreateTable's. */
 const creationMembers = [
   "TableName", "AttributeDefinitions", "KeySchema", "BillingMode", "ProvisionedThroughput", "OnDemandThroughput",
   "SSESpecification", "GlobalSecondaryIndexes", "VectorIndexes",
@@ -69,7 +69,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   };
 }
 
-/** As CreateTable reads it; what is wrong is named by its place in this request. */
+/** Reads the table definition as CreateTable does. Errors name the member's path in this request. */
 function definitionOf(parameters: JsonObject, context: ParseContext): ImportSpec["definition"] {
   try {
     const plan = createTableOnRouter.parse(parameters, context);

@@ -1,5 +1,5 @@
-// What the operations on exports and imports ask of the router: to begin one, or for those that there are. The router
-// keeps them in a hidden table and carries them out in the background (packages/aws-services/src/transfers).
+// The plans of the export and import operations: start a job, or list the existing jobs. The router stores jobs in a
+// system table and runs them in the background (packages/aws-services/src/transfers).
 import type { ExportJob, ExportSpec } from "./export-job.ts";
 import type { ImportJob, ImportSpec } from "./import-job.ts";
 
@@ -7,7 +7,7 @@ export type TransferRequest =
   | {
       readonly kind: "begin-import";
       readonly wish: ImportSpec;
-      /** Of the whole request, to tell a repeated one from another with the same client token. */
+      /** A digest of the whole request, to distinguish a retry from another request with the same client token. */
       readonly digest: string;
     }
   | { readonly kind: "begin-export"; readonly wish: ExportSpec; readonly digest: string }
@@ -17,7 +17,7 @@ export type TransferRequest =
 export interface TransferOutcome {
   readonly imports: readonly ImportJob[];
   readonly exports: readonly ExportJob[];
-  /** Of an export that cannot begin. */
+  /** The error for an export that cannot start. */
   readonly refused?: { readonly type: string; readonly message: string };
 }
 

@@ -1,11 +1,10 @@
-// Computes how far vectors are from the one that is searched for. Vectors lie one behind the other in a Float32Array;
-// `offset` says where one begins. A rank is what results are ordered by, the nearest lowest; a score is what a
-// client is shown.
+// Computes the distance of vectors from the query vector. Vectors are stored consecutively in a Float32Array, and
+// `offset` is where one begins. Results are ordered by rank, lowest for the nearest; clients see a score.
 //
-// Sums are kept in four parts, because a processor adds numbers faster that do not wait for each other.
+// Sums use four accumulators, because a processor runs independent additions faster.
 import type { DistanceFunction } from "@azimuth/model/table.ts";
 
-/** `norm`: the length of the vector at `offset`; only COSINE looks at it. */
+/** Returns the rank of the vector at `offset`. `norm` is its length, which only COSINE uses. */
 export type Ranker = (vectors: Float32Array, offset: number, norm: number) => number;
 
 export function rankerOf(
@@ -13,7 +12,7 @@ export function rankerOf(
 ): Ranker {
   switch (distance) {
     case "COSINE":
-      // A vector of zeros has no direction: it is as good as at a right angle.
+      // A zero vector has no direction, and is treated as orthogonal.
       return (vectors, offset, norm) =>
         norm === 0 || length === 0 ? 1 : 1 - dotProduct(vectors, offset, query) / (norm * length);
     case "EUCLIDEAN":
@@ -24,8 +23,8 @@ export function rankerOf(
 }
 
 /**
- * The score as the service shows it: it computes in 32 bits and adds neighbours first, then their sums, and so on
- * (measured: docs/messages.md, vector indexes). Results are ordered by ranks, which are more exact and found faster.
+ * Returns the score as DynamoDB computes it: in 32-bit floats, with pairwise summation (source: docs/messages.md,
+ * vector indexes). Results are ordered by rank instead, which is more exact and faster to compute.
  */
 export function scoreOf(distance: DistanceFunction, vector: Float32Array, query: Float32Array): number {
   switch (distance) {

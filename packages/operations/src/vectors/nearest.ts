@@ -1,17 +1,16 @@
-// Keeps the nearest entries of all that are offered: a heap with the farthest of them on top, so that most offers
-// cost one comparison. Entries of one rank are taken in the order of their keys, so that a result never depends on the
-// order of the offers.
+// Keeps the k nearest of the entries offered to it, in a max-heap with the farthest on top, so that most offers cost
+// one comparison. Ties in rank are broken by key, so that the result never depends on the order of the offers.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 
 export interface Ranked {
-  /** The nearest has the lowest. */
+  /** The nearest entry has the lowest rank. */
   readonly rank: number;
   readonly key: Uint8Array;
 }
 
 export class Nearest<Entry extends Ranked = Ranked> {
   readonly #countMax: number;
-  /** Each entry is farther than the two at twice its place. */
+  /** A binary heap: each entry is farther than its two children. */
   readonly #heap: Entry[] = [];
 
   constructor(countMax: number) {
@@ -34,7 +33,7 @@ export class Nearest<Entry extends Ranked = Ranked> {
     }
   }
 
-  /** From the nearest to the farthest. */
+  /** Returns the entries from the nearest to the farthest. */
   all(): readonly Entry[] {
     return this.#heap.toSorted(compareRanked);
   }

@@ -1,8 +1,8 @@
 // Checks the condition of a search against the index's SearchSchema: which attributes it names, how, and with values of
-// which type. The HASH attribute of the schema must have exactly one value, because that is where the search looks.
+// which type. The schema's HASH attribute must have exactly one value, which selects the partition to search.
 //
-// The order is the service's (docs/messages.md, vector indexes): what each comparison looks like, then the HASH
-// attribute, then for each comparison whether its attribute can be searched by, its operator, and its values.
+// Validation follows DynamoDB's order (docs/messages.md, vector indexes): the form of each comparison, then the HASH
+// attribute, then for each comparison whether its attribute is searchable, its operator, and its values.
 import { validationException, type DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { KeyValue } from "@azimuth/model/key.ts";
 import type { SearchAttribute } from "@azimuth/model/table.ts";
@@ -18,15 +18,15 @@ const allowedFunctions: ReadonlySet<string> = new Set(["attribute_exists", "attr
 
 interface Comparison {
   readonly leaf: ConditionLeaf;
-  /** No OR and no NOT is around it. */
+  /** Whether the comparison is outside every OR and NOT. */
   readonly mustHold: boolean;
   readonly attribute: string;
 }
 
 export interface SearchScope {
-  /** The value of the HASH attribute; undefined: the schema has none. */
+  /** The value of the HASH attribute, or undefined if the schema has none. */
   readonly partition: KeyValue | undefined;
-  /** What is left to check of each entry; undefined: nothing. */
+  /** The remaining condition to test on each entry, if any. */
   readonly filter: string | undefined;
 }
 

@@ -1,6 +1,6 @@
-// Reads the body of a SearchVectors request. The service has another reader for it than for all other operations: a
-// member that is null or of another type is refused, and so is one that is missing, with its place in the text
-// (docs/messages.md, vector indexes). Here the text is gone by then, so places are those of a body without white space.
+// Reads the body of a SearchVectors request. DynamoDB parses it differently from all other operations: a member that is
+// null, mistyped or missing is rejected with its position in the text (docs/messages.md, vector indexes). The original
+// text is no longer available here, so positions are those in a body without white space.
 import { isJsonObject, serializationException, type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { CapacityMode } from "../request/capacity.ts";
@@ -78,7 +78,7 @@ function shown(json: Json): string {
   }
 }
 
-/** Where the member ends, or the whole object. */
+/** Returns the position at which the member ends, or else the whole object. */
 function placeAfter(input: JsonObject, name?: string): string {
   let column = 1;
   for (const each in input) {

@@ -1,6 +1,6 @@
-// The SearchVectors operation: the items whose vectors are nearest to a given one, by a vector index. The router checks
-// the request (`parse`) and sends it to every partition of the index, or to the one that has the value of the HASH
-// attribute; each gives its nearest entries (vector-search.ts), and the nearest of all are the answer.
+// The SearchVectors operation: finds the items whose vectors are nearest to a given one, using a vector index. The
+// router validates the request (`parse`) and sends it to every partition of the index, or to the one that holds the
+// value of the HASH attribute. Each returns its nearest entries (vector-search.ts), and the router merges them.
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import { type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
@@ -93,7 +93,7 @@ function reply(request: SearchVectorsRequest, { dimensions }: VectorDefinition, 
   });
 }
 
-/** Clients of some languages tell whole numbers from others: the service writes these as others. */
+/** Some clients distinguish integers from floats, so DynamoDB writes whole numbers as floats. */
 function doubleText(value: number): string {
   // Products of large floats overflow, and JSON has no such numbers: AWS's protocol writes them as text.
   if (!Number.isFinite(value)) return `"${value}"`;
@@ -101,8 +101,9 @@ function doubleText(value: number): string {
 }
 
 /**
- * What the service charged for searches without a HASH attribute, by dimensions from 16 to 2048 and by results. Its
- * figures vary a little from search to search. Source: docs/messages.md, vector indexes.
+ * Estimates the bytes that DynamoDB charges for a search. The formula was fitted to searches without a HASH attribute,
+ * with 16 to 2048 dimensions. DynamoDB's figures vary slightly between searches. Source: docs/messages.md, vector
+ * indexes.
  */
 function searchBytes(dimensions: number, hits: readonly SearchHit[]): number {
   const vectors = hits.filter(({ hasVector }) => hasVector).length;

@@ -1,8 +1,8 @@
-// Checks the attributes of an item about to be written that a vector index takes: the vector, and what searches ask
-// for. An item may lack them and is then not in the index. But what it has must fit, or the write is refused, so that
-// no item is missing in searches without anybody knowing. Items from before the index may not fit; they are in no
-// search, and can be written as long as the write leaves the attribute as it is. Sources of the messages:
-// docs/messages.md, vector indexes.
+// Validates the attributes that a vector index uses, in an item that is about to be written: the vector and the
+// SearchSchema attributes. An item may lack them, and is then not in the index. If they are present but invalid, the
+// write is rejected, so that no item is silently missing from searches. Items that predate the index may be invalid.
+// They appear in no search, and can be written as long as the write leaves the attribute unchanged. Sources of the
+// messages: docs/messages.md, vector indexes.
 import { isJsonObject, parseValue, soleType, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { validationException, type DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -13,13 +13,13 @@ import { vectorIndexes } from "./vector-values.ts";
 
 const filterBytesMax = 10_240;
 
-/** A value as its type and what that type holds; of lists, the elements are only looked at one by one. */
+/** A value's type and content. The elements of a list are read one at a time. */
 interface Typed {
   readonly type: string;
   readonly value: unknown;
 }
 
-/** The item of a put, as it came. */
+/** Checks the item of a put, as the client sent it. */
 export function checkVectorsOfPut(table: TableDefinition, item: JsonObject): void {
   for (const { name, vector } of vectorIndexes(table)) {
     const json = item[vector.attribute];
@@ -33,7 +33,7 @@ export function checkVectorsOfPut(table: TableDefinition, item: JsonObject): voi
   }
 }
 
-/** An item as an update leaves it: only what the update changed is looked at. */
+/** Checks the item that an update produces. Only the attributes that the update changed are checked. */
 export function checkVectorsOfUpdate(table: TableDefinition, before: Item | undefined, after: Item): void {
   const changed = (name: string): AttributeValue | undefined => {
     const [old, value] = [before?.get(name), after.get(name)];

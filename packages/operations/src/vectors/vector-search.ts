@@ -1,5 +1,5 @@
-// A search for the nearest vectors as one partition of the index carries it out: how far an entry is, whether it passes
-// the filter, and what is returned of it. The partition goes over its entries (partition/src/vectors).
+// The part of a vector search that runs on one partition of the index: an entry's distance, whether it passes the
+// filter, and its projection. The partition iterates over its entries (partition/src/vectors).
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";
 import { itemSize } from "@azimuth/model/item-size.ts";
@@ -17,7 +17,7 @@ export const searchOperation = "SearchVectors";
 
 export interface SearchCommand extends RangeReadCommand, CarriedPlaceholders {
   readonly operation: typeof searchOperation;
-  /** 32-bit floats. */
+  /** The query vector, as 32-bit floats. */
   readonly vector: Uint8Array;
   readonly topK: number;
   readonly filter: string | undefined;
@@ -26,7 +26,7 @@ export interface SearchCommand extends RangeReadCommand, CarriedPlaceholders {
 
 export interface SearchHit extends Ranked {
   readonly score: number;
-  /** Encoded and projected. */
+  /** The encoded and projected item. */
   readonly item: Uint8Array;
   /** Size of the entry without its vector. */
   readonly otherBytes: number;
@@ -41,7 +41,7 @@ export interface VectorSearch {
   readonly definition: VectorDefinition;
   readonly topK: number;
   readonly rank: Ranker;
-  /** Absent: every entry passes. It looks at the attributes of the SearchSchema only. */
+  /** The filter, which reads only SearchSchema attributes. If absent, every entry passes. */
   readonly accepts?: (attributes: Item) => boolean;
   hitOf(key: Uint8Array, entry: Uint8Array): SearchHit;
 }

@@ -1,5 +1,5 @@
-// Turns vectors from lists of numbers, as items have them, into 32-bit floats, as vector indexes keep them, and back.
-// Where an entry has its vector in binary it counts four bytes for each dimension, as the service does.
+// Converts vectors between lists of numbers, as items store them, and 32-bit floats, as vector indexes store them. As
+// in DynamoDB, the binary vector in an index entry counts four bytes per dimension.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { valueSize } from "@azimuth/model/item-size.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
@@ -7,7 +7,7 @@ import type { IndexDefinition, TableDefinition, VectorDefinition } from "@azimut
 
 export const bytesPerDimension = 4;
 
-/** The floats of a list, one after the other; undefined when it is no vector that the index could have. */
+/** Packs a list as consecutive floats. Returns undefined if it is not a valid vector for the index. */
 export function packVector(value: AttributeValue | undefined, dimensions: number): Uint8Array | undefined {
   if (value?.type !== "L" || value.value.length !== dimensions) return undefined;
   const floats = new Float32Array(dimensions);
@@ -20,19 +20,19 @@ export function packVector(value: AttributeValue | undefined, dimensions: number
   return new Uint8Array(floats.buffer);
 }
 
-/** A copy: the bytes may lie anywhere, and floats have to begin at a multiple of four. */
+/** Returns a copy, because the bytes may be unaligned and a Float32Array must start at a multiple of four. */
 export function floatsOf(packed: Uint8Array): Float32Array {
   return new Float32Array(new Uint8Array(packed).buffer);
 }
 
-/** The list that a packed vector is shown as. */
+/** Converts a packed vector to a list of numbers. */
 export function unpackVector(packed: Uint8Array): AttributeValue {
   return { type: "L", value: Array.from(floatsOf(packed), (float) => ({ type: "N", value: floatText(float) })) };
 }
 
 /**
- * The shortest decimal that is the same float, as the service writes those of an index: with a fraction, if only `.0`,
- * and from 10^13 on and below a millionth with an exponent. Source: docs/messages.md, vector indexes.
+ * Returns the shortest decimal that round-trips to the same float, formatted as DynamoDB does: always with a fraction
+ * (at least `.0`), and with an exponent from 10^13 up and below 10^-6. Source: docs/messages.md, vector indexes.
  */
 export function floatText(float: number): string {
   if (float === 0) return "0.0";
@@ -58,7 +58,7 @@ export type VectorIndex = IndexDefinition & { readonly vector: VectorDefinition 
 
 const none: readonly VectorIndex[] = [];
 
-/** Those that writes maintain. */
+/** Returns the vector indexes that writes must maintain. */
 export function vectorIndexes({ indexes }: TableDefinition): readonly VectorIndex[] {
   if (indexes === undefined) return none;
   return indexes.filter((index): index is VectorIndex => index.vector !== undefined && index.status !== "DELETING");
@@ -76,7 +76,7 @@ export function vectorEntry(
   return new Map<string, AttributeValue>([[vector.attribute, { type: "B", value: packed }], ...rest]);
 }
 
-/** By how many bytes the item counts more or less than its size when it is written: vectors count as in the index. */
+/** Returns the difference between an item's billed size and its size. Vectors are billed at their size in the index. */
 export function billedSizeDelta(vectors: readonly VectorDefinition[], item: Item | undefined): number {
   let delta = 0;
   for (const [name, dimensions] of new Map(vectors.map((vector) => [vector.attribute, vector.dimensions]))) {

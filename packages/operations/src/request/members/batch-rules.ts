@@ -57,7 +57,7 @@ export const writeCounts: Rule = (faults, request) => {
   }
 };
 
-/** The same in the older layer, which repeats the request. */
+/** The older validator's check of the write counts, whose message repeats the request. */
 export const listedWriteCounts: Rule = (faults, request) => {
   const lists = writesOf(request);
   if (lists.every(([, writes]) => writes.length > 0 && writes.length <= batchWriteRequestsMax)) return;

@@ -1,12 +1,12 @@
-// The rules for members that many operations on items share, each in the words of the layer that applies it.
-// member-order.ts says which operation has which, and in which order.
+// The rules for members that many item operations share, each with the message of the validator that applies it.
+// member-order.ts lists each operation's rules and their order.
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
 import type { ParseContext } from "../../operation.ts";
 import { capacityModes } from "../capacity.ts";
 import { attributesToGetMax, tableArnLengthMax, tableNameLengthMax, tableNameLengthMin } from "../limits.ts";
 import { arnRule, isTableArn, isTableName, namePattern } from "../table-name.ts";
 
-/** Any request on items, or a part of one. Its members have their declared types, but none need be there. */
+/** Any item request, or a part of one. Its members have their declared types, but all may be absent. */
 export type AnyRequest = { readonly TableName?: string } & {
   readonly [member in "Item" | "Key" | "Keys" | "AttributesToGet" | "ReturnValues" | "ReturnConsumedCapacity"
     | "ReturnItemCollectionMetrics" | "ReturnValuesOnConditionCheckFailure" | "ConditionalOperator" | "Limit" | "Select"
@@ -15,7 +15,7 @@ export type AnyRequest = { readonly TableName?: string } & {
     | "Statement" | "Statements" | "TransactStatements" | "Parameters" | "NextToken"]?: unknown;
 };
 
-/** Adds what it finds wrong with a request to `faults`. */
+/** Adds the constraint violations of a request to `violations`. */
 export type Rule<Request = AnyRequest> = (faults: ConstraintList, request: Request, context: ParseContext) => void;
 
 export const returnValues = ["ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW"] as const;
@@ -27,7 +27,7 @@ export const lacks = {
   nameOrKey: ({ TableName, Key }: AnyRequest): boolean => TableName === undefined || Key === undefined,
 };
 
-/** The same in both layers. */
+/** The enumeration rules, which are the same in both validators. */
 export const choice = {
   capacity: (faults, request) => faults.oneOf(request.ReturnConsumedCapacity, "returnConsumedCapacity", capacityModes),
   metrics: (faults, request) =>
@@ -39,12 +39,12 @@ export const choice = {
 
 export const newer = {
   emptyName: (faults, { TableName }) => faults.memberLength(TableName, "TableName", 1),
-  /** The first rule that the table's name breaks. */
+  /** Reports the first rule that the table name breaks. */
   name: (faults, { TableName = "" }) => constrainName(faults, TableName, "first"),
   wholeName: (faults, { TableName = "" }) => constrainName(faults, TableName, "all"),
   attributesToGet: (faults, { AttributesToGet }) =>
     faults.memberLength(AttributesToGet, "AttributesToGet", 1, attributesToGetMax),
-  /** Names neither the member nor the value. */
+  /** The message names neither the member nor the value. */
   returnValues(faults, { ReturnValues }) {
     if (ReturnValues === undefined || returnValues.includes(ReturnValues as "NONE")) return;
     faults.failWhole("Failed to satisfy constraint: Member must satisfy enum value set: " +
@@ -53,7 +53,7 @@ export const newer = {
 } satisfies Record<string, Rule>;
 
 export const older = {
-  /** The table's name is there and not empty; nothing more is said of it. */
+  /** Checks only that the table name is present and not empty. */
   name(faults, { TableName }) {
     if (faults.required(TableName, "tableName")) faults.length(TableName, "tableName", 1);
   },
@@ -65,7 +65,7 @@ export const older = {
   returnValues: (faults, { ReturnValues }) => faults.oneOf(ReturnValues, "returnValues", returnValues),
 } satisfies Record<string, Rule>;
 
-/** The rule's fault is told without the count of errors before it. */
+/** Wraps a rule so that its violation is reported without the error count. */
 export function alone(rule: Rule): Rule {
   return (faults, request, context) => {
     rule(faults, request, context);
@@ -73,7 +73,7 @@ export function alone(rule: Rule): Rule {
   };
 }
 
-/** The newer layer counts characters, not UTF-16 units. */
+/** The newer validator counts characters, not UTF-16 units. */
 function constrainName(faults: ConstraintList, name: string, told: "first" | "all"): void {
   if (isTableName(name)) return;
   if (isTableArn(name)) return faults.length(name, "tableName", 1, tableArnLengthMax);

@@ -1,10 +1,10 @@
-// The table of the checks that a request meets first, for every operation: which of its members are looked at, in which
-// order, and which faults are told together. The rules and their words are in the files beside this one. For requests
-// on items, ../content-order.ts goes on with values and expressions.
+// The first checks of every operation: which members are validated, in which order, and which violations are reported
+// together. The rules and their messages are in the other files of this folder. For item requests, ../content-order.ts
+// continues with values and expressions.
 //
-// The checks go in steps and stop after the first that finds something. For items the service has two layers of them.
-// The newer one does not read a request that lacks a member: then the older layer lists all that is wrong with the
-// members, with their values, in the order of a hash map. Sources: docs/messages.md.
+// The checks run in steps and stop after the first step that finds a violation. For item operations DynamoDB has two
+// validators. The newer one cannot parse a request that lacks a required member. The older one then lists all member
+// violations, with their values, in hash map order. Sources: docs/messages.md.
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
 import { recordsPerReadMax, streamsPerPageMax } from "@azimuth/streams/limits.ts";
 import {
@@ -21,11 +21,11 @@ import * as table from "./table-rules.ts";
 import * as transaction from "./transaction-rules.ts";
 import * as transfer from "./transfer-rules.ts";
 
-/** Rules whose faults are told in one message. */
+/** Rules whose violations are reported in one message. */
 type Step = readonly Rule<never>[];
 
 interface MemberOrder {
-  /** Whether the older layer sees the request. `input`: as it came, before its numbers were made integers. */
+  /** Whether the older validator handles the request. `input` is the raw JSON, before numbers became integers. */
   readonly isOlder: (request: AnyRequest, input: unknown) => boolean;
   readonly older: readonly Step[];
   readonly newer: readonly Step[];
@@ -48,7 +48,7 @@ const queryOrScan: MemberOrder = {
   ],
 };
 
-/** For an operation with one layer. */
+/** Returns the order for an operation that has only one validator. */
 const inSteps = (...steps: readonly Step[]): MemberOrder => ({ isOlder: () => false, older: [], newer: steps });
 const onTable = (...steps: readonly Step[]): MemberOrder => inSteps([table.name], ...steps);
 const onResource = (...rules: Step): MemberOrder => inSteps([table.resource], rules);
@@ -173,14 +173,14 @@ const orderByOperation = {
 
 export type OperationName = keyof typeof orderByOperation;
 
-/** Throws a ValidationException for what is wrong with the members by themselves. `request`: from readRequest. */
+/** Throws a ValidationException if a member violates its constraints. `request` comes from readRequest. */
 export function checkMembers(operation: OperationName, request: object, context: ParseContext, input?: unknown): void {
   const order: MemberOrder = orderByOperation[operation];
   if (order.isOlder(request, input)) takeSteps(order.older, request, context);
   takeSteps(order.newer, request, context);
 }
 
-/** The same by the older layer alone, for a request that it sees because of a value (older-layer.ts). */
+/** Like `checkMembers`, but always uses the older validator, for a request with a malformed value (older-layer.ts). */
 export function checkMembersAsOlder(operation: OperationName, request: object, context: ParseContext): void {
   takeSteps(orderByOperation[operation].older, request, context);
 }

@@ -9,7 +9,7 @@ import type { AnyRequest, Rule } from "./common-rules.ts";
 export const selections = ["SPECIFIC_ATTRIBUTES", "COUNT", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES"] as const;
 const integers = ["Limit", "Segment", "TotalSegments"] as const;
 
-/** The older layer sees requests without a member they must have, and those whose numbers are no 32-bit integers. */
+/** The older validator handles requests that lack a required member or whose numbers are not 32-bit integers. */
 export function isOlder(request: AnyRequest, input: unknown): boolean {
   const { TableName, QueryFilter, ScanFilter, KeyConditions } = request;
   return TableName === undefined
@@ -49,7 +49,7 @@ function constrainOperators(faults: ConstraintList, conditions: unknown, member:
   }
 }
 
-/** A condition that is null is refused later, in words of its own. */
+/** A null condition is rejected later, with its own message. */
 function given(conditions: unknown): readonly (readonly [name: string, condition: LegacyCondition])[] {
   return Object.entries((conditions ?? {}) as Record<string, LegacyCondition>).filter(([, each]) => each !== null);
 }

@@ -1,4 +1,4 @@
-// Makes rules of the constraints that the API's model declares for a member. member-order.ts has their order.
+// Builds rules from the constraints that the API model declares for a member. member-order.ts has their order.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { ConstraintList } from "@azimuth/model/request-validation.ts";
@@ -23,7 +23,7 @@ export function at(member: string, ...constraints: readonly Constraint<never>[])
   };
 }
 
-/** A fault with a sentence of its own, which is told alone. */
+/** Returns a rule with its own message, which is reported without any other violation. */
 export function refusing<Request>(isWrong: (request: Request) => boolean, message: string): Rule<Request> {
   return (_faults, request) => {
     if (isWrong(request)) throw validationException(message);

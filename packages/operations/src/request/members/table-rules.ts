@@ -24,7 +24,7 @@ export const name: Rule = (_faults, { TableName }, context) => checkTableName(Ta
 export const nameIfGiven: Rule = (faults, request, context) =>
   request.TableName === undefined || name(faults, request, context);
 
-/** Of a table that another member than TableName names. */
+/** Checks the length of a table name in a member other than TableName. */
 export const lengthOfName = (member: string) => refusing(
   ({ [member]: text }: JsonObject) =>
     typeof text === "string" && (text.length < tableNameLengthMin || text.length > tableNameLengthMax),

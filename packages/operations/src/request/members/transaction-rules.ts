@@ -10,7 +10,7 @@ export type ActionName = (typeof actionNames)[number];
 
 type Entry = Readonly<Partial<Record<ActionName | "Get", AnyRequest>>> | null;
 
-/** Beside the table's name. */
+/** The required members of each action, other than the table name. */
 const requiredByAction = {
   ConditionCheck: ["Key", "ConditionExpression"], Put: ["Item"], Delete: ["Key"], Update: ["Key", "UpdateExpression"],
   Get: ["Key"],
@@ -20,7 +20,7 @@ const entriesOf = ({ TransactItems = [] }: AnyRequest) => TransactItems as reado
 const namesIn = (entry: Entry): readonly ActionName[] => actionNames.filter((name) => entry?.[name] !== undefined);
 const inPath = (member: string): string => member.charAt(0).toLowerCase() + member.slice(1);
 
-/** As messages name an action. */
+/** Returns the path by which messages name an action. */
 export function pathOf(name: ActionName | "Get", position: number): string {
   return `transactItems.${position + 1}.member.${inPath(name)}`;
 }
@@ -50,7 +50,7 @@ export const gets = eachAction(() => ["Get"], "without images");
 export const actions = eachAction(namesIn, "with images");
 const namesOfActions = eachAction(namesIn, "without images");
 
-/** An entry without an action is told instead of what is wrong with the others. */
+/** An entry without an action is reported instead of any violations in the other entries. */
 export const givenActions: Rule = (faults, request, context) => {
   const entries = entriesOf(request);
   if (entries.includes(null)) throw validationException("TransactItems can't be null");
@@ -63,7 +63,7 @@ export const oneEach: Rule = (_faults, request) => {
   throw validationException("TransactItems can only contain one of Check, Put, Update or Delete");
 };
 
-/** The newer layer tells only the first wrong ReturnValuesOnConditionCheckFailure. Each entry has one action. */
+/** The newer validator reports only the first bad ReturnValuesOnConditionCheckFailure. Each entry has one action. */
 export const firstImage: Rule = (faults, request) => {
   entriesOf(request).forEach((entry, position) => {
     const name = namesIn(entry)[0]!;

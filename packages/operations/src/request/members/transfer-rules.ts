@@ -40,7 +40,7 @@ export const exportType: Rule<JsonObject> = (_faults, { ExportType, IncrementalE
   if (problem !== undefined) throw validationException(`Invalid Request: ${problem}`);
 };
 
-/** The space before the comma is the service's. */
+/** DynamoDB's message has the space before the comma too. */
 function misfitOf(type: unknown, period: JsonObject | undefined): string | undefined {
   if (type !== "INCREMENTAL_EXPORT") {
     return period && (type === undefined

@@ -3,9 +3,9 @@
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 
 export interface Bindings {
-  /** By placeholder with its `#`. */
+  /** The attribute names by placeholder, including its `#`. */
   readonly names: ReadonlyMap<string, string>;
-  /** By placeholder with its `:`. */
+  /** The values by placeholder, including its `:`. */
   readonly values: ReadonlyMap<string, AttributeValue>;
 }
 

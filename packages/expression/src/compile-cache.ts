@@ -1,7 +1,7 @@
 // A bounded cache of compiled expressions by text. Applications send few distinct texts, so a hit is the common case
-// and costs one map lookup. To know which texts are still used, without any work while the cache has room, the map
-// has two generations: a text found in the old one moves to the young one, and when the young one is full the old one
-// is dropped. Only successes are kept: a failing text fails again by being parsed again.
+// and costs one map lookup. To approximate LRU without any work until the cache is full, it has two generations: a text
+// found in the old one moves to the young one, and when the young one is full the old one is dropped. Only successes
+// are cached: an invalid text is parsed again each time.
 import { cachedLengthMax } from "./limits.ts";
 
 export class CompileCache<Compiled> {

@@ -1,6 +1,6 @@
-// The static checks of a condition against the request's placeholders. DynamoDB takes the comparisons and
-// functions from left to right and reports the first that is wrong; within one, an undefined placeholder
-// comes before a wrong number of operands, that before an operand repeated, and that before a wrong type.
+// The static checks of a condition against the request's placeholders. DynamoDB checks the comparisons and functions
+// from left to right and reports the first invalid one. Within one, the order of errors is: an undefined placeholder, a
+// wrong number of operands, a repeated operand, a wrong type.
 import type { AttributeType, AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { compareValues } from "@azimuth/model/value-compare.ts";
 import type { Bindings, ConditionKind } from "./bindings.ts";
@@ -29,7 +29,7 @@ export function checkConditionBindings(
   }
 }
 
-/** Throws if the path that IN or BETWEEN tests is among their other operands. Only statements are held to that. */
+/** Throws if the path that IN or BETWEEN tests is among their other operands. This rule applies only to PartiQL. */
 export function refuseRepeatedSubject(kind: ConditionKind, leaf: ConditionLeaf, bindings: Bindings): void {
   if (leaf.kind !== "in" && leaf.kind !== "between") return;
   const message = findFirstRepeated(leaf.kind.toUpperCase(), operandsOf(leaf), bindings);
@@ -52,7 +52,7 @@ function findWrongCount(leaf: ConditionLeaf): string | undefined {
   return call === undefined ? undefined : operandCountMessage(call.name, call.operands.length);
 }
 
-/** The same path on both sides compares nothing. BETWEEN and IN may repeat theirs. */
+/** Finds a comparison with the same path on both sides. BETWEEN and IN may repeat their path. */
 function findRepeated(leaf: ConditionLeaf, bindings: Bindings): string | undefined {
   if (leaf.kind !== "comparison" && leaf.kind !== "call") return undefined;
   const operator = leaf.kind === "comparison" ? leaf.operator : leaf.call.name;

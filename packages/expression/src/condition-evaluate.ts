@@ -74,10 +74,7 @@ function evaluateCall(call: FunctionCall, bindings: Bindings, item: Item): boole
   }
 }
 
-/**
- * The size() function: UTF-16 code units of S (as DynamoDB counts), bytes of B, elements of what has
- * elements.
- */
+/** The size() function: UTF-16 code units of S (as DynamoDB counts), bytes of B, or elements of a collection. */
 function sizeOf(value: Found): Found {
   switch (value?.type) {
     case "S":

@@ -98,7 +98,7 @@ export class ConditionParser extends OperandParser {
     return { condition, parenthesized: false };
   }
 
-  /** A condition has to stand here: of operands, only a function can. */
+  /** Requires a condition here. The only operand that qualifies is a function call. */
   #asCondition(parsed: Parsed): ConditionNode {
     if ("condition" in parsed) return parsed.condition;
     if (parsed.operand.kind !== "function") throw this.syntaxError();

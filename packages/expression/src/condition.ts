@@ -1,7 +1,6 @@
-// ConditionExpression, FilterExpression and (through key-condition.ts) KeyConditionExpression: the functions
-// that other packages call for them. A text is compiled once per process; it is checked once per request
-// against the request's placeholders; then it may be evaluated against any number of items. Evaluation
-// requires the check: it never meets an undefined placeholder.
+// The public functions for ConditionExpression, FilterExpression and (through key-condition.ts) KeyConditionExpression.
+// A text is compiled once per process and checked once per request against the request's placeholders; then it may be
+// evaluated against any number of items. Evaluation relies on the check, so it never sees an undefined placeholder.
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import type { Bindings, ConditionKind, Placeholders } from "./bindings.ts";
 import { CompileCache } from "./compile-cache.ts";
@@ -39,17 +38,16 @@ export function compileCondition(text: string, kind: ConditionKind): Condition {
   return cacheByKind[kind].get(text);
 }
 
-/**
- * Throws for undefined placeholders and for operands whose type or count cannot be right. Before
- * evaluateCondition.
- */
+/** Throws for undefined placeholders and operands of an impossible type or count. Call it before evaluateCondition. */
 export function checkCondition(condition: Condition, bindings: Bindings): void {
   for (const leaf of condition.leaves) checkChoiceCount(condition.kind, leaf);
   checkConditionBindings(condition.kind, condition.leaves, bindings);
   checkOperatorCount(condition.kind, condition.operatorCount);
 }
 
-/** The same for the WHERE of a statement, whose placeholders are all defined: its faults are told as written. */
+/**
+ * Checks the WHERE of a PartiQL statement, whose placeholders are all defined. Errors are reported in written order.
+ */
 export function checkStatementCondition({ kind, leaves, operatorCount }: Condition, bindings: Bindings): void {
   for (const leaf of leaves) {
     refuseRepeatedSubject(kind, leaf, bindings);
@@ -59,7 +57,7 @@ export function checkStatementCondition({ kind, leaves, operatorCount }: Conditi
   checkOperatorCount(kind, operatorCount);
 }
 
-/** A missing item is an empty map. */
+/** Evaluates a checked condition. Pass an empty map for a missing item. */
 export function evaluateCondition(condition: Condition, bindings: Bindings, item: Item): boolean {
   return evaluateNode(condition.root, bindings, item);
 }

@@ -1,6 +1,6 @@
-// Document paths whose placeholders are replaced: an attribute name, then map keys (text) and list indexes
-// (numbers). This file resolves them, reads what they lead to, prints them as DynamoDB does, and has the rule
-// that the paths of one projection or update may not contain one another.
+// Document paths with their placeholders resolved: an attribute name, then map keys (text) and list indexes (numbers).
+// This file resolves paths, reads their values, prints them as DynamoDB does, and checks that the paths of one
+// projection or update do not contain one another.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import type { Bindings, ExpressionKind } from "./bindings.ts";
 import { expressionError } from "./expression-error.ts";
@@ -10,7 +10,7 @@ import type { PathOperand } from "./syntax-tree.ts";
 /** The first element is the name of a top-level attribute. */
 export type DocumentPath = readonly (string | number)[];
 
-/** Requires that every placeholder is defined: the check of the expression comes first. */
+/** Resolves a path's placeholders. The expression must have been checked, so that all are defined. */
 export function resolvePath(path: PathOperand, bindings: Bindings): DocumentPath {
   if (!path.hasPlaceholders) return path.elements;
   return path.elements.map((element) => resolveElement(element, bindings));
@@ -28,7 +28,7 @@ function resolveElement(element: string | number, bindings: Bindings): string | 
   return name;
 }
 
-/** What the path leads to; undefined if anything on the way is missing or of the wrong type. */
+/** Returns the value at a path, or undefined if any step is missing or has the wrong type. */
 export function readPath(path: PathOperand, bindings: Bindings, item: Item): AttributeValue | undefined {
   const elements = path.elements;
   let value = item.get(topLevelName(path, bindings));
@@ -44,7 +44,7 @@ function readChild(value: AttributeValue, element: string | number): AttributeVa
   return value.type === "M" ? value.value.get(element) : undefined;
 }
 
-/** As in DynamoDB's messages: `[a, b, [3]]`. */
+/** Formats a path as in DynamoDB's messages: `[a, b, [3]]`. */
 export function formatPath(path: DocumentPath): string {
   return `[${path.map((element) => (typeof element === "number" ? `[${element}]` : element)).join(", ")}]`;
 }
@@ -54,8 +54,8 @@ export function samePath(one: DocumentPath, other: DocumentPath): boolean {
 }
 
 /**
- * No path may begin another (they overlap), nor treat as a map what another treats as a list (they conflict).
- * Any overlap is reported before any conflict.
+ * No path may be a prefix of another (an overlap), or treat as a map what another treats as a list (a conflict). Any
+ * overlap is reported before any conflict.
  */
 export function checkDisjointPaths(kind: ExpressionKind, paths: readonly DocumentPath[]): void {
   let conflict: string | undefined;

@@ -1,6 +1,6 @@
-// Selects parts of an item by document paths: what a ProjectionExpression returns, and what UpdateItem
-// returns for UPDATED_OLD and UPDATED_NEW. A nested path gives only its part, inside maps and lists that hold
-// nothing else; list elements close up, in the order of the list. A path that leads nowhere leaves no trace.
+// Selects parts of an item by document paths, for a ProjectionExpression and for UpdateItem's UPDATED_OLD and
+// UPDATED_NEW. A nested path returns only its part, inside maps and lists that hold nothing else. Selected list
+// elements are compacted, in list order. A path that matches nothing is omitted.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import type { DocumentPath } from "./document-path.ts";
 

@@ -1,5 +1,5 @@
-// Makes the ValidationException about one expression: `Invalid <kind>: <what>; <detail>`. Sources for every
-// text are in packages/operations/docs/messages.md.
+// Builds the ValidationException about one expression: `Invalid <kind>: <what>; <detail>`. The sources of all messages
+// are in packages/expression/docs/messages.md.
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ExpressionKind } from "./bindings.ts";

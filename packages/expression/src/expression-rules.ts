@@ -1,7 +1,7 @@
-// Checks the rules for an expression's text that do not depend on the values of its placeholders: it is
-// neither empty nor too long, its functions exist and stand where they may, no attribute name is a reserved
-// word, and limits on depth and counts are kept. DynamoDB checks the whole text for one of these before the
-// next, so the order of the calls below is the order of its errors.
+// Checks the rules for an expression's text that do not depend on the values of its placeholders: it is neither empty
+// nor too long, its functions exist and are allowed where they occur, no attribute name is a reserved word, and depth
+// and counts are within their limits. DynamoDB checks the whole text for one rule before the next, so the order of the
+// calls below is the order of its errors.
 import type { ExpressionKind } from "./bindings.ts";
 import { expressionError, operatorCountMessage } from "./expression-error.ts";
 import { listIndexMax, operatorsMax, pathElementsMax, translatedBytesMax } from "./limits.ts";
@@ -24,7 +24,7 @@ export const updateFunctions: ReadonlyMap<string, number> = new Map([
   ["list_append", 2],
 ]);
 
-/** Compiling allows what the router may make; a client's text is held to `expressionBytesMax` before that. */
+/** The default limit fits router-generated text. A client's text is checked against `expressionBytesMax` earlier. */
 export function checkText(kind: ExpressionKind, text: string, bytesMax = translatedBytesMax): void {
   if (text === "") throw expressionError(kind, "The expression can not be empty;");
   const size = Buffer.byteLength(text);
@@ -34,7 +34,7 @@ export function checkText(kind: ExpressionKind, text: string, bytesMax = transla
   throw expressionError(kind, `Expression size has exceeded the maximum allowed size;${detail}`);
 }
 
-/** Every function named is one, and one for this kind of expression. */
+/** Checks that every function exists and is allowed in this kind of expression. */
 export function checkFunctionNames(kind: ExpressionKind, operands: readonly Operand[]): void {
   const [allowed, elsewhere, place] = kind === "UpdateExpression"
     ? [updateFunctions, conditionFunctions, "an update expression"]
@@ -74,7 +74,7 @@ export function checkPaths(kind: ExpressionKind, operands: readonly Operand[]): 
   }
 }
 
-/** Once its operands have been checked. */
+/** Checks the number of operators. Call it after the operands have been checked. */
 export function checkOperatorCount(kind: ExpressionKind, count: number): void {
   if (count <= operatorsMax) return;
   throw expressionError(kind, operatorCountMessage(count));

@@ -1,7 +1,6 @@
-// Reads a KeyConditionExpression. DynamoDB parses it as any condition and then accepts very few of them: one
-// condition on the partition key, `=`, and at most one on the sort key, joined by AND. Three steps, because a
-// request is checked in three: the text; the placeholders and the shape (before the table is looked up); the
-// fit to the key schema (after).
+// Reads a KeyConditionExpression. DynamoDB parses it like any condition and then accepts only one form: `=` on the
+// partition key, and at most one condition on the sort key, joined by AND. It is validated in three steps: the text;
+// the placeholders and the form (before the table is looked up); and the match with the key schema (afterwards).
 import type { AttributeValue, KeyType } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { Bindings } from "./bindings.ts";
@@ -53,12 +52,12 @@ export function compileKeyCondition(text: string): KeyCondition {
   return compileCondition(text, kind);
 }
 
-/** Undefined placeholders and wrong operands, as in any condition. Before the two functions below. */
+/** Checks placeholders and operands as in any condition. Call it before the two functions below. */
 export function checkKeyCondition(condition: KeyCondition, bindings: Bindings): void {
   checkCondition(condition, bindings);
 }
 
-/** That it is simple conditions on different attributes; DynamoDB checks it before it looks for the table. */
+/** Checks that there are only simple conditions on distinct attributes. DynamoDB does so before it finds the table. */
 export function checkKeyConditionShape(condition: KeyCondition, bindings: Bindings): void {
   collectTerms(condition.root, bindings, new Map());
 }
@@ -77,11 +76,11 @@ export interface CompositeKeySchema {
 
 export interface ResolvedCompositeCondition {
   readonly partitionValues: readonly AttributeValue[];
-  /** On the first sort key attributes; all but the last are "=". */
+  /** The conditions on a prefix of the sort key attributes; all but the last are "=". */
   readonly sorts: readonly SortCondition[];
 }
 
-/** The same for an index: every partition key attribute has to be given, sort key attributes from left to right. */
+/** Resolves a condition for an index. It must give every partition key attribute, and sort keys from left to right. */
 export function resolveCompositeKeyCondition(
   condition: KeyCondition, bindings: Bindings, schema: CompositeKeySchema,
 ): ResolvedCompositeCondition {
@@ -93,7 +92,7 @@ export function resolveCompositeKeyCondition(
   return resolveCompositeTerms(keyTerms(condition, bindings, partition.length + sort.length), schema);
 }
 
-/** The same for a key of several attributes, whichever way its conditions were written. Their count is checked. */
+/** Resolves the conditions on a multi-attribute key, from an expression or KeyConditions. Their count is checked. */
 export function resolveCompositeTerms(
   termByName: ReadonlyMap<string, SortCondition>, { partition, sort }: CompositeKeySchema,
 ): ResolvedCompositeCondition {

@@ -9,12 +9,14 @@ export const pathElementsMax = 32;
 export const listIndexMax = 2_147_483_647;
 /** Bytes of a placeholder, its # or : included. */
 export const placeholderBytesMax = 255;
-/** All of ExpressionAttributeValues, measured like an item. */
+/** The maximum total size of ExpressionAttributeValues, measured like an item. */
 export const expressionValuesBytesMax = 2 * 1024 * 1024;
 
-/** Of a text that the router makes of older parameters, which have none of the limits above: some 2,000 attributes. */
+/**
+ * The maximum size of an expression generated from legacy parameters (about 2,000 attributes). Nothing above applies.
+ */
 export const translatedBytesMax = 32_768;
 /** Longer texts are compiled each time, so that the caches stay small. */
 export const cachedLengthMax = 8192;
-/** Compiled expressions kept per kind and process; the least recently used goes first. */
+/** The number of compiled expressions cached per kind and process. The least recently used are evicted first. */
 export const compiledExpressionsMax = 1024;

@@ -34,7 +34,7 @@ export class OperandParser {
   #operatorDepth = 0;
   readonly #names = new Set<string>();
   readonly #values = new Set<string>();
-  /** Comparisons, AND, OR, NOT, BETWEEN, IN, functions, + and -. */
+  /** The number of comparisons, AND, OR, NOT, BETWEEN, IN, functions, + and - parsed so far. */
   operatorCount = 0;
 
   constructor(kind: ExpressionKind, text: string) {
@@ -91,16 +91,13 @@ export class OperandParser {
     if (this.current.kind !== "end") throw this.syntaxError();
   }
 
-  /** About the current token. */
+  /** Returns a syntax error at the current token. */
   syntaxError(): DynamoDbException {
     const near = textNear(this.#text, this.#tokens, this.#position);
     return expressionError(this.kind, `Syntax error; token: "${this.current.text}", near: "${near}"`);
   }
 
-  /**
-   * Parses what stands between parentheses; the opening one is next. `(( … ))` around one thing is an
-   * error.
-   */
+  /** Parses the content of parentheses; the opening one is the next token. Redundant `(( … ))` is an error. */
   parseParenthesized<Inner extends { readonly parenthesized: boolean }>(parse: () => Inner): Inner {
     this.takeSymbol("(");
     if (++this.#parenthesesDepth > parenthesesDepthMax) throw this.#redundantParentheses();

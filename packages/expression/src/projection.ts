@@ -26,14 +26,14 @@ export function compileProjection(text: string): Projection {
   return cache.get(text);
 }
 
-/** Throws for undefined placeholders and for paths that overlap or conflict. Before projectItem. */
+/** Throws for undefined placeholders and for paths that overlap or conflict. Call it before projectItem. */
 export function checkProjection(projection: Projection, bindings: Bindings): void {
   const message = findUndefined(projection.paths, bindings);
   if (message !== undefined) throw expressionError("ProjectionExpression", message);
   checkDisjointPaths("ProjectionExpression", projectionPaths(projection, bindings));
 }
 
-/** The parts of the item that the paths lead to, each inside the maps and lists it lies in. */
+/** Returns the parts of the item that the paths select, each inside its enclosing maps and lists. */
 export function projectItem(projection: Projection, bindings: Bindings, item: Item): Item {
   return selectPaths(projectionPaths(projection, bindings), item);
 }

@@ -15,7 +15,7 @@ export function undefinedValueMessage(name: string): string {
   return `An expression attribute value used in expression is not defined; attribute value: ${name}`;
 }
 
-/** The message about the first placeholder, as written, that has no definition. */
+/** Returns the message for the first undefined placeholder, in written order. */
 export function findUndefined(operands: readonly Operand[], bindings: Bindings): string | undefined {
   let message: string | undefined;
   for (const operand of operands) {
@@ -42,9 +42,7 @@ export function boundValue(name: string, bindings: Bindings): AttributeValue {
   return value;
 }
 
-/**
- * The type an operand has whatever the item holds: of a placeholder's value, or of what a function returns.
- */
+/** Returns an operand's type if it does not depend on the item: a placeholder's type, or a function's result type. */
 export function staticType(operand: Operand, bindings: Bindings): AttributeType | undefined {
   if (operand.kind === "value") return boundValue(operand.name, bindings).type;
   if (operand.kind === "function" && operand.name === "size") return "N";

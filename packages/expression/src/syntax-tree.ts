@@ -15,7 +15,7 @@ export interface PathOperand {
 
 export interface ValueOperand {
   readonly kind: "value";
-  /** With its colon. */
+  /** The placeholder, including its colon. */
   readonly name: string;
 }
 

@@ -1,16 +1,16 @@
-// The tokenizer, one for all five kinds of expression, because DynamoDB has one: the keywords of conditions are
-// keywords in updates and projections too. A character that begins no token is a token of its own (kind "unknown"),
-// which no rule of the grammar accepts; so every lexical error is a syntax error at that token. Invariant: tokens lie
-// in order in the text, separated only by white space, and the last is "end" with text <EOF>.
+// The tokenizer for all five kinds of expression. DynamoDB has only one too, so the keywords of conditions are also
+// keywords in updates and projections. A character that begins no token becomes a token of kind "unknown", which no
+// grammar rule accepts, so every lexical error is a syntax error at that token. Invariant: tokens are in text order,
+// separated only by white space, and the last is "end" with text <EOF>.
 
 export type TokenKind =
   | "name" | "name-placeholder" | "value-placeholder" | "index" | "keyword" | "symbol" | "unknown" | "end";
 
 export interface Token {
   readonly kind: TokenKind;
-  /** As written; keywords in the writer's case. */
+  /** The token as written; keywords keep their original case. */
   readonly text: string;
-  /** What the grammar compares: keywords in upper case, anything else as written. */
+  /** The text that the grammar compares: keywords in upper case, anything else as written. */
   readonly value: string;
   readonly start: number;
   readonly end: number;

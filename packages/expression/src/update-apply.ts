@@ -1,7 +1,7 @@
-// Applies the actions of an update to an item. Targets never contain one another, so together they form a
-// tree of edits, which is applied from the top: each map and list on the way is copied once. All edits of one
-// list refer to it as it was: replacements first, then what lies beyond its end is appended in the order of
-// its indexes, and what is removed goes last.
+// Applies the actions of an update to an item. Targets never contain one another, so together they form a tree of
+// edits, which is applied from the top: each map and list along a path is copied once. All indexes refer to a list as
+// it was before the update. Replacements come first, then elements beyond its end are appended in index order, and
+// removals come last.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { Bindings } from "./bindings.ts";
@@ -11,7 +11,7 @@ import { boundValue } from "./static-checks.ts";
 import type { UpdateAction } from "./syntax-tree.ts";
 import { addValue, deleteValue, evaluateSetValue } from "./update-values.ts";
 
-/** What becomes of one map entry or list element: a new value, nothing, or edits inside it. */
+/** The edit of one map entry or list element: a new value, a removal, or nested edits. */
 type Edit =
   | { readonly kind: "put"; readonly value: AttributeValue }
   | { readonly kind: "remove" }
@@ -29,7 +29,7 @@ export function applyActions(actions: readonly UpdateAction[], bindings: Binding
   return editMap(item, edits);
 }
 
-/** What an action leaves at its target; undefined for nothing. */
+/** Returns the value that an action leaves at its target, or undefined for none. */
 function valueAfter(action: UpdateAction, bindings: Bindings, item: Item): AttributeValue | undefined {
   switch (action.kind) {
     case "SET":

@@ -12,7 +12,7 @@ import { boundValue, findUndefined } from "./static-checks.ts";
 import { asOperand, forEachOperand, isSum } from "./syntax-tree.ts";
 import type { FunctionCall, Operand, UpdateAction } from "./syntax-tree.ts";
 
-/** As ADD's and DELETE's messages name types; the types missing here are sets. */
+/** The type names in the messages of ADD and DELETE. The types not listed are sets. */
 const longTypeNames: Partial<Record<AttributeType, string>> = {
   S: "STRING", N: "NUMBER", B: "Binary", BOOL: "BOOL", NULL: "NULL", L: "LIST", M: "MAP",
 };
@@ -24,7 +24,7 @@ export function operandsOfAction(action: UpdateAction): readonly Operand[] {
   return [action.path, action.value];
 }
 
-/** Paths, then values. Compiled updates are cached, so the same actions come again and again. */
+/** The operands of each list of actions: paths, then values. Compiled updates are cached, so the same lists recur. */
 const partsByActions = new WeakMap<readonly UpdateAction[], readonly Operand[]>();
 
 export function checkUpdateBindings(actions: readonly UpdateAction[], bindings: Bindings): void {

@@ -1,6 +1,6 @@
-// Collects the values that an update writes as far as the request itself shows them, without any item. DynamoDB
-// refuses some of these values (the wrong type for the key of an index, too many bytes) before it evaluates the
-// condition, even if that would have failed.
+// Collects the values that an update writes, as far as they are known without the item. DynamoDB rejects some of these
+// values (the wrong type for an index key, too many bytes) before it evaluates the condition, even if the condition
+// would have failed.
 import type { AttributeType, AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { valueSize } from "@azimuth/model/item-size.ts";
 import type { Bindings } from "./bindings.ts";
@@ -17,7 +17,7 @@ export interface GivenAttribute {
   readonly value?: AttributeValue;
 }
 
-/** The whole attributes that it gives a value of a known type; not those that another attribute decides. */
+/** Returns the top-level attributes that get a value of a known type, which does not depend on another attribute. */
 export function givenAttributes(update: Update, bindings: Bindings): readonly GivenAttribute[] {
   const given: GivenAttribute[] = [];
   for (const action of update.actions) {
@@ -36,7 +36,7 @@ function knownValue(value: Operand | Arithmetic, bindings: Bindings): Omit<Given
   return { type: bound.type, value: bound };
 }
 
-/** Bytes of what SET may write: the names of its targets and the values in its clauses, used or not. */
+/** Returns the bytes that SET may write: the names of its targets and the values in its clauses, used or not. */
 export function givenSize(update: Update, bindings: Bindings): number {
   let size = 0;
   for (const action of update.actions) {

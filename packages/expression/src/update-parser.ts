@@ -17,7 +17,7 @@ interface ParsedValue {
 
 export interface ParsedUpdate {
   readonly actions: readonly UpdateAction[];
-  /** As written, repetitions included. */
+  /** The sections as written, including duplicates. */
   readonly sections: readonly UpdateSection[];
 }
 

@@ -65,7 +65,7 @@ function listAppend({ operands }: FunctionCall, bindings: Bindings, item: Item):
   return { type: "L", value: [...first.value, ...second.value] };
 }
 
-/** ADD: a number onto a number, or elements into a set; onto nothing, the operand itself. */
+/** ADD: adds to a number or inserts elements into a set. If the attribute is missing, returns the operand. */
 export function addValue(current: AttributeValue | undefined, operand: AttributeValue): AttributeValue {
   if (current === undefined) return operand;
   if (current.type === "N" && operand.type === "N") {
@@ -74,7 +74,7 @@ export function addValue(current: AttributeValue | undefined, operand: Attribute
   return combineSets(current, operand, true) as AttributeValue;
 }
 
-/** DELETE: elements out of a set; undefined when none is left. */
+/** DELETE: removes elements from a set. Returns undefined if none is left. */
 export function deleteValue(
   current: AttributeValue | undefined, operand: AttributeValue,
 ): AttributeValue | undefined {

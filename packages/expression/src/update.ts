@@ -38,15 +38,12 @@ export function compileUpdate(text: string): Update {
   return cache.get(text);
 }
 
-/** The same for the text of a command, which may come from a statement: sums and functions nest freely there. */
+/** Compiles the update of a command, which may come from a PartiQL statement, where sums and functions nest freely. */
 export function compileAnyUpdate(text: string): Update {
   return nestedCache.get(text);
 }
 
-/**
- * Throws for undefined placeholders, overlapping targets and operands whose type cannot be right. Before
- * applyUpdate.
- */
+/** Throws for undefined placeholders, overlapping targets and impossible operand types. Call it before applyUpdate. */
 export function checkUpdate(update: Update, bindings: Bindings): void {
   checkUpdateBindings(update.actions, bindings);
   checkOperatorCount("UpdateExpression", update.operatorCount);
@@ -70,12 +67,12 @@ export function updatePaths(update: Update, bindings: Bindings): readonly Docume
   return paths;
 }
 
-/** Whether all it does is remove: then it does nothing where there is no item, whatever its paths are. */
+/** Returns whether the update only removes. Such an update does nothing to a missing item, whatever its paths. */
 export function onlyRemoves(update: Update): boolean {
   return update.actions.every(({ kind }) => kind === "REMOVE" || kind === "DELETE");
 }
 
-/** `item` may be the key alone. Throws the ValidationException for what does not fit the item. */
+/** Applies an update. `item` may be only the key. Throws a ValidationException if the update does not fit the item. */
 export function applyUpdate(update: Update, bindings: Bindings, item: Item): UpdateResult {
   return {
     item: applyActions(update.actions, bindings, item),
@@ -83,7 +80,7 @@ export function applyUpdate(update: Update, bindings: Bindings, item: Item): Upd
   };
 }
 
-/** What ReturnValues UPDATED_OLD (of the item before) and UPDATED_NEW (of the item after) return. */
+/** Selects the attributes for ReturnValues UPDATED_OLD (from the old item) or UPDATED_NEW (from the new one). */
 export function pickTouched(paths: readonly DocumentPath[], item: Item): Item {
   return selectPaths(paths, item);
 }
@@ -100,7 +97,7 @@ function compile(text: string, nests: boolean): Update {
   return { actions, placeholders: parser.placeholders, operatorCount: parser.operatorCount };
 }
 
-/** Inside a function only if_not_exists may stand. */
+/** Only if_not_exists may be nested inside a function. */
 function checkNesting(operand: Operand): void {
   if (operand.kind !== "function") return;
   for (const inner of operand.operands) {

@@ -7,7 +7,7 @@ import { DynamoDbException, validationException } from "@azimuth/model/exception
 import type { Bindings, ExpressionKind, Placeholders } from "./bindings.ts";
 import { placeholderBytesMax } from "./limits.ts";
 
-/** What a request carries, before anything in it is parsed. Undefined: the member is absent. */
+/** The expressions and placeholders of a request, before parsing. Absent members are undefined. */
 export interface GivenExpressions {
   /** Every expression the operation can take, in the order its messages name them, with its text. */
   readonly expressions: readonly (readonly [kind: ExpressionKind, text: string | undefined])[];
@@ -15,7 +15,7 @@ export interface GivenExpressions {
   readonly values: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** Names need some expression beside them; values need one that can use values. */
+/** Names require an expression in the request; values require one that can use values. */
 export function checkPlaceholdersAllowed({ expressions, names, values }: GivenExpressions): void {
   if (names !== undefined && expressions.every(([, text]) => text === undefined)) {
     throw validationException("ExpressionAttributeNames can only be specified when using expressions");
@@ -56,7 +56,7 @@ function checkKeySize(member: string, key: string): void {
   );
 }
 
-/** The name that a placeholder stands for obeys the rule of all names, said with the placeholder. */
+/** A placeholder's name must obey the general rules for attribute names. The message names the placeholder. */
 function checkName(key: string, name: string | null): void {
   if (name === "" || name === null) {
     throw validationException(`ExpressionAttributeNames contains invalid value: Empty attribute name for key ${key}`);

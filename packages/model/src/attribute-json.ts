@@ -1,8 +1,8 @@
-// Reads and writes attribute values in the JSON of the API: {"S": "text"}, {"M": {…}} and so on.
+// Reads and writes attribute values in the API's JSON: {"S": "text"}, {"M": {…}} and so on.
 //
-// DynamoDB refuses a malformed value in two stages, and so do we: first the JSON has to fit the type
-// (checkAttributeValueType, SerializationException), for the whole request; later each value is validated
-// (parseValue and its parts, ValidationException). Code of the second stage relies on the first.
+// Like DynamoDB, Azimuth validates values in two stages. First the JSON of the whole request must have the right types
+// (checkAttributeValueType, SerializationException). Later each value is validated (parseValue and its parts,
+// ValidationException). The second stage relies on the first.
 import { compareBytes, equalBytes } from "@azimuth/foundation/bytes.ts";
 import type { AttributeType, AttributeValue, Item } from "./attribute-value.ts";
 import {
@@ -14,7 +14,7 @@ import { compareText } from "./value-compare.ts";
 export type Json = unknown;
 export type JsonObject = { readonly [member: string]: Json };
 
-/** The most lists and maps around an innermost value. A value with 32 levels of them is refused. */
+/** The maximum number of lists and maps around a value. A value nested in 32 of them is rejected. */
 export const nestingMax = 31;
 /** The same limit for a value that UpdateItem only compares with and does not store. */
 export const comparedNestingMax = 62;
@@ -30,7 +30,7 @@ export function isJsonObject(json: Json): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);
 }
 
-/** A name of an attribute or of a map's member, wherever a request gives one. */
+/** Validates the name of an attribute or of a map member, wherever it occurs in a request. */
 export function checkAttributeName(name: string): void {
   if (name === "") throw emptyName();
   // No character takes more than three bytes for each of its code units.
@@ -45,7 +45,7 @@ export function nameTooLarge(): DynamoDbException {
   return validationException(`Attribute name is too large, must be less than ${nameBytesMax + 1} bytes`);
 }
 
-/** A member of a map that is null: said with its name. */
+/** Rejects a map member that is null, with a message that names it. */
 export function refuseNullMember(json: Json, name: string): void {
   if (json === null) throw new MalformedValueException(`${nullValue}: ${name} is null`);
 }
@@ -73,10 +73,7 @@ export function soleType(json: Json): AttributeType {
   return found;
 }
 
-/**
- * The error for a value with several types. An error in one of them comes first, in the order in which they are
- * written.
- */
+/** Returns the error for a value with several types. An error in one of them takes precedence, in written order. */
 function severalTypes(json: JsonObject): DynamoDbException {
   const set = Object.keys(json).filter((member) => isAttributeType(member) && (json[member] ?? null) !== null);
   return firstFault(set.map((member) => ({ [member]: json[member] }))) ?? new MalformedValueException(
@@ -84,7 +81,7 @@ function severalTypes(json: JsonObject): DynamoDbException {
   );
 }
 
-/** What is wrong with the first wrong one of these values, as it is said of parts of a malformed value. */
+/** Returns the error of the first invalid value, worded as for a part of a malformed value. */
 function firstFault(values: readonly Json[]): MalformedValueException | undefined {
   for (const value of values) {
     try {
@@ -144,7 +141,7 @@ export function parseItem(json: JsonObject, depth = 0): Item {
   return item;
 }
 
-/** Validates an item or a key, and keeps nothing of it. */
+/** Validates an item or a key, without building it. */
 export function checkItem(json: JsonObject): void {
   for (const name in json) parseAttribute(name, json[name], 0);
 }
@@ -162,7 +159,7 @@ export function checkNesting(depth: number): void {
   if (depth > nestingMax) throw validationException(tooManyLevels);
 }
 
-/** The same, in other words, for an item that an update put together from values which each passed. */
+/** Checks the nesting of an item that an update assembled from individually valid values. It has its own message. */
 export function checkItemNesting(item: Item): void {
   for (const value of item.values()) checkValueNesting(value, 0);
 }
@@ -178,7 +175,7 @@ export function checkNull(content: Json): void {
   throw invalidParameter("Null attribute value types must have the value of true");
 }
 
-/** Booleans may be written as text; checkAttributeValueType has refused any other text. */
+/** Booleans may be written as strings; checkAttributeValueType has rejected any other string. */
 export function parseBoolean(content: Json): boolean {
   return typeof content === "string" ? booleanTexts.get(content.toUpperCase()) === true : content === true;
 }
@@ -220,7 +217,7 @@ export function parseBinarySet(elements: readonly Json[]): readonly Uint8Array[]
   return sorted;
 }
 
-/** Numbers are read one by one, so a bad one before the null is told first. */
+/** Numbers are parsed one by one, so an invalid number before the null is reported first. */
 function nullInNumbers(elements: readonly Json[]): DynamoDbException {
   const before = elements.slice(0, elements.indexOf(null));
   return firstFault(before.map((element) => ({ N: element })))
@@ -237,8 +234,8 @@ function hasEqualNeighbours<T>(sorted: readonly T[], equal: (a: T, b: T) => bool
 }
 
 /**
- * The elements as DynamoDB shows them when one is repeated: in order as far as it had read them, then the repeated
- * one and what follows it as sent.
+ * Returns the elements as DynamoDB lists them in a duplicate error: sorted as far as it had read them, then the
+ * duplicate and the rest as sent.
  */
 function untilRepeated(
   elements: readonly string[], compare: (left: string, right: string) => number,
@@ -275,15 +272,15 @@ export function base64(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 }
 
-/** For an array or an object in the place of another type. The service has no message for the array. */
+/** Returns the error for an array or object in place of another type. DynamoDB has no message for the array. */
 export function misplaced(json: Json): DynamoDbException {
   return serializationException(Array.isArray(json) ? "" : "Start of structure or map found where not expected");
 }
 
-/** What a JSON value that is no object is refused with: it depends on how the API declares the member. */
+/** How the API declares a structure, which determines the error for a JSON value that is not an object. */
 export type StructPosition = "field" | "element";
 
-/** The first stage: does the JSON fit the type? Throws SerializationException with DynamoDB's text. */
+/** The first stage: checks the JSON types. Throws SerializationException with DynamoDB's message. */
 export function checkAttributeValueType(json: Json, position: StructPosition = "element"): void {
   if (json === null || json === undefined) return;
   if (typeof json !== "object") {
@@ -364,13 +361,13 @@ export function checkBinaryType(json: Json): void {
   if (Buffer.from(padded, "base64").toString("base64") !== padded) throw serializationException(base64Fault(json));
 }
 
-/** For the other services: unlike DynamoDB, they require the padding. */
+/** Checks base64 for the other AWS services, which, unlike DynamoDB, require the padding. */
 export function checkPaddedBinaryType(json: Json): void {
   if (typeof json === "string" && json.length % 4 !== 0) throw serializationException(base64Fault(json));
   checkBinaryType(json);
 }
 
-/** The spelling is the service's. It has no message for a character outside the alphabet. */
+/** The spelling is DynamoDB's. It has no message for a character outside the alphabet. */
 function base64Fault(text: string): string {
   const length = Buffer.byteLength(text);
   if (length === 1) return "Buffer is too short for base64 encoding";

@@ -1,37 +1,37 @@
-// Backups, and the commands on them that routers send to the control plane. A backup is a moment of a table's
-// archive that is kept (packages/archive), with the table's definition as it was. Plain data. Times are milliseconds
-// since 1970.
+// Backups, and the backup commands that routers send to the control plane. A backup is a retained point in time of a
+// table's archive (packages/archive), with the table's definition at that time. All types are plain data. Times are
+// milliseconds since 1970.
 import type { OnDemandMaximum, TableDefinition, TableRecovery, Throughput } from "./table.ts";
 
-/** Point-in-time recovery reaches back so far at most, and backups of deleted tables are kept so long. */
+/** The longest point-in-time recovery period, which is also the retention of deleted tables' backups. */
 export const recoveryDaysMax = 35;
 export const dayMs = 24 * 60 * 60 * 1000;
 
-/** The moment of a backup that has everything: nothing can come after it, since the table is deleted. */
+/** The time of a deleted table's backup, which contains everything because no write can follow. */
 export const endOfTime = Number.MAX_SAFE_INTEGER;
 
-/** `SYSTEM`: of a table that was deleted while point-in-time recovery was enabled. */
+/** A `SYSTEM` backup is made when a table is deleted while point-in-time recovery is enabled. */
 export type BackupKind = "USER" | "SYSTEM";
 
 export interface BackupRecord {
-  /** The last part of its ARN: the time of its creation and some random digits. */
+  /** The last part of the backup's ARN: its creation time and some random digits. */
   readonly id: string;
   readonly name: string;
   readonly kind: BackupKind;
   readonly status: "CREATING" | "AVAILABLE";
   readonly createdAt: number;
-  /** Absent: it is kept until it is deleted. */
+  /** If absent, the backup is kept until it is deleted. */
   readonly expiresAt?: number;
-  /** The table as it is in the archive at this moment. Absent while the table is being archived for the first time. */
+  /** The backup's point in time in the archive. Absent while the table is being archived for the first time. */
   readonly time?: number;
   readonly table: TableDefinition;
-  /** Of the table then. */
+  /** The table's number of partitions at backup time. */
   readonly partitions: number;
   readonly itemCount: number;
   readonly bytes: number;
 }
 
-/** Enables point-in-time recovery, or changes how many days it reaches back; without `days` as it is, or the most. */
+/** Enables point-in-time recovery or changes its period. `days` defaults to the current period, or the maximum. */
 export interface SetRecoveryCommand {
   readonly operation: "SetRecovery";
   readonly name: string;
@@ -53,23 +53,23 @@ export interface CreateBackupCommand {
 export interface OneBackupCommand {
   readonly operation: "DescribeBackup" | "DeleteBackup";
   readonly id: string;
-  /** The table in the backup's ARN. Permissions go by the ARN, so the backup of another table is not found. */
+  /** The table in the backup's ARN. Authorization uses the ARN, so a backup of another table is not found. */
   readonly of?: string | undefined;
 }
 
 export interface ListBackupsCommand {
   readonly operation: "ListBackups";
   readonly table?: string | undefined;
-  /** Absent: all. */
+  /** If absent, backups of all kinds are listed. */
   readonly kind?: BackupKind | undefined;
   readonly from?: number | undefined;
   readonly before?: number | undefined;
-  /** Those after this one, by their ids. */
+  /** Lists only backups whose ids follow this one. */
   readonly after?: string | undefined;
   readonly limit: number;
 }
 
-/** What a restored table has instead of what its source had. Lists name the indexes that it keeps. */
+/** The settings in which a restored table differs from its source. The index lists name the indexes to keep. */
 export interface RestoreOverrides {
   readonly billingMode?: TableDefinition["billingMode"];
   readonly throughput?: Throughput;
@@ -95,21 +95,21 @@ export function indexShape(
 
 export interface RestoreTableCommand {
   readonly operation: "RestoreTable";
-  /** `time` absent: the latest there is. */
+  /** The backup or table to restore. Without `time`, the latest restorable time is used. */
   readonly source:
     | { readonly table: string; readonly time?: number | undefined }
     | ({ readonly backup: string } & Pick<OneBackupCommand, "of">);
   readonly target: string;
   readonly overrides: RestoreOverrides;
-  /** The answer if the source has one of these keys of KMS: only the control plane knows the key of a backup. */
+  /** The error to return if the source uses one of these KMS keys. Only the control plane knows a backup's key. */
   readonly refusalByKey?: Readonly<Record<string, { readonly type: string; readonly message: string }>>;
 }
 
-/** Has a table's archive complete up to a moment, for an export. Sent again until the outcome says that it is. */
+/** Completes a table's archive up to a point in time, for an export. It is resent until the outcome confirms it. */
 export interface ArchiveMomentCommand {
   readonly operation: "ArchiveMoment";
   readonly name: string;
-  /** Absent: now. */
+  /** The current time if absent. */
   readonly time?: number | undefined;
 }
 
@@ -117,19 +117,19 @@ export type BackupCommand =
   | SetRecoveryCommand | DescribeRecoveryCommand | CreateBackupCommand | OneBackupCommand | ListBackupsCommand
   | RestoreTableCommand | ArchiveMomentCommand;
 
-/** Of the commands on backups. */
+/** The outcome of a backup command. */
 export interface BackupOutcome {
   readonly backup?: BackupRecord;
   readonly backups?: readonly BackupRecord[];
-  /** ListBackups: there are more after this one. */
+  /** For ListBackups: the last backup of the page, if more follow. */
   readonly lastBackup?: string;
-  /** DescribeRecovery: the last moment that can be restored now. */
+  /** For DescribeRecovery: the latest restorable time. */
   readonly restorableTo?: number;
-  /** ArchiveMoment: which moment it is, and whether the archive is complete up to there. */
+  /** For ArchiveMoment: the chosen time, and whether the archive is complete up to it. */
   readonly moment?: { readonly time: number; readonly isArchived: boolean };
 }
 
-/** The first moment that can be restored; undefined: none yet. */
+/** Returns the earliest restorable time, or undefined if there is none yet. */
 export function earliestOf({ from, days }: TableRecovery, now: number): number | undefined {
   return from === undefined ? undefined : Math.max(from, now - days * dayMs);
 }

@@ -29,7 +29,7 @@ export function encodedItemsToJson(items: readonly Uint8Array[]): string {
   return finish();
 }
 
-/** Longest text copied byte by byte while it is searched; above, the search follows one native copy. */
+/** The longest text that is copied byte by byte while it is scanned. Longer text is copied natively, then scanned. */
 const shortText = 64;
 
 const quote = 0x22;
@@ -136,7 +136,7 @@ function writeList(opening: Uint8Array, reader: EncodedReader, write: (reader: E
   writeByte(curlyClose);
 }
 
-/** The next text, quoted. */
+/** Writes the next text as a JSON string. */
 function writeText(reader: EncodedReader): void {
   const length = reader.varint();
   const end = reader.take(length);
@@ -146,7 +146,7 @@ function writeText(reader: EncodedReader): void {
   if (!copied) writeEscaped(reader.buffer.toString("utf8", start, end));
 }
 
-/** False, and nothing written, when there is something to escape. */
+/** Returns false, and writes nothing, if the text needs escaping. */
 function copyShort(source: Buffer, start: number, end: number): boolean {
   let to = position;
   scratch[to++] = quote;

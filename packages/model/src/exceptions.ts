@@ -49,7 +49,7 @@ export function validationException(message: string): DynamoDbException {
   return new DynamoDbException("ValidationException", message);
 }
 
-/** What DynamoDB begins with when a member's value is wrong. */
+/** The prefix of DynamoDB's message for an invalid member value. */
 export const invalidParameterText = "One or more parameter values were invalid: ";
 
 export function invalidParameter(problem: string): DynamoDbException {
@@ -57,8 +57,8 @@ export function invalidParameter(problem: string): DynamoDbException {
 }
 
 /**
- * What is wrong with a value that is not one AttributeValue: empty, of several types, null. DynamoDB reads a request
- * that holds one in an older layer, which says this as it stands, where the newer one counts errors.
+ * The error for a value that is not exactly one AttributeValue: empty, of several types, or null. DynamoDB handles such
+ * a request in its older validator, which reports the message without the newer validator's error count.
  */
 export class MalformedValueException extends DynamoDbException {
   constructor(message: string) {

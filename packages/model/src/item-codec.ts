@@ -1,13 +1,12 @@
-// Items in the one compact binary form in which they travel between processes and rest on disk.
+// The compact binary format in which items are sent between processes and stored on disk.
 //
 //   item   = size:uint32  count:varint  (name:text value)*       size is DynamoDB's item size (item-size.ts)
 //   value  = tag:byte  content
 //   text   = length:varint  UTF-8          S, N (canonical digits), B: text or bytes; L, SS, NS, BS: count, elements
 //
-// The size stands in front so that pages, limits and capacity cost one read. Attributes keep the order in which
-// they were written; sets are sorted. The same form holds expression values and keys. JSON of a request is
-// validated and written in one pass; a stored item becomes JSON text without ever being an object
-// (encoded-item-json.ts).
+// The size comes first, so that pages, limits and capacity need only one read. Attributes keep the order in which they
+// were written; sets are sorted. Expression values and keys use the same format. A request's JSON is validated and
+// encoded in one pass; a stored item becomes JSON text without ever being an object (encoded-item-json.ts).
 import type { AttributeValue, Item } from "./attribute-value.ts";
 import { MalformedValueException } from "./exceptions.ts";
 import * as json from "./attribute-json.ts";
@@ -26,7 +25,7 @@ export function encodeItem(item: Item): Uint8Array {
   return finish();
 }
 
-/** A single value, for values that travel alone. */
+/** Encodes a single value outside an item. */
 export function encodeValue(value: AttributeValue): Uint8Array {
   begin();
   writeValue(value);
@@ -42,7 +41,7 @@ export function decodeValue(bytes: Uint8Array): AttributeValue {
   return readValue(createReader(bytes, 0));
 }
 
-/** Expression values, by placeholder. The form is an item's. */
+/** Decodes expression values by placeholder. They are encoded like an item. */
 export const decodeValues = decodeItem;
 
 /** DynamoDB's size of an encoded item. */
@@ -51,9 +50,9 @@ export function encodedItemSize(bytes: Uint8Array): number {
 }
 
 /**
- * Validates an item of a request and encodes it, in one pass. The JSON has passed checkAttributeMapType.
- * `explain` rewords what is said of a malformed value, e.g. for a placeholder. `depth`: the lists and maps around the
- * values, below 0 for those that may have more levels than an item.
+ * Validates an item of a request and encodes it, in one pass. The JSON has passed checkAttributeMapType. `explain`
+ * rewords the error for a malformed value, for example to name a placeholder. `depth` is the number of lists and maps
+ * around the values; it is negative for values that may nest deeper than an item.
  */
 export function encodeItemFromJson(
   item: json.JsonObject,

@@ -1,6 +1,6 @@
-// The size of an item as DynamoDB counts it: attribute names and values in UTF-8 bytes, with fixed overheads.
-// Source: developer guide, "Item sizes and formats"; numbers as measured against the service (number.ts).
-// Item limits, 1 MB pages and capacity units all count with this size.
+// The size of an item as DynamoDB counts it: attribute names and values in UTF-8 bytes, with fixed overheads. Source:
+// developer guide, "Item sizes and formats"; number sizes as measured against DynamoDB (number.ts). Item limits, 1 MB
+// pages and capacity units all use this size.
 import type { AttributeValue, Item } from "./attribute-value.ts";
 import { numberSize } from "./number.ts";
 

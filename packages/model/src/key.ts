@@ -1,7 +1,7 @@
-// Primary keys of items and of requests: finds the key attributes, and refuses keys that are missing, of the
-// wrong type, empty or too long with DynamoDB's messages. Keys are checked on the JSON of the request (after
-// checkAttributeMapType and validation of the values), before the item is encoded, because the router needs
-// them to place the item.
+// Primary keys of items and of requests: finds the key attributes, and rejects keys that are missing, of the wrong
+// type, empty or too long, with DynamoDB's messages. Keys are checked on the request's JSON (after
+// checkAttributeMapType and value validation) before the item is encoded, because the router needs them to place the
+// item.
 import type { AttributeValue, Item, KeyType } from "./attribute-value.ts";
 import { isJsonObject, parseValue, type Json, type JsonObject } from "./attribute-json.ts";
 import { invalidParameter, validationException } from "./exceptions.ts";
@@ -80,7 +80,7 @@ export function refuseEmptyKeyValue(name: string, value: KeyValue): void {
   if (value.value.length === 0) refuseEmptyValue(value, "", ` Key: ${name}`);
 }
 
-/** `about` comes before what is said of every key, `where` after it. */
+/** Rejects an empty key value. `about` precedes the common part of the message, and `where` follows it. */
 export function refuseEmptyValue(value: KeyValue, about: string, where = ""): void {
   if (value.value.length > 0) return;
   throw validationException(
@@ -89,7 +89,7 @@ export function refuseEmptyValue(value: KeyValue, about: string, where = ""): vo
   );
 }
 
-/** Of an item that is put whole. */
+/** Rejects an empty index key value in the item of a put. */
 export function refuseEmptyIndexKey(value: KeyValue, index: string, name: string): void {
   refuseEmptyValue(value, "A value specified for a secondary index key is not supported. ",
     ` IndexName: ${index}, IndexKey: ${name}`);

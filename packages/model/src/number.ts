@@ -1,8 +1,8 @@
 // DynamoDB numbers: decimals of up to 38 significant digits between 1E-130 and 9.99…E+125, kept as canonical text.
 //
-// Canonical means plain decimal notation as DynamoDB returns it: no exponent, no leading or trailing zeros, no
-// "+", no "-0". Two numbers are equal exactly when their canonical texts are. Arithmetic is on BigInt with a
-// shared exponent, so nothing is ever rounded; a result that does not fit is refused like an input that does not.
+// Canonical means plain decimal notation as DynamoDB returns it: no exponent, no leading or trailing zeros, no "+", no
+// "-0". Two numbers are equal exactly when their canonical texts are. Arithmetic uses BigInt with a shared exponent, so
+// nothing is ever rounded; a result that does not fit is rejected like such an input.
 import { validationException, type DynamoDbException } from "./exceptions.ts";
 
 export const numberDigitsMax = 38;
@@ -20,7 +20,7 @@ export interface DecimalParts {
   readonly point: number;
 }
 
-/** The canonical text of a number as a client wrote it; throws DynamoDB's exact ValidationExceptions. */
+/** Returns the canonical text of a client's number. Throws DynamoDB's exact ValidationExceptions. */
 export function parseNumber(text: string): string {
   if (text.length <= numberDigitsMax && canonicalText.test(text)) return text;
   const match = decimalText.exec(text);
@@ -35,12 +35,12 @@ export function parseNumber(text: string): string {
   return formatChecked(match[1] === "-", digits, whole.length + Number(exponent));
 }
 
-/** An exponent is read as a 64-bit integer before its range is looked at. */
+/** An exponent is parsed as a 64-bit integer before its range is checked. */
 function fitsLong(exponent: string): boolean {
   return exponent.length < 19 || BigInt.asIntN(64, BigInt(exponent)) === BigInt(exponent);
 }
 
-/** Even zero is judged by the exponent it is written with. */
+/** Even zero is rejected if its written exponent is out of range. */
 function zeroChecked(exponent: number): string {
   if (exponent > exponentMax) throw numberOverflow();
   if (exponent < exponentMin) throw numberUnderflow();
@@ -51,8 +51,8 @@ const isInteger32 = (value: number): boolean => value >= -(2 ** 31) && value < 2
 const noNumber = "The parameter cannot be converted to a numeric value";
 
 /**
- * `parseNumber` with the refusals of the service's older layer, which reads Java's BigDecimal: digits and a scale of 32
- * bits. The magnitude that follows from them wraps around at 32 bits, too.
+ * Like `parseNumber`, with the errors of DynamoDB's older validator, which parses a Java BigDecimal: digits and a
+ * 32-bit scale. The magnitude computed from them also wraps around at 32 bits.
  */
 export function parseBigDecimal(text: string): string {
   if (text === "") throw validationException(noNumber);
@@ -88,7 +88,7 @@ export function subtractNumbers(left: string, right: string): string {
   return sum(decimalParts(left), decimalParts(right), true);
 }
 
-/** Takes a canonical number apart. */
+/** Splits a canonical number into its parts. */
 export function decimalParts(canonical: string): DecimalParts {
   const negative = canonical.charCodeAt(0) === 0x2d;
   const start = negative ? 1 : 0;
@@ -99,13 +99,13 @@ export function decimalParts(canonical: string): DecimalParts {
 }
 
 /**
- * Bytes a canonical number counts as: one; one for every two significant digits, counted apart on either side of the
- * point; one for a minus. Measured against the service to the byte (operations/docs/messages.md).
+ * Returns a canonical number's size in bytes: one, plus one per two significant digits, counted separately on each side
+ * of the point, plus one for a minus sign. This matches DynamoDB exactly (operations/docs/messages.md).
  */
 export function numberSize(canonical: string): number {
   let first = 0;
   let end = canonical.length;
-  // The minus and the point lie below the digits, like the zero.
+  // The character codes of the minus sign and the point are below that of zero.
   while (first < end && canonical.charCodeAt(first) <= zeroCode) first++;
   while (first < end && canonical.charCodeAt(end - 1) <= zeroCode) end--;
   const point = canonical.indexOf(".", first);

@@ -14,17 +14,17 @@ export class ConstraintList {
     this.failShown(value === null || value === undefined ? "null" : `'${displayed(value)}'`, path, rule);
   }
 
-  /** The same, of a value that is shown in words of its own. */
+  /** Adds a failure whose value is already formatted for the message. */
   failShown(shown: string, path: string, rule: string): void {
     this.failWhole(`Value ${shown} at '${path}' failed to satisfy constraint: ${rule}`);
   }
 
-  /** The same in the newer layer's words: by the request's own name of the member, and without the value. */
+  /** Adds a failure in the newer validator's format: with the member's name in the request, and without the value. */
   failMember(name: string, rule: string): void {
     this.failWhole(`Value at '${name}' failed to satisfy constraint: ${rule}`);
   }
 
-  /** Adds a text that is not made of the parts of the others. */
+  /** Adds a failure with a complete message of its own. */
   failWhole(text: string): void {
     if (this.#failures.length < reportedMax) this.#failures.push(text);
   }
@@ -33,7 +33,7 @@ export class ConstraintList {
     return this.#failures.length === 0;
   }
 
-  /** False, and a failure, when the value is missing. */
+  /** Adds a failure and returns false if the value is missing. */
   required(value: unknown, path: string): boolean {
     if (value !== null && value !== undefined) return true;
     this.fail(value, path, "Member must not be null");
@@ -45,7 +45,7 @@ export class ConstraintList {
     this.fail(value, path, `Member must satisfy enum value set: [${allowed.join(", ")}]`);
   }
 
-  /** The newer layer's forms of `length` and `range`. */
+  /** The newer validator's forms of `length` and `range`. */
   memberLength(value: unknown, name: string, min: number, max = Number.POSITIVE_INFINITY): void {
     if (value === null || value === undefined) return;
     const length = lengthOf(value);
@@ -63,7 +63,7 @@ export class ConstraintList {
     if (value !== null && value !== undefined) this.#measured(value, lengthOf(value), path, min, max);
   }
 
-  /** The same of a text, where characters beyond the first 65,536 count as one, not as the two units they have. */
+  /** Checks the length of a text in code points, not UTF-16 units. */
   characters(text: string | null | undefined, path: string, min: number, max?: number): void {
     if (text !== null && text !== undefined) this.#measured(text, [...text].length, path, min, max);
   }
@@ -79,7 +79,7 @@ export class ConstraintList {
     if (value > max) this.fail(value, path, `Member must have value less than or equal to ${max}`);
   }
 
-  /** Of each text in a list. */
+  /** Checks the length of each text in a list. */
   elementLengths(list: readonly (string | null)[] | undefined, path: string, min: number, max: number): void {
     if (list === undefined || list.every((text) => text !== null && text.length >= min && text.length <= max)) return;
     this.fail(list, path, `Member must satisfy constraint: [Member must have length less than or equal to ${max}, ` +
@@ -111,7 +111,7 @@ function lengthOf(value: unknown): number {
   return Object.keys(value as object).length;
 }
 
-/** Lists as `[a, b]`; structures as JSON (the service prints its own classes' text, which clients cannot rely on). */
+/** Formats lists as `[a, b]` and structures as JSON. DynamoDB prints its own classes, which clients cannot rely on. */
 function displayed(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(displayed).join(", ")}]`;
   return typeof value === "object" ? JSON.stringify(value) : String(value);

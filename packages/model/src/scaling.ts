@@ -1,8 +1,8 @@
-// How the provisioned capacity of a table or of a global index follows its traffic: what Application Auto Scaling was
-// told about it. It is kept with the table.
+// The Application Auto Scaling settings that make the provisioned capacity of a table or global index follow its
+// traffic. They are stored in the table definition.
 
 export interface ScalableTarget {
-  /** Absent: the table's own capacity. */
+  /** The index name; absent for the table's own capacity. */
   readonly index?: string;
   readonly direction: "read" | "write";
   readonly minUnits: number;
@@ -19,12 +19,12 @@ export interface ScalableTarget {
   readonly tags?: Readonly<Record<string, string>>;
   /** Counts the changes through the API; the control plane sets it. Absent in older records. */
   readonly revision?: number;
-  /** When it last changed the capacity. */
+  /** When auto scaling last changed the capacity. */
   readonly scaledOutAt?: number;
   readonly scaledInAt?: number;
 }
 
-/** Keeps the part of the provisioned units that is used near a percentage ("target tracking"). */
+/** A target tracking policy, which keeps the utilisation of the provisioned units near a percentage. */
 export interface ScalingPolicy {
   readonly name: string;
   readonly arn: string;

@@ -1,5 +1,5 @@
-// The table commands that routers send to the control plane, and its answers. They are the contract between
-// packages/operations, which reads the requests, and packages/control-plane, which decides. Plain data for
+// The table commands that routers send to the control plane, and their outcomes. They are the contract between
+// packages/operations, which parses the requests, and packages/control-plane, which decides. All are plain data for
 // MessagePack.
 import type { BackupCommand, BackupOutcome } from "./backup.ts";
 import type { ScalableTarget } from "./scaling.ts";
@@ -7,24 +7,24 @@ import type {
   KeyAttribute, KeyInsights, KinesisDestination, NewIndex, OnDemandMaximum, StreamView, TableDefinition, Throughput,
 } from "./table.ts";
 
-/** Global secondary indexes of a table: asked of a request by the router, and of a live table by the control plane. */
+/** The maximum number of global indexes. The router checks it for a request, the control plane for a live table. */
 export const globalIndexesMax = 20;
-/** Vector indexes of a table, counted apart from the other global ones. */
+/** The maximum number of vector indexes in a table, counted separately from the other global indexes. */
 export const vectorIndexesMax = 5;
 export const dimensionsMax = 4096;
-/** Said of a new index and of a new billing mode. */
+/** The error for a new vector index on a provisioned table, and for making a table with one provisioned. */
 export const onDemandOnly = "Vector indexes are only supported for PAY_PER_REQUEST tables";
-/** Attributes that the indexes of a table which project by INCLUDE name, all together. */
+/** The maximum total number of attributes in the INCLUDE projections of a table's indexes. */
 export const projectedAttributesMax = 100;
 
-/** What CreateTable's request says of a table; the control plane adds the rest. */
+/** The part of a table definition that CreateTable's request specifies; the control plane adds the rest. */
 export type NewTable =
   & Omit<TableDefinition, "tableId" | "uuid" | "status" | "createdAt" | "indexes" | "streams">
   & { readonly newIndexes?: readonly NewIndex[]; readonly streamView?: StreamView };
 
-/** How long a command may wait for a table on its way to another state (control-plane/src/wait-queue.ts). */
+/** A command that may wait for a table to finish a state transition (control-plane/src/wait-queue.ts). */
 export interface MayWait {
-  /** Absent: it is decided as things are. */
+  /** The wait timeout, under its serialised name. If absent, the command is decided immediately. */
   readonly patienceMs?: number | undefined;
 }
 
@@ -38,7 +38,7 @@ export interface CreateTableCommand {
 export interface DeleteTableCommand {
   readonly operation: "DeleteTable";
   readonly name: string;
-  /** What was to fill this new table gives it up; clients cannot delete it. Another table of the name stays. */
+  /** Set by the job that fills a new table, to delete it; clients cannot. Another table with the name is kept. */
   readonly filling?: string;
 }
 
@@ -49,7 +49,7 @@ export interface DescribeTableCommand {
 
 export interface ListTablesCommand {
   readonly operation: "ListTables";
-  /** Names after this one, in byte order. */
+  /** Lists only names after this one, in byte order. */
   readonly exclusiveStart?: string | undefined;
   readonly limit: number;
   /** Asks for the revision of the cluster map too. */
@@ -67,7 +67,7 @@ export interface IndexCapacityChange extends CapacityChange {
   readonly name: string;
 }
 
-/** `key`: ARN of a KMS key; absent: DynamoDB's own. `isExact`: the request named the key by this very ARN. */
+/** `key` is a KMS key's ARN, or absent for the AWS owned key. `isExact` is set if the request used that exact ARN. */
 export interface EncryptionChange {
   readonly key?: string;
   readonly isExact?: boolean;
@@ -85,7 +85,7 @@ export interface UpdateTableCommand {
   readonly change: CapacityChange & Partial<Pick<TableDefinition,
     "billingMode" | "deletionProtection" | "tableClass" | "settingsReplication" | "tags">>
     & { readonly encryption?: EncryptionChange; readonly stream?: StreamChange };
-  /** One global secondary index made, deleted or given other capacity. */
+  /** One global secondary index to create or delete, or a change to the capacity of indexes. */
   readonly indexUpdate?: IndexUpdate | undefined;
 }
 
@@ -120,20 +120,20 @@ export interface UntagResourceCommand {
 export interface SetResourcePolicyCommand {
   readonly operation: "SetResourcePolicy";
   readonly name: string;
-  /** The label of a stream; absent: the policy is the table's. */
+  /** The label of a stream; absent for the table's own policy. */
   readonly stream?: string | undefined;
-  /** Absent: the policy is deleted. */
+  /** If absent, the policy is deleted. */
   readonly document?: string | undefined;
-  /** The revision that has to be there, or NO_POLICY. */
+  /** The expected current revision, or NO_POLICY. */
   readonly expected?: string | undefined;
 }
 
-/** Has auto scaling follow the traffic of a table or index, or no longer. */
+/** Enables, changes or disables auto scaling for a table or index. */
 export interface SetScalingCommand {
   readonly operation: "SetScaling";
   readonly name: string;
   readonly whose: Pick<ScalableTarget, "index" | "direction">;
-  /** Absent: no longer. */
+  /** If absent, auto scaling is disabled. */
   readonly target?: ScalableTarget | undefined;
   /** The command is ignored unless the stored target has this `versionOfTarget`. Absent: it is unconditional. */
   readonly expected?: string;
@@ -143,11 +143,11 @@ export interface SetInsightsCommand {
   readonly operation: "SetInsights";
   readonly name: string;
   readonly index?: string | undefined;
-  /** Absent: they are disabled. */
+  /** If absent, Contributor Insights is disabled. */
   readonly mode?: KeyInsights["mode"] | undefined;
 }
 
-/** Has a table send its changes to a stream of Kinesis, or changes how or whether it does. */
+/** Enables, changes or disables the delivery of a table's changes to a Kinesis stream. */
 export interface SetKinesisDestinationCommand {
   readonly operation: "SetKinesisDestination";
   readonly name: string;
@@ -155,7 +155,7 @@ export interface SetKinesisDestinationCommand {
     | { readonly kind: "enable"; readonly streamArn: string; readonly precision?: KinesisDestination["precision"] }
     | { readonly kind: "update"; readonly streamArn: string; readonly precision: "MILLISECOND" | "MICROSECOND" }
     | { readonly kind: "disable"; readonly streamArn: string }
-    /** By the routers: what was asked for at `changedAt` is done, or has failed. */
+    /** Sent by a router: the change requested at `changedAt` has completed or failed. */
     | {
         readonly kind: "settle"; readonly number: number; readonly changedAt: number;
         readonly status: "ACTIVE" | "DISABLED" | "ENABLE_FAILED"; readonly problem?: string;
@@ -184,20 +184,20 @@ export interface TableSizes {
 /** The outcome of a command on one table. */
 export interface TableOutcome {
   readonly table: TableDefinition;
-  /** DescribeTable only. */
+  /** Set only for DescribeTable. */
   readonly sizes?: TableSizes;
 }
 
 /** The outcome of ListTables. */
 export interface TableListOutcome {
   readonly names: readonly string[];
-  /** There are more after this name. */
+  /** The last name of the page, if more follow. */
   readonly last?: string;
 }
 
-/** What the control plane answers; `refused` becomes an exception at the router. */
+/** The control plane's response. `refused` (a serialised name) is an error, which the router throws. */
 export interface TableCommandOutcome extends Partial<TableOutcome>, Partial<TableListOutcome>, BackupOutcome {
-  /** Of the resource policy that was put or deleted. */
+  /** The revision of the resource policy that was put or deleted. */
   readonly policyRevision?: string | undefined;
   readonly refused?: { readonly type: string; readonly message: string };
 }

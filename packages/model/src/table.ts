@@ -34,7 +34,7 @@ export interface UnitChanges {
   readonly timesLowered?: number;
 }
 
-/** The most an on-demand table or index may use; in a request, -1 takes it away (packages/capacity, table-limit.ts). */
+/** The maximum throughput of an on-demand table or index. In a request, -1 removes it (capacity/src/table-limit.ts). */
 export type OnDemandMaximum = Partial<Throughput>;
 
 /** A global secondary index may have up to four attributes in each list; a local one has one of each. */
@@ -45,18 +45,20 @@ export interface IndexKeySchema {
 
 export type DistanceFunction = "COSINE" | "EUCLIDEAN" | "DOT_PRODUCT";
 
-/** An attribute that a search of vectors can ask for: the index's partition key, or one to filter by. */
+/** An attribute that a vector search can use: the index's partition key, or a filter attribute. */
 export interface SearchAttribute extends KeyAttribute {
   readonly role: "HASH" | "INLINE_FILTER";
 }
 
-/** What makes a global index one of vectors. Without a HASH attribute it is partitioned like its table. */
+/**
+ * The settings of a vector index, a kind of global index. Without a HASH attribute it is partitioned like its table.
+ */
 export interface VectorDefinition {
-  /** Holds the vector: a list of numbers. */
+  /** The attribute that holds the vector, a list of numbers. */
   readonly attribute: string;
   readonly dimensions: number;
   readonly distance: DistanceFunction;
-  /** In the order in which the SearchSchema was given; absent: none was. */
+  /** The SearchSchema in the order given, if there was one. */
   readonly schema?: readonly SearchAttribute[];
 }
 
@@ -66,35 +68,35 @@ export interface IndexDefinition {
   /** A number from the same counter as table ids, because on disk an index is a separate table. */
   readonly indexId: number;
   readonly name: string;
-  /** A local index lies in the partitions of its table, a global one in its own partitions. */
+  /** A local index is stored in the partitions of its table, a global one in its own partitions. */
   readonly kind: "local" | "global";
   readonly key: IndexKeySchema;
   readonly projection: Projection;
-  /** Absent: it is an index of keys. */
+  /** Present only for a vector index. */
   readonly vector?: VectorDefinition;
   /**
-   * Entries with the same key of the index are ordered as the service orders them (operations/src/tie-order.ts). Absent
-   * from indexes that were made before: theirs lie in the order of the table's key.
+   * Set if entries with the same index key are ordered as in DynamoDB (operations/src/tie-order.ts). Older indexes lack
+   * it, and order such entries by the table's key.
    */
   readonly tiesHashed?: true;
   readonly status: IndexStatus;
-  /** While CREATING: its partitions are there and it is being filled with the items that the table has. */
+  /** While CREATING: whether the partitions exist and are being filled from the table's items. */
   readonly backfilling: boolean;
-  /** Only of a vector index that was added to a live table: when, in milliseconds since 1970. */
+  /** When a vector index was added to an existing table, in milliseconds since 1970. */
   readonly addedAt?: number;
   readonly throughput: Throughput;
   readonly unitChanges?: UnitChanges;
   readonly onDemandMaximum?: OnDemandMaximum | undefined;
-  /** The most it was ever to take at once (warm-throughput.ts). */
+  /** The highest warm throughput that was ever provisioned or requested (warm-throughput.ts). */
   readonly warmThroughput?: Throughput;
 }
 
-/** What a request says of a new index; the control plane adds the rest. */
+/** The part of an index definition that a request specifies; the control plane adds the rest. */
 export type NewIndex = Omit<IndexDefinition, "indexId" | "status" | "backfilling">;
 
-/** Contributor insights: the keys of a table or index that are asked for most are told of (CloudWatch's rules). */
+/** Contributor Insights for a table or index, which reports its most accessed keys through CloudWatch rules. */
 export interface KeyInsights {
-  /** Absent: of the table. */
+  /** The index name; absent for the table itself. */
   readonly index?: string;
   readonly mode: "ACCESSED_AND_THROTTLED_KEYS" | "THROTTLED_KEYS";
   /** Milliseconds since 1970. */
@@ -102,7 +104,7 @@ export interface KeyInsights {
 }
 
 export const streamViews = ["KEYS_ONLY", "NEW_IMAGE", "OLD_IMAGE", "NEW_AND_OLD_IMAGES"] as const;
-/** How much of a change its record shows. */
+/** The view type of a stream: which item images its records contain. */
 export type StreamView = (typeof streamViews)[number];
 
 /** The resource-based policy of a table, which covers its indexes, or of a stream. */
@@ -111,30 +113,30 @@ export interface ResourcePolicy {
   readonly revision: string;
 }
 
-/** A change stream of a table; each time one is enabled it is another one. */
+/** A change stream of a table. Each enabling creates a new stream. */
 export interface StreamDefinition {
-  /** From 1 on, in the order of the table's streams. */
+  /** The stream's number within its table, starting at 1. */
   readonly number: number;
-  /** When it was enabled, as the service writes it: `2015-05-11T21:21:33.291`. */
+  /** When it was enabled, in DynamoDB's format: `2015-05-11T21:21:33.291`. */
   readonly label: string;
   readonly view: StreamView;
   readonly status: "ENABLING" | "ENABLED" | "DISABLING" | "DISABLED";
-  /** Milliseconds since 1970: since then nothing is written to it, and a day later it is gone. */
+  /** When it was disabled, in milliseconds since 1970. It gets no records afterwards, and is deleted a day later. */
   readonly disabledAt?: number;
-  /** The cluster's own, for a table that sends its changes on and has no stream: clients see nothing of it. */
+  /** Marks an internal stream, invisible to clients, for a table that forwards its changes but has no stream. */
   readonly isHidden?: true;
   readonly policy?: ResourcePolicy | undefined;
 }
 
-/** A stream of Kinesis to which all changes of a table are sent. */
+/** A Kinesis stream that receives all changes of a table. */
 export interface KinesisDestination {
-  /** From 1 on, in the order in which the table's were enabled. */
+  /** The destination's number within its table, starting at 1, in the order of enabling. */
   readonly number: number;
   readonly streamArn: string;
   readonly status: "ENABLING" | "ACTIVE" | "UPDATING" | "DISABLING" | "DISABLED" | "ENABLE_FAILED";
-  /** Milliseconds since 1970: when somebody last asked for a change. */
+  /** When a change was last requested, in milliseconds since 1970. */
   readonly changedAt: number;
-  /** Of the times in its records; absent: nothing was asked for. */
+  /** The precision of the timestamps in its records; absent if none was requested. */
   readonly precision?: "MILLISECOND" | "MICROSECOND";
   /** Why it could not be enabled. */
   readonly problem?: string;
@@ -142,10 +144,10 @@ export interface KinesisDestination {
 
 /** Whether the changes of a table are archived: for point-in-time recovery, or while a backup is made. */
 export interface TableArchiving {
-  /** From 1 on: each time it begins it is another one. */
+  /** The number of the archiving period, starting at 1. It increases each time archiving begins. */
   readonly number: number;
   readonly isOn: boolean;
-  /** The archive is to be complete up to this moment as soon as it can be; milliseconds since 1970. */
+  /** The time up to which the archive must be completed as soon as possible, in milliseconds since 1970. */
   readonly through?: number;
 }
 
@@ -153,31 +155,31 @@ export interface TableArchiving {
 export interface TableRecovery {
   readonly days: number;
   readonly enabledAt: number;
-  /** The first moment that can be restored. Absent: the table is being archived for the first time. */
+  /** The earliest restorable time. Absent while the table is being archived for the first time. */
   readonly from?: number;
 }
 
-/** What a table was restored from. */
+/** The source of a restored table. */
 export interface TableRestore {
-  /** TableDefinition.uuid of the source, by which its archive goes. */
+  /** The source's TableDefinition.uuid, which identifies its archive. */
   readonly source: string;
   readonly sourceName: string;
-  /** Milliseconds since 1970: as the source was then. */
+  /** The point in time to which the source is restored, in milliseconds since 1970. */
   readonly time: number;
-  /** What is said of that to clients: of a backup the time when it was made. */
+  /** The restore time that clients see. For a backup, it is the backup's creation time. */
   readonly shownTime: number;
-  /** BackupRecord.id; absent: it was restored to a point in time. */
+  /** The BackupRecord.id; absent for a point-in-time restore. */
   readonly backup?: string;
-  /** The archive is complete up to that moment, so partitions load their items. */
+  /** Whether the archive is complete up to `time`, so that partitions can load their items. */
   readonly isReady: boolean;
-  /** They have. */
+  /** Whether the partitions have loaded their items. */
   readonly isDone: boolean;
 }
 
 export type TableStatus = "CREATING" | "UPDATING" | "DELETING" | "ACTIVE";
 
 export interface TableDefinition {
-  /** Unique for ever; on disk and in keys. */
+  /** An id that is never reused. It is stored on disk as part of keys. */
   readonly tableId: number;
   /** The TableId of DescribeTable, a UUID. */
   readonly uuid: string;
@@ -187,7 +189,7 @@ export interface TableDefinition {
   readonly attributes: readonly KeyAttribute[];
   readonly key: KeySchema;
   readonly billingMode: "PROVISIONED" | "PAY_PER_REQUEST";
-  /** When it was last made PAY_PER_REQUEST; milliseconds since 1970. Absent: never, or when it was created. */
+  /** When it last became PAY_PER_REQUEST, in milliseconds since 1970. Absent if never, or only at creation. */
   readonly payPerRequestAt?: number;
   readonly throughput: Throughput;
   /** The units that clients see while the table is UPDATING to `throughput`. */
@@ -196,7 +198,7 @@ export interface TableDefinition {
   readonly isWarming?: true;
   readonly unitChanges?: UnitChanges;
   readonly onDemandMaximum?: OnDemandMaximum | undefined;
-  /** The most it was ever to take at once (warm-throughput.ts). */
+  /** The highest warm throughput that was ever provisioned or requested (warm-throughput.ts). */
   readonly warmThroughput?: Throughput;
   /** Milliseconds since 1970. */
   readonly createdAt: number;
@@ -204,44 +206,46 @@ export interface TableDefinition {
   readonly tableClass: "STANDARD" | "STANDARD_INFREQUENT_ACCESS";
   /** CreateTable named the class, so that it is described even if it is STANDARD. */
   readonly tableClassGiven?: boolean;
-  /** Milliseconds since 1970; absent: it is as it was created. */
+  /** When the table class last changed, in milliseconds since 1970. Absent if it never has. */
   readonly tableClassChangedAt?: number;
-  /** The change before that one. */
+  /** The time of the change before that one. */
   readonly tableClassChangedBeforeAt?: number | undefined;
   /** GlobalTableSettingsReplicationMode, as it was given. */
   readonly settingsReplication?: "ENABLED" | "DISABLED";
-  /** ARN of the KMS key that the table is said to be encrypted with; absent: DynamoDB's own. Nothing is encrypted. */
+  /** The ARN of the KMS key reported to clients; absent for the AWS owned key. It does not encrypt the stored data. */
   readonly encryptionKey?: string;
   readonly tags: Readonly<Record<string, string>>;
   readonly policy?: ResourcePolicy | undefined;
-  /** What auto scaling was told about its capacity and that of its global indexes; absent: nothing. */
+  /** The auto scaling settings of the table and its global indexes, if any. */
   readonly scaling?: readonly ScalableTarget[];
-  /** Absent: none are enabled. */
+  /** The enabled Contributor Insights, if any. */
   readonly insights?: readonly KeyInsights[];
   /** Local and global secondary indexes in the order of their creation; absent: none. */
   readonly indexes?: readonly IndexDefinition[];
   /**
-   * Raised whenever an index is added or given up. A partition remembers the highest one it was written under, and a
-   * leader whose copy of the map is older decides nothing: it would leave an index out.
+   * Increases whenever an index is added or removed. A partition remembers the highest version under which it was
+   * written. A leader with an older cluster map decides no writes, because it would miss an index.
    */
   readonly indexVersion?: number;
-  /** The attribute that holds the second after which an item may be deleted; absent: none. */
+  /** The attribute that holds an item's expiry time in seconds; absent if time to live is disabled. */
   readonly timeToLive?: string | undefined;
   /** Milliseconds since 1970. */
   readonly timeToLiveChangedAt?: number;
-  /** Those that can be read, the oldest first; the last may be enabled. Absent: none. */
+  /** The readable streams, if any, oldest first. Only the last can be enabled. */
   readonly streams?: readonly StreamDefinition[];
-  /** Names the import or restore that fills it. Until that is over it stays CREATING. */
+  /** The import or restore that is filling the table, which stays CREATING until it ends. */
   readonly filling?: string;
   /** Absent: it was never archived. */
   readonly archiving?: TableArchiving;
   /** Absent: point-in-time recovery is disabled. */
   readonly recovery?: TableRecovery;
-  /** Of a table that was made from an archive. */
+  /** Present for a table that was restored from an archive. */
   readonly restored?: TableRestore;
-  /** One may be in use, the others were disabled; each stream of Kinesis once. Absent: none was ever enabled. */
+  /**
+   * The Kinesis destinations that were ever enabled, one per stream. At most one is in use; the others are disabled.
+   */
   readonly kinesis?: readonly KinesisDestination[];
-  /** Of a table that was deleted and whose partitions are kept for its streams: the name it had. */
+  /** The former name of a deleted table whose partitions are kept for its streams. */
   readonly formerName?: string;
 }
 

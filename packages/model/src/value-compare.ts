@@ -34,7 +34,7 @@ export function equalItems(left: Item, right: Item): boolean {
   return true;
 }
 
-/** Order of two values of one scalar type; undefined when they have no order (another or different types). */
+/** Compares two values of one scalar type. Returns undefined if the types differ or have no order. */
 export function compareValues(left: AttributeValue, right: AttributeValue): number | undefined {
   if (left.type === "S" && right.type === "S") return compareText(left.value, right.value);
   if (left.type === "N" && right.type === "N") return compareNumbers(left.value, right.value);

@@ -1,8 +1,8 @@
 // The byte-level half of encoding items: one scratch buffer for the whole process, grown as needed.
 //
-// Encoding is synchronous and never re-entered, so the buffer and the position are module state: measured, this
-// is a third of the cost of a writer object per item. A caller brackets its writes with `begin` and `finish`;
-// an exception in between leaves garbage that the next `begin` forgets.
+// Encoding is synchronous and never re-entered, so the buffer and the position are module state. That costs a third as
+// much as a writer object per item. A caller brackets its writes with `begin` and `finish`; an exception in between
+// leaves garbage that the next `begin` discards.
 import { assert } from "@azimuth/foundation/assert.ts";
 
 let scratch = Buffer.allocUnsafe(64 * 1024);
@@ -15,7 +15,7 @@ export function begin(): void {
   position = 0;
 }
 
-/** A copy of what was written since `begin`. */
+/** Returns a copy of what was written since `begin`. */
 export function finish(): Uint8Array {
   const bytes = Buffer.allocUnsafe(position);
   scratch.copy(bytes, 0, 0, position);
@@ -29,7 +29,7 @@ function reserve(length: number): void {
   scratch = grown;
 }
 
-/** Leaves room for a fixed 32-bit number to be filled in later; returns its place. */
+/** Reserves space for a 32-bit number that is filled in later, and returns its offset. */
 export function reserveUint32(): number {
   reserve(4);
   const place = position;
@@ -57,7 +57,7 @@ export function writeVarint(value: number): void {
   scratch[position++] = rest;
 }
 
-/** Length and UTF-8 bytes; returns the number of UTF-8 bytes. */
+/** Writes a length and UTF-8 bytes, and returns the number of UTF-8 bytes. */
 export function writeText(text: string): number {
   const length = text.length;
   if (length <= shortText && writeShortAscii(text, length)) return length;
@@ -87,7 +87,7 @@ function writeShortAscii(text: string, length: number): boolean {
   return true;
 }
 
-/** Length and bytes. */
+/** Writes a length and the bytes. */
 export function writeBytes(bytes: Uint8Array): void {
   writeVarint(bytes.length);
   reserve(bytes.length);
@@ -95,7 +95,7 @@ export function writeBytes(bytes: Uint8Array): void {
   position += bytes.length;
 }
 
-/** Length and the bytes that base64 text stands for; returns their number. */
+/** Writes a length and the bytes decoded from base64, and returns their number. */
 export function writeBase64(text: string): number {
   const digits = text.length - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
   const length = (digits * 3) >> 2;

@@ -1,6 +1,6 @@
-// A cursor over the tokens of a PartiQL statement, which also collects the reasons to refuse it. A syntax error is
-// thrown at once. Syntax that parses but is not supported is noted, and the first such problem is thrown only when
-// the whole statement has parsed, because DynamoDB translates a statement only after parsing it.
+// A cursor over the tokens of a PartiQL statement, which also collects the reasons to reject it. A syntax error is
+// thrown immediately. Syntax that parses but is not supported is recorded, and the first such problem is thrown only
+// when the whole statement has parsed, because DynamoDB translates a statement only after parsing it.
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { nestingMax } from "./limits.ts";
 import { notWellFormed } from "./statement-error.ts";
@@ -54,7 +54,7 @@ export class Cursor {
     return this.current.kind === "identifier" || this.current.kind === "quoted";
   }
 
-  /** Nothing is left but a semicolon. */
+  /** Whether nothing remains except an optional semicolon. */
   get isAtEnd(): boolean {
     return this.current.kind === "end" || (this.isSymbol(";") && this.ahead(1).kind === "end");
   }
@@ -80,7 +80,7 @@ export class Cursor {
     if (!this.maybeTakeKeyword(value)) throw notWellFormed(`Expected ${value.toUpperCase()} keyword`);
   }
 
-  /** Parses what lies inside something; too deep is not well formed, so that no statement exhausts the stack. */
+  /** Parses a nested construct. Excessive depth is a syntax error, so that no statement overflows the stack. */
   nested<Inner>(parse: () => Inner): Inner {
     if (++this.#depth > nestingMax) throw notWellFormed("");
     const inner = parse();
@@ -92,7 +92,7 @@ export class Cursor {
     this.#problem ??= problem;
   }
 
-  /** Keeps apart what is noted meanwhile: the caller may have other words for it. */
+  /** Parses, and returns any problem instead of recording it, so that the caller can use another message. */
   collecting<Inner>(parse: () => Inner): { readonly inner: Inner; readonly problem: DynamoDbException | undefined } {
     const before = this.#problem;
     this.#problem = undefined;

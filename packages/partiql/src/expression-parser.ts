@@ -28,20 +28,20 @@ const tests: ReadonlyMap<string, number> = new Map([
   ["attribute_exists", 1], ["attribute_not_exists", 1], ["attribute_type", 2], ["begins_with", 2], ["contains", 2],
 ]);
 
-/** Calls with a value that stand on the right of SET, with their number of operands. */
+/** The functions that may occur on the right of SET, with their number of operands. */
 const assignedCalls: ReadonlyMap<string, number> = new Map([["list_append", 2], ["if_not_exists", 2]]);
 
 /** Calls that change the set to which they are assigned; statement-parser.ts checks their operands. */
 export const setCalls: ReadonlySet<string> = new Set(["set_add", "set_delete"]);
 
-/** Stand for what was refused, until the statement has parsed. */
+/** Dummy nodes that replace a rejected construct until the whole statement has parsed. */
 const somePath: PathReference = { kind: "path", path: [""], place: { line: 1, column: 1, length: 0 } };
 const anything: Condition = { kind: "missing", path: somePath };
 
 const someTruth: Operand = { kind: "literal", value: { type: "BOOL", value: true } };
 
 export class ExpressionParser extends Cursor {
-  /** The right side of SET, where other functions are known than in conditions. */
+  /** Whether the parser is on the right side of SET, which allows other functions than a condition. */
   protected assigning = false;
   #sums = 0;
 
@@ -64,7 +64,7 @@ export class ExpressionParser extends Cursor {
     return { condition: { kind, conditions } };
   }
 
-  /** What AND, OR or NOT is given. A call of size passes for an expression, and is then refused as a number. */
+  /** Converts an operand of AND, OR or NOT. A call of size counts as an expression, and is rejected as a number. */
   #joined(kind: "and" | "or" | "not", term: Term): Condition {
     if ("condition" in term) return term.condition;
     const isSize = term.operand.kind === "call" && term.operand.name === "size";
@@ -105,7 +105,7 @@ export class ExpressionParser extends Cursor {
     }
   }
 
-  /** Of all arithmetic, DynamoDB has sums and differences on the right of SET. */
+  /** DynamoDB's only arithmetic is addition and subtraction on the right of SET. */
   protected parseArithmetic(): Term {
     let left = this.#parsePrimary();
     while (this.#isArithmetic) {
@@ -239,11 +239,11 @@ export class ExpressionParser extends Cursor {
     const refusal = value === "select"
       ? errorAt("Unsupported token in expression: SELECT", this.current.place)
       : unexpected(this);
-    // The service's parser goes on after these words, and tells first what it misses there.
+    // DynamoDB's parser continues after these keywords, and first reports what is missing there.
     if (["select", "from", "case", "pivot"].includes(this.advance().value)) {
       if (this.current.kind === "symbol" && !this.isSymbol("*")) this.nested(() => this.#parsePrimary());
     }
-    // `FROM t WHERE SET a = 1`: it takes the assignment for the condition, and then misses the action.
+    // In `FROM t WHERE SET a = 1`, DynamoDB parses the assignment as the condition, and then finds no action.
     throw value === "set" && this.isName ? notWellFormed("Expected data manipulation") : refusal;
   }
 
@@ -271,7 +271,7 @@ export class ExpressionParser extends Cursor {
       while (this.maybeTakeSymbol(","));
     }
     this.takeSymbol(")", "RIGHT_PAREN");
-    // attribute_exists and its kin ask nothing of a condition but its type.
+    // The attribute_* functions accept a condition as an operand, because they use only its type.
     const takesTruth = name.startsWith("attribute_");
     const operands = terms.map((term) => (takesTruth && "condition" in term ? someTruth : this.#operand(name, term)));
     const call: Call = { kind: "call", name, operands, place };
@@ -286,7 +286,7 @@ export class ExpressionParser extends Cursor {
     return tests.has(name) ? { condition: { kind: "test", call } } : { operand: call };
   }
 
-  /** A path; a name is next. */
+  /** Parses a path. The next token is a name. */
   parsePath(): PathReference {
     const { value, place } = this.advance();
     const path: (string | number)[] = [this.#component(value)];

@@ -5,7 +5,7 @@ import { maybeValueOf, setOf } from "./parameters.ts";
 import type { Parameters } from "./parameters.ts";
 import type { Call, Condition, Operand, Path, UpdateAction } from "./syntax-tree.ts";
 
-/** Makes texts that share their placeholders: those of one request. */
+/** Generates the expressions of one request, which share their placeholders. */
 export class ExpressionWriter {
   readonly #parameters: Parameters;
   readonly #placeholderByName = new Map<string, string>();
@@ -15,7 +15,7 @@ export class ExpressionWriter {
     this.#parameters = parameters;
   }
 
-  /** By placeholder; undefined when there are none. */
+  /** The attribute names by placeholder, or undefined if there are none. */
   get names(): Readonly<Record<string, string>> | undefined {
     if (this.#placeholderByName.size === 0) return undefined;
     return Object.fromEntries([...this.#placeholderByName].map(([name, placeholder]) => [placeholder, name]));
@@ -52,7 +52,7 @@ export class ExpressionWriter {
       .join(" ");
   }
 
-  /** `within`: what the text is an operand of, weakest first: or, and, not. */
+  /** `within` is the enclosing operator. From lowest to highest precedence: or, and, not. */
   #condition(condition: Condition, within: "or" | "and" | "not"): string {
     if ((condition.kind === "and" || condition.kind === "or") && condition.conditions.length === 1) {
       return this.#condition(condition.conditions[0] as Condition, within);

@@ -1,9 +1,8 @@
-// Finds out what a WHERE clause says about the key: the one item that a write is for, or the reads that a SELECT
-// is divided into.
+// Derives key access from a WHERE clause: the one item that a write targets, or the reads that make up a SELECT.
 //
-// A SELECT reads by key when every way to fulfil its condition names a partition key: the condition is then taken
-// apart into branches (ORs over key attributes, IN on one), each with one partition value, conditions on the sort
-// key and a filter. ORs that narrow no key attribute stay in the filter. Anything else is a scan.
+// A SELECT reads by key if every way to satisfy its condition names a partition key. The condition is then split into
+// branches (ORs over key attributes, IN on one), each with one partition value, conditions on the sort key and a
+// filter. ORs that narrow no key attribute stay in the filter. Anything else is a scan.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
@@ -25,21 +24,21 @@ export interface SortCondition {
 export interface KeyRead {
   readonly partition: AttributeValue;
   readonly sort: readonly SortCondition[];
-  /** A condition says what the sort key is not: it is filtered, and such reads may overlap others. */
+  /** Whether a condition excludes sort key values. It is applied as a filter, and such reads may overlap others. */
   readonly excludes: boolean;
-  /** What is neither in `partition` nor in `sort`. */
+  /** The remaining conditions, which are in neither `partition` nor `sort`. */
   readonly filter: readonly Condition[];
-  /** The partition value has another type than the key, beside a closed range: nothing is found, but it is paid. */
+  /** Whether the partition value has the wrong type and the sort range is closed. The read is empty but is charged. */
   readonly impossible: boolean;
 }
 
 export interface WriteTarget {
   readonly key: ReadonlyMap<string, AttributeValue>;
-  /** What else has to hold. */
+  /** The remaining conditions. */
   readonly condition: readonly Condition[];
 }
 
-/** The item that UPDATE or DELETE is for: all of its key by equality. */
+/** Returns the target of an UPDATE or DELETE, which must give its whole key by equality. */
 export function writeTarget(where: Condition | undefined, schema: KeySchema, parameters: Parameters): WriteTarget {
   const { key, condition, missing, contradicted } = keyEqualities(where, schema, parameters);
   if (contradicted !== undefined) {
@@ -61,7 +60,7 @@ export function checkInsertedKey(item: InsertStatement["item"], schema: KeySchem
   }
 }
 
-/** The item that EXISTS looks at, and the condition it has to have. A second value for the key is a condition. */
+/** Returns the item that EXISTS tests, and the condition on it. A second value for the key is a condition. */
 export function checkTarget(where: Condition | undefined, schema: KeySchema, parameters: Parameters): WriteTarget {
   const { key, condition, missing } = keyEqualities(where, schema, parameters);
   if (!missing && condition.length > 0) return { key, condition };
@@ -107,7 +106,7 @@ export function keyReads(
   return possible.length > 0 ? possible : reads.slice(0, 1);
 }
 
-/** The key that the reads name, if it is of exactly one item and nothing else is asked. */
+/** Returns the key if the reads name exactly one item and have no other condition. */
 export function soleKey(
   reads: readonly KeyRead[] | undefined, schema: KeySchema,
 ): ReadonlyMap<string, AttributeValue> | undefined {
@@ -150,7 +149,8 @@ class Analysis {
   branches(condition: Condition): readonly Branch[] {
     switch (condition.kind) {
       case "and": {
-        // Of one OR that narrows the sort key in some branches only, the branches are reads; several are a filter.
+        // If one OR narrows the sort key in only some branches, its branches become reads. Several such ORs are a
+        // filter.
         const half = condition.conditions.filter((part) => this.#narrowsHalf(part));
         return condition.conditions.reduce<readonly Branch[]>((left, part) =>
           bounded(product(left, half.length > 1 && half.includes(part) ? [[part]] : this.branches(part))), [[]]);
@@ -216,7 +216,7 @@ class Analysis {
     return mentions(condition, (name) => names.includes(name));
   }
 
-  /** Whether a key attribute there is and what type it has narrows no read. */
+  /** Tests for the existence or type of a key attribute do not narrow a read. */
   #narrowsKey(condition: Condition): boolean {
     switch (condition.kind) {
       case "and":
@@ -240,7 +240,7 @@ class Analysis {
     return narrowing.length > 0 && narrowing.length < condition.conditions.length;
   }
 
-  /** A NOT on a key attribute cannot be filtered by where the other branch is about no key attribute. */
+  /** A NOT on a key attribute cannot be a filter if the other branch mentions no key attribute. */
   #refuseNegatedKey(branches: readonly Condition[], isNegated = false): void {
     if (branches.every((branch) => this.#mentionsKey(branch))) return;
     const negated = branches.flatMap((branch) => this.#keysUnderNot(branch, isNegated))[0];
@@ -258,7 +258,7 @@ class Analysis {
   }
 }
 
-/** `isWrite`: a type that no key can have refuses a transaction of writes, and only cancels one of reads. */
+/** A type that no key can have fails validation in a write transaction (`isWrite`), and only cancels a read one. */
 function checkKeyType({ name, type }: KeyAttribute, values: readonly AttributeValue[], isWrite = false): void {
   const wrong = values.find((value) => value.type !== type);
   if (wrong === undefined) return;
@@ -273,7 +273,7 @@ export function attributesOfKey({ partition, sort }: KeySchema): readonly KeyAtt
   return sort === undefined ? [partition] : [partition, sort];
 }
 
-/** Both of its ends are named, and belong to the range. */
+/** Returns whether the range has two inclusive bounds. */
 function isClosed(sort: readonly SortCondition[]): boolean {
   const operators = sort.map(({ operator }) => operator);
   return operators.includes("between") || (operators.includes(">=") && operators.includes("<="));
@@ -298,7 +298,7 @@ interface Equality {
   readonly value: AttributeValue;
 }
 
-/** `name = value`, either way around. */
+/** Matches `name = value` or `value = name`. */
 function equalityOf(condition: Condition, parameters: Parameters): Equality | undefined {
   const comparison = comparisonOf(condition, parameters);
   return comparison?.operator === "=" ? comparison : undefined;
@@ -337,7 +337,7 @@ function sortConditionOf(condition: Condition, name: string, parameters: Paramet
   return values.length === operands.length - 1 ? { operator, values } : undefined;
 }
 
-/** NOT around the attribute, or `<>`. */
+/** Returns whether the condition applies NOT or `<>` to the attribute. */
 function isExclusion(condition: Condition, name: string): boolean {
   if (condition.kind === "comparison" && condition.operator !== "<>") return false;
   if (condition.kind !== "not" && condition.kind !== "comparison") return false;

@@ -9,7 +9,7 @@ import { exponentMax, exponentMin, literalNestingMax } from "./limits.ts";
 import { emptyComponent, errorAt, notWellFormed } from "./statement-error.ts";
 import { complaintByKeyword } from "./keywords.ts";
 
-/** What stands for a literal that has a problem: the statement is refused once it has parsed. */
+/** The dummy value for an invalid literal. The statement is rejected once it has parsed. */
 const placeholder: AttributeValue = { type: "NULL", value: true };
 
 export function isLiteralAhead(cursor: Cursor): boolean {
@@ -28,7 +28,7 @@ export function isLiteralAhead(cursor: Cursor): boolean {
   }
 }
 
-/** A literal begins here. `path` is the way to it, `depth` the number of lists and maps around it. */
+/** Parses the literal at the cursor. `path` is its document path, `depth` the number of lists and maps around it. */
 export function parseLiteral(cursor: Cursor, path = "root", depth = 0): AttributeValue {
   if (depth > literalNestingMax) {
     cursor.note(validationException(`Nesting Levels have exceeded supported limits under ${path}`));
@@ -46,7 +46,7 @@ export function parseLiteral(cursor: Cursor, path = "root", depth = 0): Attribut
   });
 }
 
-/** The type of a value in Ion, by how it is written; the first that fits. */
+/** The Ion type of a value, by its written form. The first match applies. */
 const ionTypes = [
   [/^\{\{\s*["']/, "CLOB"], [/^\{\{.*\}\}$/s, "BLOB"], [/^\{.*\}$/s, "STRUCT"], [/^\[/, "LIST"], [/^\(/, "SEXP"],
   [/^"/, "STRING"], [/^null$/, "NULL"], [/^(?:true|false)$/, "BOOL"], [/^\d{4}[-T]/, "TIMESTAMP"], [/^-?\d+$/, "INT"],
@@ -86,7 +86,7 @@ function numberValue(cursor: Cursor, text: string, path: string): AttributeValue
   }
 }
 
-/** One element of a collection; anything but a literal is refused with a message for its kind. */
+/** Parses one element of a collection. Anything but a literal is rejected with a message for its kind. */
 function parseElement(cursor: Cursor, path: string, depth: number): AttributeValue {
   if (isLiteralAhead(cursor)) return parseLiteral(cursor, path, depth);
   const { kind, value, place } = cursor.current;

@@ -1,5 +1,5 @@
-// Replaces the question marks of a statement by the values of its parameters, and refuses a request that brings too
-// few. The syntax tree keeps question marks, because it is shared by all requests with the same text.
+// Replaces the question marks of a statement with the values of its parameters, and rejects a request that has too few.
+// The syntax tree keeps question marks, because it is shared by all requests with the same text.
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { errorAt } from "./statement-error.ts";
@@ -19,12 +19,12 @@ export function valueOf(expression: ValueExpression, parameters: Parameters): At
   return value;
 }
 
-/** The value of an operand that has one without an item. */
+/** Returns the value of an operand, if it does not depend on an item. */
 export function maybeValueOf(operand: Operand, parameters: Parameters): AttributeValue | undefined {
   return operand.kind === "literal" || operand.kind === "parameter" ? valueOf(operand, parameters) : undefined;
 }
 
-/** The set that set_add or set_delete brings; of a parameter it is known only now. */
+/** Returns the operand of set_add or set_delete. A parameter's type can be checked only at this point. */
 export function setOf({ kind, value, place }: SetAction, parameters: Parameters): AttributeValue {
   const set = valueOf(value, parameters);
   if (set.type === "SS" || set.type === "NS" || set.type === "BS") return set;

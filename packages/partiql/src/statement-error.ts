@@ -1,10 +1,10 @@
-// The errors about a PartiQL statement. Most are one plain sentence. Syntax errors are wrapped in "Statement
-// wasn't well formed", and some name the place, ` at line:column:length`. Sources for every text are in
-// packages/operations/docs/messages.md.
+// The errors about a PartiQL statement. Most are one plain sentence. Syntax errors are wrapped in "Statement wasn't
+// well formed", and some name the position, ` at line:column:length`. The sources of all messages are in
+// packages/partiql/docs/messages.md.
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { operatorsMax } from "./limits.ts";
 
-/** Of a token: all from 1, columns and lengths in characters. */
+/** The position of a token. Lines and columns start at 1; columns and lengths count characters. */
 export interface Place {
   readonly line: number;
   readonly column: number;
@@ -32,7 +32,7 @@ export function operandCountError(name: string, count: number): DynamoDbExceptio
   );
 }
 
-/** What WHERE says of the key is not the key of an item: in a transaction, a reason to cancel it. */
+/** The error for a WHERE that does not give an item's key. In a transaction, it is a cancellation reason. */
 export class StatementKeyError extends DynamoDbException {
   constructor(message: string) {
     super("ValidationException", message);
@@ -42,7 +42,7 @@ export class StatementKeyError extends DynamoDbException {
 export const missingKeyMessage = "Where clause does not contain a mandatory equality on all key attributes";
 export const existsMisplaced = "EXISTS can only be used in ExecuteTransaction write requests.";
 export const emptyComponent = "Path component cannot be an empty string";
-/** Of indexes, too. */
+/** The rule for table and index names. */
 export const nameRule =
   "Table name should be within the length [3, 255] and only contain 'a-z', 'A-Z', '0-9', '-', '_', '.'.";
 

@@ -53,7 +53,7 @@ class StatementParser extends ExpressionParser {
     throw this.#bareExpression();
   }
 
-  /** A bare expression parses as a statement, and is refused afterwards. */
+  /** A bare expression parses as a statement, and is rejected afterwards. */
   #bareExpression() {
     const first = this.current;
     const term = this.parseTerm();
@@ -168,7 +168,7 @@ class StatementParser extends ExpressionParser {
     throw errorAt(`Unsupported clause: ${clause.toUpperCase()}`, this.current.place);
   }
 
-  /** A table, with its index; an alias is refused. */
+  /** Parses a table and an optional index. An alias is rejected. */
   #parseTable(statement: "SELECT" | "INSERT" | "UPDATE" | "DELETE"): TableReference {
     if (!this.isName) throw this.#noTable(statement);
     const { path } = this.parsePath();
@@ -233,7 +233,7 @@ class StatementParser extends ExpressionParser {
     return { kind: "insert", table, item };
   }
 
-  /** INSERT INTO table followed by a list of items, or by what is no item at all. */
+  /** Rejects INSERT INTO table followed by a list of items, or by something that is not an item. */
   #refuseInserted(table: string): InsertStatement {
     if (this.maybeTakeKeyword("values")) throw notWellFormed("Expected LEFT_PAREN");
     this.collecting(() => this.parseTerm());
@@ -257,7 +257,7 @@ class StatementParser extends ExpressionParser {
 
   #parseUpdate(): UpdateStatement {
     const table = this.#parseTable("UPDATE");
-    // What is wrong with the condition is told first.
+    // An error in the condition is reported first.
     const { inner: actions, problem } = this.collecting(() => this.#parseActions());
     const where = this.#parseWhere();
     if (problem !== undefined) this.note(problem);
@@ -362,7 +362,7 @@ class StatementParser extends ExpressionParser {
 
 const formByBracket: ReadonlyMap<string, string> = new Map([["[", "List"], ["{", "Struct"], ["<<", "Bag"]]);
 
-/** What the service's parser calls an expression. Undefined for operators and calls, which it takes for an EXISTS. */
+/** Returns DynamoDB's name for a term's form, or undefined for operators and calls, which it treats as an EXISTS. */
 function formOf(term: Term, first: Token): string | undefined {
   if ("condition" in term) return ["type", "missing"].includes(term.condition.kind) ? "IsType" : undefined;
   const { operand } = term;

@@ -13,7 +13,7 @@ export interface Literal {
 
 export interface Parameter {
   readonly kind: "parameter";
-  /** From 0, in the order they are written. */
+  /** The parameter's zero-based index, in written order. */
   readonly index: number;
 }
 
@@ -25,7 +25,7 @@ export interface PathReference {
 
 export interface Call {
   readonly kind: "call";
-  /** In lower case; `+` and `-` are calls, too. */
+  /** The function name in lower case. `+` and `-` are calls too. */
   readonly name: string;
   readonly operands: readonly Operand[];
   readonly place: Place;
@@ -33,20 +33,20 @@ export interface Call {
 
 export type ValueExpression = Literal | Parameter;
 
-/** Something with a value. Of calls, only `size` has one in a condition, and list_append and the like in SET. */
+/** A term with a value. In a condition the only such call is `size`; in SET, list_append and similar functions. */
 export type Operand = ValueExpression | PathReference | Call;
 
 export type Comparator = "=" | "<>" | "<" | "<=" | ">" | ">=";
 
 export type Condition =
   | { readonly kind: "comparison"; readonly operator: Comparator; readonly left: Operand; readonly right: Operand }
-  /** A condition compared with something: true when its truth is that value. */
+  /** A comparison of a condition's boolean result with another term. */
   | { readonly kind: "truth"; readonly operator: Comparator; readonly condition: Condition; readonly with: Term }
   | { readonly kind: "between"; readonly operand: Operand; readonly lower: Operand; readonly upper: Operand }
   | { readonly kind: "in"; readonly operand: Operand; readonly choices: readonly Operand[] }
   | { readonly kind: "test"; readonly call: Call }
   | { readonly kind: "missing"; readonly path: PathReference | Literal }
-  /** The attribute is there and of this type; `type` as in attribute_type. */
+  /** Tests that the attribute exists and has this type, named as in attribute_type. */
   | { readonly kind: "type"; readonly path: PathReference | Literal; readonly type: string }
   | { readonly kind: "and" | "or"; readonly conditions: readonly Condition[] }
   | { readonly kind: "not"; readonly condition: Condition };
@@ -66,7 +66,7 @@ export interface OrderTerm {
 
 export interface SelectStatement extends TableReference {
   readonly kind: "select";
-  /** Undefined: `*`. */
+  /** The columns, or undefined for `*`. */
   readonly projection: readonly Path[] | undefined;
   readonly where: Condition | undefined;
   readonly orderBy: readonly OrderTerm[];
@@ -106,7 +106,7 @@ export interface DeleteStatement extends TableReference {
   readonly returning: Returning | undefined;
 }
 
-/** Only in transactions. */
+/** An EXISTS statement, which is allowed only in transactions. */
 export interface ExistsStatement {
   readonly kind: "exists";
   readonly select: SelectStatement;

@@ -1,7 +1,6 @@
-// The tokenizer of PartiQL statements. Comments and white space separate tokens. A character that begins no
-// token, an unclosed quote or an unclosed comment refuses the statement with a bare "wasn't well formed". A sign
-// is never part of a number here. Invariant: the last token is "end", and every token knows its place for the
-// errors that name one.
+// The tokenizer of PartiQL statements. Comments and white space separate tokens. A character that begins no token, an
+// unclosed quote or an unclosed comment fails the statement with a bare "wasn't well formed". A sign is never part of a
+// number here. Invariant: the last token is "end", and every token has its position, for error messages.
 import { keywords } from "./keywords.ts";
 import { notWellFormed } from "./statement-error.ts";
 import type { Place } from "./statement-error.ts";
@@ -68,7 +67,7 @@ function classify(groups: Record<string, string | undefined>): Pick<Token, "kind
   return symbol === undefined ? undefined : { kind: "symbol", value: symbol };
 }
 
-/** Characters, not UTF-16 units. */
+/** Returns the length in code points, not UTF-16 units. */
 function lengthOf(text: string): number {
   let length = 0;
   for (const _ of text) length++;

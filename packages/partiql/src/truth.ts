@@ -12,11 +12,11 @@ import { operatorsMax } from "./limits.ts";
 
 interface Plain {
   readonly condition: Condition;
-  /** Operators in it. */
+  /** The number of operators in the condition. */
   readonly size: number;
 }
 
-/** The same condition without comparisons of conditions. */
+/** Returns an equivalent condition without comparisons of conditions. */
 export function withoutTruth(condition: Condition, parameters: Parameters): Condition {
   return plain(condition, parameters).condition;
 }

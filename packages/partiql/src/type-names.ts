@@ -1,5 +1,5 @@
-// The names that may follow IS. PartiQL has more types than DynamoDB can test for; the others parse, and are refused
-// by the name of their class in the service's parser.
+// The type names that may follow IS. PartiQL has more types than DynamoDB can test for. The others parse, and are
+// rejected with the name of their class in DynamoDB's parser.
 import type { Cursor } from "./cursor.ts";
 import { notWellFormed } from "./statement-error.ts";
 

@@ -59,19 +59,19 @@ const lowerNamesIn = remembering((list): ReadonlySet<string> => new Set(list.toL
 
 export function verifyRequest(request: RequestToVerify, context: VerifyContext): VerifyResult {
   const query = parseQuery(request.query);
-  if (query === undefined) return refuse("IncompleteSignatureException", "The query string is not well-formed.");
+  if (query === undefined) return reject("IncompleteSignatureException", "The query string is not well-formed.");
   const claim = readClaim(request.headers, query);
   if (claim instanceof DynamoDbException) return { kind: "refused", exception: claim };
   const timeRefusal = checkTime(claim, context.now);
   if (timeRefusal !== undefined) return timeRefusal;
   if (!isHostSigned(claim, request.headers)) {
-    return refuse(
+    return reject(
       "InvalidSignatureException",
       "'Host' or ':authority' must be a 'SignedHeader' in the AWS Authorization.",
     );
   }
   if (claim.algorithm !== algorithmName) {
-    return refuse(
+    return reject(
       "IncompleteSignatureException",
       `Unsupported AWS 'algorithm': '${claim.algorithm}' (only ${algorithmName} for now). `,
     );
@@ -97,7 +97,7 @@ function isHostSigned(claim: Claim, headers: RequestToVerify["headers"]): boolea
 function checkTime(claim: Claim, now: number): VerifyResult | undefined {
   const signed = timeOf(claim.time);
   if (signed === undefined) {
-    return refuse(
+    return reject(
       "IncompleteSignatureException",
       `Date must be in ISO-8601 'basic format'. Got '${claim.time}'. See http://en.wikipedia.org/wiki/ISO_8601`,
     );
@@ -106,7 +106,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
   if (claim.form === "presigned") {
     const seconds = claim.expires === undefined ? presignedDefaultMs / 1000 : Number(claim.expires);
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > presignedSecondsMax) {
-      return refuse(
+      return reject(
         "IncompleteSignatureException",
         `X-Amz-Expires must be a number of seconds between 1 and ${presignedSecondsMax}. Got '${claim.expires}'.`,
       );
@@ -115,7 +115,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
   }
   if (signed < now - validMs) {
     const limit = formatBasicTime(now - validMs);
-    return refuse(
+    return reject(
       "InvalidSignatureException",
       `Signature expired: ${claim.time} is now earlier than ${limit} ` +
         `(${formatBasicTime(now)} - ${inWords(validMs)})`,
@@ -123,7 +123,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
   }
   if (signed > now + clockSkewMs) {
     const limit = formatBasicTime(now + clockSkewMs);
-    return refuse(
+    return reject(
       "InvalidSignatureException",
       `Signature not yet current: ${claim.time} is still later than ${limit} ` +
         `(${formatBasicTime(now)} + ${inWords(clockSkewMs)})`,
@@ -140,7 +140,7 @@ function checkCredential(
 ): VerifyResult {
   const parts = partsOf(claim.credential);
   if (parts.length !== 5) {
-    return refuse(
+    return reject(
       "IncompleteSignatureException",
       "Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, " +
         `got '${claim.credential}'`,
@@ -148,10 +148,10 @@ function checkCredential(
   }
   const [accessKeyId, date, region, service, term] = parts as [string, string, string, string, string];
   const scopeErrors = findScopeErrors({ date, region, service, term }, claim.time, context);
-  if (scopeErrors !== "") return refuse("InvalidSignatureException", scopeErrors);
+  if (scopeErrors !== "") return reject("InvalidSignatureException", scopeErrors);
   const secret = context.findSecret(accessKeyId);
   if (secret === undefined) {
-    return refuse("UnrecognizedClientException", "The security token included in the request is invalid.");
+    return reject("UnrecognizedClientException", "The security token included in the request is invalid.");
   }
   const canonical = canonicalRequest({
     method: request.method,
@@ -165,15 +165,15 @@ function checkCredential(
   const stringToSign = `${algorithmName}\n${claim.time}\n${scope}\n${hash("sha256", canonical, "hex")}`;
   const key = context.keys.key({ accessKeyId, date, region, service }, secret);
   if (!equalSignature(key.sign(stringToSign), claim.signature)) {
-    return refuse("InvalidSignatureException", mismatchMessage(canonical, stringToSign, context));
+    return reject("InvalidSignatureException", mismatchMessage(canonical, stringToSign, context));
   }
   const strictRegion = context.strictRegion?.();
   if (strictRegion !== undefined) {
     if (region !== strictRegion && !globalServices.has(service)) {
-      return refuse("InvalidSignatureException", wrongRegion(region));
+      return reject("InvalidSignatureException", wrongRegion(region));
     }
     if (request.headers["x-amz-target"] !== undefined && !isSigned("x-amz-target", claim)) {
-      return refuse("InvalidSignatureException", unsignedHeader("X-Amz-Target"));
+      return reject("InvalidSignatureException", unsignedHeader("X-Amz-Target"));
     }
   }
   return { kind: "ok", accessKeyId, region, claim };
@@ -232,6 +232,6 @@ function inWords(milliseconds: number): string {
   return milliseconds % minuteMs === 0 ? `${milliseconds / minuteMs} min.` : `${milliseconds / 1000} sec.`;
 }
 
-function refuse(type: string, message: string): VerifyResult {
+function reject(type: string, message: string): VerifyResult {
   return { kind: "refused", exception: new DynamoDbException(type, message) };
 }

@@ -1,7 +1,7 @@
 // The sender of a request, and the condition keys for its origin and time. As on AWS, a request through a VPC endpoint
 // has aws:SourceVpce and aws:VpcSourceIp, and no aws:SourceIp. Proxy headers are not trusted.
 import type { Identity } from "@azimuth/iam/account/identity.ts";
-import type { KeyValue } from "@azimuth/iam/policy/question.ts";
+import type { KeyValue } from "@azimuth/iam/policy/access-request.ts";
 import type { RouterRequest } from "./router-request.ts";
 
 export interface Caller {

@@ -8,7 +8,7 @@ import { parseAlarm } from "../src/cloudwatch/alarm-settings.ts";
 import { Alarms, type AlarmDeps } from "../src/cloudwatch/alarms.ts";
 import type { Members } from "../src/cloudwatch/input.ts";
 import { judgeAlarm } from "../src/cloudwatch/evaluate-alarm.ts";
-import type { Attributes } from "@azimuth/consumers/kept-items.ts";
+import type { Attributes } from "@azimuth/consumers/state-table.ts";
 import { minuteAt, type Minute } from "../src/metrics/minute-series.ts";
 
 const alarm = {
@@ -89,7 +89,7 @@ test("what cannot be watched is refused", () => {
 });
 
 /** The table $metrics, with the two conditions that alarms set. */
-class KeptItems {
+class StateTable {
   table: AlarmDeps["table"]["table"];
   readonly #items = new Map<string, Attributes>();
 
@@ -120,7 +120,7 @@ class KeptItems {
 
 function alarmBench(...values: readonly number[]) {
   const clock = new ManualClock();
-  const table = new KeptItems();
+  const table = new StateTable();
   let judged = 0;
   const metrics = {
     minutes: async (first: number, last: number) => {

@@ -5,7 +5,7 @@
 //   - only the owner moves the checkpoint, and never back. `moves` tells a late write from a newer one.
 //
 // So whatever a worker does that has lost its lease without knowing, it repeats at most one batch.
-import { hasHeld, numberOf, textOf, type Attributes, type KeptItems } from "./kept-items.ts";
+import { conditionPassed, numberOf, textOf, type Attributes, type StateTable } from "./state-table.ts";
 import { oldest, type SourceShard, type StreamSource } from "./stream-source.ts";
 
 export interface Lease {
@@ -21,10 +21,10 @@ export interface Lease {
 const nobody = "";
 
 export class Leases {
-  readonly #table: KeptItems;
+  readonly #table: StateTable;
   readonly #of: string;
 
-  constructor(table: KeptItems, consumer: string) {
+  constructor(table: StateTable, consumer: string) {
     this.#table = table;
     this.#of = `leases/${consumer}`;
   }
@@ -85,7 +85,7 @@ export class Leases {
       ...(position === undefined ? {} : { position: { S: position } }),
       ...(parent === undefined ? {} : { parent: { S: parent } }),
     };
-    return hasHeld(this.#table.put(this.#of, shard, attributes, condition));
+    return conditionPassed(this.#table.put(this.#of, shard, attributes, condition));
   }
 }
 

@@ -2,7 +2,7 @@
 // takes it for dead when it has seen no new number for a while, by its own clock, so no two clocks have to agree.
 // A worker that cannot write stops earlier than the others give it up.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { numberOf, textOf, type KeptItems } from "./kept-items.ts";
+import { numberOf, textOf, type StateTable } from "./state-table.ts";
 import { deadAfterMs, ownValidMs, sessionKeptSeconds } from "./limits.ts";
 
 interface Seen {
@@ -16,13 +16,13 @@ const workersKey = "workers";
 
 export class Sessions {
   readonly #clock: Clock;
-  readonly #table: KeptItems;
+  readonly #table: StateTable;
   readonly #self: string;
   #seen = new Map<string, Seen>();
   #beat = 0;
   #shownAt = -Infinity;
 
-  constructor(clock: Clock, table: KeptItems, self: string) {
+  constructor(clock: Clock, table: StateTable, self: string) {
     this.#clock = clock;
     this.#table = table;
     this.#self = self;

@@ -9,7 +9,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { chooseWorker } from "./choose-worker.ts";
 import type { Consumer } from "./consumer.ts";
 import { logJobFailure } from "./job-failure.ts";
-import type { KeptItems } from "./kept-items.ts";
+import type { StateTable } from "./state-table.ts";
 import { type Lease, Leases } from "./leases.ts";
 import { beatMs, beatsPerDiscovery } from "./limits.ts";
 import { Sessions } from "./sessions.ts";
@@ -19,7 +19,7 @@ export interface WorkerDeps {
   /** Goes on while the process stands still: leases depend on it. */
   readonly clock: Clock;
   readonly log: Logger;
-  readonly table: KeptItems;
+  readonly table: StateTable;
   /** Unlike that of any other worker, also of an earlier one of this process. */
   readonly name: string;
 }

@@ -3,12 +3,12 @@ import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { putItemOnNode, putItemOnRouter, type PutItemCommand } from "@azimuth/operations/items/put-item.ts";
 import type { WritePlan } from "@azimuth/operations/plan.ts";
-import type { Attributes, KeptItems } from "../src/kept-items.ts";
+import type { Attributes, StateTable } from "../src/state-table.ts";
 
 const key = { partition: { name: "of", type: "S" }, sort: { name: "at", type: "S" } } as const;
 const table = { name: "hidden", tableId: 1, key, status: "ACTIVE", attributes: [key.partition, key.sort] } as unknown as TableDefinition;
 
-export class MemoryItems implements KeptItems {
+export class MemoryItems implements StateTable {
   readonly #items = new Map<string, Uint8Array>();
   /** What every call throws. */
   failure: Error | undefined;

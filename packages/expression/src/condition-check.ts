@@ -30,7 +30,7 @@ export function checkConditionBindings(
 }
 
 /** Throws if the path that IN or BETWEEN tests is among their other operands. This rule applies only to PartiQL. */
-export function refuseRepeatedSubject(kind: ConditionKind, leaf: ConditionLeaf, bindings: Bindings): void {
+export function rejectRepeatedSubject(kind: ConditionKind, leaf: ConditionLeaf, bindings: Bindings): void {
   if (leaf.kind !== "in" && leaf.kind !== "between") return;
   const message = findFirstRepeated(leaf.kind.toUpperCase(), operandsOf(leaf), bindings);
   if (message !== undefined) throw expressionError(kind, message);

@@ -4,7 +4,7 @@
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import type { Bindings, ConditionKind, Placeholders } from "./bindings.ts";
 import { CompileCache } from "./compile-cache.ts";
-import { checkConditionBindings, refuseRepeatedSubject } from "./condition-check.ts";
+import { checkConditionBindings, rejectRepeatedSubject } from "./condition-check.ts";
 import { evaluateNode } from "./condition-evaluate.ts";
 import { ConditionParser } from "./condition-parser.ts";
 import { resolvePath, topLevelName } from "./document-path.ts";
@@ -50,7 +50,7 @@ export function checkCondition(condition: Condition, bindings: Bindings): void {
  */
 export function checkStatementCondition({ kind, leaves, operatorCount }: Condition, bindings: Bindings): void {
   for (const leaf of leaves) {
-    refuseRepeatedSubject(kind, leaf, bindings);
+    rejectRepeatedSubject(kind, leaf, bindings);
     checkChoiceCount(kind, leaf);
     checkConditionBindings(kind, [leaf], bindings);
   }

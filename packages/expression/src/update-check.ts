@@ -33,13 +33,13 @@ export function checkUpdateBindings(actions: readonly UpdateAction[], bindings: 
     const operands = actions.flatMap(operandsOfAction);
     partsByActions.set(actions, (parts = [...partsOf(operands, "path"), ...partsOf(operands, "value")]));
   }
-  refuse(findUndefined(parts, bindings));
+  reject(findUndefined(parts, bindings));
   checkDisjointPaths("UpdateExpression", actions.map(({ path }) => resolvePath(path, bindings)));
-  for (const action of actions) refuse(findWrongSetOperand(action, bindings));
-  for (const action of actions) refuse(findWrongValue(action, bindings));
+  for (const action of actions) reject(findWrongSetOperand(action, bindings));
+  for (const action of actions) reject(findWrongValue(action, bindings));
 }
 
-function refuse(message: string | undefined): void {
+function reject(message: string | undefined): void {
   if (message !== undefined) throw expressionError("UpdateExpression", message);
 }
 

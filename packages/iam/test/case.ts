@@ -1,7 +1,7 @@
 // A policy and request pair as the tests write it, and its verdict by the package.
 import { evaluate, type Verdict } from "../src/policy/evaluate.ts";
 import { readPolicy, type PolicyKind } from "../src/policy/policy.ts";
-import { keysOf, type KeyValue } from "../src/policy/question.ts";
+import { keysOf, type KeyValue } from "../src/policy/access-request.ts";
 
 type Texts = string | readonly string[];
 

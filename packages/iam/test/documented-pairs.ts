@@ -1,7 +1,7 @@
 // Pairs of policies and requests, each with the outcome that AWS's guides give for it, by the subject of the guide's page.
 // The outcomes are model-labelled from the rules on those pages; none was recorded from the service.
 import type { Verdict } from "../src/policy/evaluate.ts";
-import type { KeyValue } from "../src/policy/question.ts";
+import type { KeyValue } from "../src/policy/access-request.ts";
 import { accountId, arns, tables, type Case, type Written } from "./case.ts";
 
 type Pair = readonly [Case, Verdict["decision"]];

@@ -4,7 +4,7 @@ import { denialMessage, evaluate, type Principal } from "../src/policy/evaluate.
 import { explain } from "../src/policy/explain.ts";
 import { wildcardMatcher } from "../src/policy/patterns.ts";
 import { readPolicy, type PolicyKind } from "../src/policy/policy.ts";
-import { keysOf, requestTagKeys } from "../src/policy/question.ts";
+import { keysOf, requestTagKeys } from "../src/policy/access-request.ts";
 import { accountId, arns, tables } from "./case.ts";
 
 const document = (...changes: object[]): string => JSON.stringify({

@@ -46,7 +46,7 @@ export function nameTooLarge(): DynamoDbException {
 }
 
 /** Rejects a map member that is null, with a message that names it. */
-export function refuseNullMember(json: Json, name: string): void {
+export function rejectNullMember(json: Json, name: string): void {
   if (json === null) throw new MalformedValueException(`${nullValue}: ${name} is null`);
 }
 
@@ -76,13 +76,13 @@ export function soleType(json: Json): AttributeType {
 /** Returns the error for a value with several types. An error in one of them takes precedence, in written order. */
 function severalTypes(json: JsonObject): DynamoDbException {
   const set = Object.keys(json).filter((member) => isAttributeType(member) && (json[member] ?? null) !== null);
-  return firstFault(set.map((member) => ({ [member]: json[member] }))) ?? new MalformedValueException(
+  return firstError(set.map((member) => ({ [member]: json[member] }))) ?? new MalformedValueException(
     "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes",
   );
 }
 
 /** Returns the error of the first invalid value, worded as for a part of a malformed value. */
-function firstFault(values: readonly Json[]): MalformedValueException | undefined {
+function firstError(values: readonly Json[]): MalformedValueException | undefined {
   for (const value of values) {
     try {
       parseValue(value);
@@ -148,7 +148,7 @@ export function checkItem(json: JsonObject): void {
 
 function parseAttribute(name: string, json: Json, depth: number): AttributeValue {
   checkAttributeName(name);
-  refuseNullMember(json, name);
+  rejectNullMember(json, name);
   return parseValue(json, depth);
 }
 
@@ -186,7 +186,7 @@ export function parseBinary(text: string): Uint8Array {
 
 export function parseStringSet(elements: readonly Json[]): readonly string[] {
   if (elements.length === 0) throw invalidParameter("An string set  may not be empty");
-  refuseNullElement(elements, "An string set may not have a null string as a member");
+  rejectNullElement(elements, "An string set may not have a null string as a member");
   const sorted = (elements as readonly string[]).slice().sort(compareText);
   if (hasEqualNeighbours(sorted, Object.is)) {
     const shown = untilRepeated(elements as readonly string[], compareText);
@@ -207,7 +207,7 @@ export function parseNumberSet(elements: readonly Json[]): readonly string[] {
 
 export function parseBinarySet(elements: readonly Json[]): readonly Uint8Array[] {
   if (elements.length === 0) throw invalidParameter("Binary sets should not be empty");
-  refuseNullElement(elements, "Binary sets may not contain null or empty values");
+  rejectNullElement(elements, "Binary sets may not contain null or empty values");
   const sorted = (elements as readonly string[]).map(parseBinary).sort(compareBytes);
   if (hasEqualNeighbours(sorted, equalBytes)) {
     const shown = untilRepeated((elements as readonly string[]).map((text) => base64(parseBinary(text))),
@@ -220,11 +220,11 @@ export function parseBinarySet(elements: readonly Json[]): readonly Uint8Array[]
 /** Numbers are parsed one by one, so an invalid number before the null is reported first. */
 function nullInNumbers(elements: readonly Json[]): DynamoDbException {
   const before = elements.slice(0, elements.indexOf(null));
-  return firstFault(before.map((element) => ({ N: element })))
+  return firstError(before.map((element) => ({ N: element })))
     ?? new MalformedValueException(`${invalidParameterText}Numeric sets may not contain null`);
 }
 
-function refuseNullElement(elements: readonly Json[], message: string): void {
+function rejectNullElement(elements: readonly Json[], message: string): void {
   if (elements.some((element) => element === null)) throw new MalformedValueException(invalidParameterText + message);
 }
 
@@ -358,17 +358,17 @@ export function checkBinaryType(json: Json): void {
   if (typeof json !== "string") throw misplaced(json);
   // The padding may be left out, or half of it.
   const padded = json.padEnd(4 * Math.ceil(json.length / 4), "=");
-  if (Buffer.from(padded, "base64").toString("base64") !== padded) throw serializationException(base64Fault(json));
+  if (Buffer.from(padded, "base64").toString("base64") !== padded) throw serializationException(base64Error(json));
 }
 
 /** Checks base64 for the other AWS services, which, unlike DynamoDB, require the padding. */
 export function checkPaddedBinaryType(json: Json): void {
-  if (typeof json === "string" && json.length % 4 !== 0) throw serializationException(base64Fault(json));
+  if (typeof json === "string" && json.length % 4 !== 0) throw serializationException(base64Error(json));
   checkBinaryType(json);
 }
 
 /** The spelling is DynamoDB's. It has no message for a character outside the alphabet. */
-function base64Fault(text: string): string {
+function base64Error(text: string): string {
   const length = Buffer.byteLength(text);
   if (length === 1) return "Buffer is too short for base64 encoding";
   if (length % 4 !== 0) return `Base64 encoded length is expected a multiple of 4 bytes but found: ${length}`;

@@ -66,7 +66,7 @@ export function encodeItemFromJson(
   writeVarint(count);
   let size = 0;
   for (const name in item) {
-    if (explain === undefined) json.refuseNullMember(item[name], name);
+    if (explain === undefined) json.rejectNullMember(item[name], name);
     try {
       size += writeName(name) + writeJsonValue(item[name], depth);
     } catch (error) {
@@ -139,7 +139,7 @@ function writeJsonMap(map: json.JsonObject, depth: number): number {
   writeVarint(count);
   let size = containerOverhead;
   for (const name in map) {
-    json.refuseNullMember(map[name], name);
+    json.rejectNullMember(map[name], name);
     size += elementOverhead + writeName(name) + writeJsonValue(map[name], depth);
   }
   return size;

@@ -72,16 +72,16 @@ function keyAttributeOfKey(attribute: KeyAttribute, json: Json): KeyValue {
 }
 
 function nonEmpty(attribute: KeyAttribute, value: KeyValue): KeyValue {
-  refuseEmptyKeyValue(attribute.name, value);
+  rejectEmptyKeyValue(attribute.name, value);
   return value;
 }
 
-export function refuseEmptyKeyValue(name: string, value: KeyValue): void {
-  if (value.value.length === 0) refuseEmptyValue(value, "", ` Key: ${name}`);
+export function rejectEmptyKeyValue(name: string, value: KeyValue): void {
+  if (value.value.length === 0) rejectEmptyValue(value, "", ` Key: ${name}`);
 }
 
 /** Rejects an empty key value. `about` precedes the common part of the message, and `where` follows it. */
-export function refuseEmptyValue(value: KeyValue, about: string, where = ""): void {
+export function rejectEmptyValue(value: KeyValue, about: string, where = ""): void {
   if (value.value.length > 0) return;
   throw validationException(
     `One or more parameter values are not valid. ${about}The AttributeValue for a key attribute cannot contain an ` +
@@ -90,8 +90,8 @@ export function refuseEmptyValue(value: KeyValue, about: string, where = ""): vo
 }
 
 /** Rejects an empty index key value in the item of a put. */
-export function refuseEmptyIndexKey(value: KeyValue, index: string, name: string): void {
-  refuseEmptyValue(value, "A value specified for a secondary index key is not supported. ",
+export function rejectEmptyIndexKey(value: KeyValue, index: string, name: string): void {
+  rejectEmptyValue(value, "A value specified for a secondary index key is not supported. ",
     ` IndexName: ${index}, IndexKey: ${name}`);
 }
 

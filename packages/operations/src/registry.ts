@@ -20,7 +20,7 @@ import { globalTablesOnRouter } from "./absent-features/global-tables.ts";
 import { kinesisDestinationsOnRouter } from "./tables/kinesis-destinations.ts";
 import type { NodeOperation } from "./operation.ts";
 import type { RouterOperation } from "./plan.ts";
-import { answeringInLayers } from "./older-layer.ts";
+import { withOlderValidator } from "./older-validator.ts";
 import { putItemOnNode, putItemOnRouter } from "./items/put-item.ts";
 import { queryOnRouter } from "./queries/query.ts";
 import { rangeReadOnNode } from "./queries/range-read.ts";
@@ -96,7 +96,7 @@ const onRouter: readonly RouterOperation[] = [
 ];
 
 export const routerOperations: ReadonlyMap<string, RouterOperation> = new Map(
-  onRouter.map((operation) => [operation.name, answeringInLayers(operation)]),
+  onRouter.map((operation) => [operation.name, withOlderValidator(operation)]),
 );
 
 /** The operations of the DynamoDB Streams API, which has its own name on the same endpoint. */

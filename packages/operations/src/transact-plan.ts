@@ -16,7 +16,7 @@ export interface TransactWritePlan {
 }
 
 /** The outcome of one part, such as its consumed units. It is stored for retries of the request. */
-export interface PartAnswer extends Outcome {
+export interface PartOutcome extends Outcome {
   readonly units: number;
   /** The larger of the item's sizes before and after the write. A retry is charged for reading this size. */
   readonly itemBytes: number;
@@ -24,7 +24,7 @@ export interface PartAnswer extends Outcome {
 
 export type TransactWriteResult =
   /** `replayed` is set if an earlier request with this token executed the transaction. */
-  | { readonly kind: "done"; readonly answers: readonly PartAnswer[]; readonly replayed: boolean }
+  | { readonly kind: "done"; readonly answers: readonly PartOutcome[]; readonly replayed: boolean }
   /** Nothing was written. `refusals` has each part's error in order, or undefined for a part without one. */
   | { readonly kind: "cancelled"; readonly refusals: readonly Outcome["refused"][] }
   | { readonly kind: "in-progress" }
@@ -41,7 +41,7 @@ export type TransactGetResult =
   | { readonly kind: "cancelled"; readonly refusals: readonly Outcome["refused"][] };
 
 /** The error for a write to an item, or a transactional read of it, while a transaction has locked it. */
-export const conflictRefusal = {
+export const conflictError = {
   type: "TransactionConflictException",
   message: "Transaction is ongoing for the item",
 } as const;

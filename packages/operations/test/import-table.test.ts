@@ -53,7 +53,7 @@ test("imports are listed in pages, the newest first, and a page's token is good 
   const begun = planOf("ImportTable", request).request;
   assert.ok(begun.kind === "begin-import");
   const imports = Array.from({ length: 5 }, (_, at): ImportJob => ({
-    id: `0179786115982${at}-620ef03d`, startedAt: 1000 * at, wish: begun.wish,
+    id: `0179786115982${at}-620ef03d`, startedAt: 1000 * at, wish: begun.spec,
     state: { status: "COMPLETED", endedAt: 5000, processedBytes: 1, processedItems: 2, importedItems: 2, errors: 0 },
   }));
   const times: number[] = [];

@@ -10,7 +10,7 @@ import type {
 } from "@azimuth/operations/operation.ts";
 import type { BatchPart, PartResult, RangeReadPlan } from "@azimuth/operations/plan.ts";
 import { nodeOperations, routerOperations } from "@azimuth/operations/registry.ts";
-import type { PartAnswer, TransactWriteResult } from "@azimuth/operations/transact-plan.ts";
+import type { PartOutcome, TransactWriteResult } from "@azimuth/operations/transact-plan.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 
@@ -150,7 +150,7 @@ export class LocalTables {
       return { kind: "cancelled", refusals: outcomes.map(({ refused }) => refused) };
     }
     parts.forEach((part, position) => this.#apply(part, decisions[position]?.after));
-    const answers = outcomes.map((outcome) => ({ itemBytes: 0, ...outcome }) as PartAnswer);
+    const answers = outcomes.map((outcome) => ({ itemBytes: 0, ...outcome }) as PartOutcome);
     return { kind: "done", answers, replayed: false };
   }
 

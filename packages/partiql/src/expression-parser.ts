@@ -165,8 +165,8 @@ export class ExpressionParser extends Cursor {
       ));
       return anything;
     }
-    if ("refused" in type) {
-      this.note(errorAt(`Unsupported data type for IS operator: ${type.refused}. Supported data types are ` +
+    if ("unsupported" in type) {
+      this.note(errorAt(`Unsupported data type for IS operator: ${type.unsupported}. Supported data types are ` +
         "[MISSING, NULL, BOOLEAN, BLOB, STRING, NUMERIC, STRUCT, TUPLE, LIST]", place));
       return anything;
     }
@@ -178,7 +178,7 @@ export class ExpressionParser extends Cursor {
     const closing = this.isSymbol("[") ? "]" : this.isSymbol("<<") ? ">>" : ")";
     if (closing === ")" && !this.isSymbol("(")) {
       this.#parseRightSide(() => this.parseArithmetic());
-      return this.#refuseIn();
+      return this.#rejectIn();
     }
     this.advance();
     const choices: Term[] = [];
@@ -187,7 +187,7 @@ export class ExpressionParser extends Cursor {
       while (this.maybeTakeSymbol(","));
     }
     this.takeSymbol(closing, closing === "]" ? "RIGHT_BRACKET" : closing === ")" ? "RIGHT_PAREN" : "RIGHT_BAG");
-    if (choices.length === 0) return this.#refuseIn();
+    if (choices.length === 0) return this.#rejectIn();
     if ("condition" in left || choices.some((choice) => "condition" in choice)) {
       const conditions = choices.map((choice) => compared("=", left, choice));
       return conditions.length === 1 ? (conditions[0] as Condition) : { kind: "or", conditions };
@@ -195,7 +195,7 @@ export class ExpressionParser extends Cursor {
     return { kind: "in", operand: left.operand, choices: choices.map((choice) => this.#operand("IN", choice)) };
   }
 
-  #refuseIn(): Condition {
+  #rejectIn(): Condition {
     this.note(validationException(
       "IN operator must have a left hand argument of type Variable Reference and " +
         "right hand argument of type Seq with at least one member",
@@ -219,7 +219,7 @@ export class ExpressionParser extends Cursor {
 
   #parseBare(): Term {
     const { kind, value } = this.current;
-    if (this.#isSignedName) return this.#refuseSign();
+    if (this.#isSignedName) return this.#rejectSign();
     if (isLiteralAhead(this)) return { operand: { kind: "literal", value: parseLiteral(this) } };
     if (kind === "parameter") {
       const index = this.parameterCount;
@@ -236,7 +236,7 @@ export class ExpressionParser extends Cursor {
       this.note(validationException("MISSING must be compared using IS operator"));
       return { operand: somePath };
     }
-    const refusal = value === "select"
+    const rejection = value === "select"
       ? errorAt("Unsupported token in expression: SELECT", this.current.place)
       : unexpected(this);
     // DynamoDB's parser continues after these keywords, and first reports what is missing there.
@@ -244,14 +244,14 @@ export class ExpressionParser extends Cursor {
       if (this.current.kind === "symbol" && !this.isSymbol("*")) this.nested(() => this.#parsePrimary());
     }
     // In `FROM t WHERE SET a = 1`, DynamoDB parses the assignment as the condition, and then finds no action.
-    throw value === "set" && this.isName ? notWellFormed("Expected data manipulation") : refusal;
+    throw value === "set" && this.isName ? notWellFormed("Expected data manipulation") : rejection;
   }
 
   get #isSignedName(): boolean {
     return (this.isSymbol("-") || this.isSymbol("+")) && ["identifier", "quoted"].includes(this.ahead(1).kind);
   }
 
-  #refuseSign(): Term {
+  #rejectSign(): Term {
     const sign = this.advance().value;
     this.note(this.assigning
       ? operandCountError(sign, 1)

@@ -156,12 +156,12 @@ class Analysis {
           bounded(product(left, half.length > 1 && half.includes(part) ? [[part]] : this.branches(part))), [[]]);
       }
       case "or":
-        this.#refuseNegatedKey(condition.conditions);
+        this.#rejectNegatedKey(condition.conditions);
         if (!condition.conditions.some((part) => this.#narrowsKey(part))) return [[condition]];
         return bounded(condition.conditions.flatMap((part) => this.branches(part)));
       case "not": {
         const { condition: inner } = condition;
-        if (inner.kind === "and" || inner.kind === "or") this.#refuseNegatedKey(inner.conditions, true);
+        if (inner.kind === "and" || inner.kind === "or") this.#rejectNegatedKey(inner.conditions, true);
         return inner.kind === "not" ? (this.branches(inner), [[condition]]) : [[condition]];
       }
       case "in": {
@@ -241,7 +241,7 @@ class Analysis {
   }
 
   /** A NOT on a key attribute cannot be a filter if the other branch mentions no key attribute. */
-  #refuseNegatedKey(branches: readonly Condition[], isNegated = false): void {
+  #rejectNegatedKey(branches: readonly Condition[], isNegated = false): void {
     if (branches.every((branch) => this.#mentionsKey(branch))) return;
     const negated = branches.flatMap((branch) => this.#keysUnderNot(branch, isNegated))[0];
     if (negated === undefined) return;

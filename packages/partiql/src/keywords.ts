@@ -22,7 +22,7 @@ integer2 integer4 integer8 let list modified new nothing nulls offset old sexp s
 export const keywords: ReadonlySet<string> = new Set(words.trim().split(/\s+/));
 
 /** DynamoDB's error for a keyword in place of a term, where it is not "Unexpected keyword". */
-export const complaintByKeyword: ReadonlyMap<string, string> = new Map(Object.entries({
+export const messageByKeyword: ReadonlyMap<string, string> = new Map(Object.entries({
   "and between except in intersect is like or union": "Unexpected operator",
   "as asc at by desc first for last nulls": "Unexpected term",
   "remove set update": "Expected identifier for simple path",
@@ -35,7 +35,7 @@ export const complaintByKeyword: ReadonlyMap<string, string> = new Map(Object.en
   from: "Expected data manipulation",
   date: "Expected date string followed by the keyword DATE, found SYMBOL",
   time: "Expected time string followed by the keyword TIME OR TIME WITH TIME ZONE, found SYMBOL",
-}).flatMap(([group, complaint]) => group.split(" ").map((word) => [word, complaint.replace("%", word)] as const)));
+}).flatMap(([group, message]) => group.split(" ").map((word) => [word, message.replace("%", word)] as const)));
 
 /** Keywords that begin a statement or a clause. They have their own error message in place of a column. */
 export const clauseKeywords: ReadonlySet<string> = new Set([

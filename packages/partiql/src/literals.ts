@@ -7,7 +7,7 @@ import { compareNumbers, parseBigDecimal } from "@azimuth/model/number.ts";
 import type { Cursor } from "./cursor.ts";
 import { exponentMax, exponentMin, literalNestingMax } from "./limits.ts";
 import { emptyComponent, errorAt, notWellFormed } from "./statement-error.ts";
-import { complaintByKeyword } from "./keywords.ts";
+import { messageByKeyword } from "./keywords.ts";
 
 /** The dummy value for an invalid literal. The statement is rejected once it has parsed. */
 const placeholder: AttributeValue = { type: "NULL", value: true };
@@ -36,7 +36,7 @@ export function parseLiteral(cursor: Cursor, path = "root", depth = 0): Attribut
   const { kind, value } = cursor.current;
   if (kind === "string") return { type: "S", value: cursor.advance().value };
   if (kind === "number") return numberValue(cursor, cursor.advance().value, path);
-  if (kind === "ion") return refuseIon(cursor, path);
+  if (kind === "ion") return rejectIon(cursor, path);
   if (kind === "keyword" && value === "null") return cursor.advance(), { type: "NULL", value: true };
   if (kind === "keyword") return cursor.advance(), { type: "BOOL", value: value === "true" };
   if (value === "-" || value === "+") return signedValue(cursor, path, depth);
@@ -53,7 +53,7 @@ const ionTypes = [
   [/^-?[\d.]+e/i, "FLOAT"], [/^-?\d/, "DECIMAL"], [/^[A-Za-z_$']/, "SYMBOL"],
 ] as const;
 
-function refuseIon(cursor: Cursor, path: string): AttributeValue {
+function rejectIon(cursor: Cursor, path: string): AttributeValue {
   const { value, place } = cursor.advance();
   const [, type] = ionTypes.find(([form]) => form.test(value)) ?? [];
   if (type === undefined) throw notWellFormed("");
@@ -122,7 +122,7 @@ export function unexpected(cursor: Cursor): DynamoDbException {
   if (cursor.isKeyword("delete") && cursor.isKeyword("from", 1)) {
     return notWellFormed("Keyword delete only expected at the top level in the query");
   }
-  return notWellFormed(kind === "keyword" ? complaintByKeyword.get(value) ?? "Unexpected keyword" : "Unexpected term");
+  return notWellFormed(kind === "keyword" ? messageByKeyword.get(value) ?? "Unexpected keyword" : "Unexpected term");
 }
 
 function parseList(cursor: Cursor, path: string, depth: number): AttributeValue {
@@ -202,16 +202,16 @@ function bagValue(
   cursor: Cursor, elements: readonly AttributeValue[], written: readonly string[], path: string,
 ): AttributeValue {
   const type = elements[0]?.type;
-  const refuse = (message: string): AttributeValue => {
+  const reject = (message: string): AttributeValue => {
     cursor.note(validationException(message));
     return placeholder;
   };
-  if (type === undefined) return refuse("Empty bags are not supported");
+  if (type === undefined) return reject("Empty bags are not supported");
   if ((type !== "S" && type !== "N") || elements.some((element) => element.type !== type)) return placeholder;
   const members = elements.map(({ value }) => value as string);
   if (new Set(members).size < members.length) {
     const ending = type === "S" ? "." : `! under ${path}`;
-    return refuse(
+    return reject(
       `${invalidParameterText}Input collection [${written.join(", ")}] ` +
         `contains duplicates${ending}`,
     );

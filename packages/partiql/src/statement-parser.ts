@@ -84,7 +84,7 @@ class StatementParser extends ExpressionParser {
     }
     const where = this.#parseWhere();
     const orderBy = this.#parseOrderBy();
-    this.#refuseClauses();
+    this.#rejectClauses();
     return { kind: "select", ...table, projection, where, orderBy };
   }
 
@@ -122,7 +122,7 @@ class StatementParser extends ExpressionParser {
     const operand = "operand" in term && term.operand.kind === "path" ? term.operand : undefined;
     const reported = operand === undefined ? errorAt("Unexpected path component", place) : problem;
     if (reported !== undefined) this.note(reported);
-    this.#refuseAlias(["as"]);
+    this.#rejectAlias(["as"]);
     if (operand === undefined) return [""];
     const { path } = operand;
     const name = columnName(path);
@@ -157,7 +157,7 @@ class StatementParser extends ExpressionParser {
     if (!this.maybeTakeKeyword("first")) this.takeKeyword("last");
   }
 
-  #refuseClauses(): void {
+  #rejectClauses(): void {
     if (this.maybeTakeKeyword("limit")) {
       const { place } = this.current;
       this.parseTerm();
@@ -188,7 +188,7 @@ class StatementParser extends ExpressionParser {
           : "This operation is not supported on an index",
       ));
     }
-    if (statement !== "INSERT") this.#refuseAlias(["as", "at", "by"]);
+    if (statement !== "INSERT") this.#rejectAlias(["as", "at", "by"]);
     const [table, index] = path;
     return { table: String(table), index: index === undefined ? undefined : String(index) };
   }
@@ -199,7 +199,7 @@ class StatementParser extends ExpressionParser {
     return unexpected(this);
   }
 
-  #refuseAlias(keywords: readonly string[]): void {
+  #rejectAlias(keywords: readonly string[]): void {
     const keyword = keywords.find((each) => this.maybeTakeKeyword(each));
     if (keyword === undefined && !this.isName) return;
     if (!this.isName) throw notWellFormed(`Expected identifier for ${keyword?.toUpperCase()}-alias`);
@@ -214,7 +214,7 @@ class StatementParser extends ExpressionParser {
   #parseInsert(): InsertStatement {
     this.takeKeyword("into");
     const { table } = this.#parseTable("INSERT");
-    if (!this.maybeTakeKeyword("value")) return this.#refuseInserted(table);
+    if (!this.maybeTakeKeyword("value")) return this.#rejectInserted(table);
     const isTuple = this.isSymbol("{");
     if (!isTuple) {
       this.parseTerm();
@@ -234,7 +234,7 @@ class StatementParser extends ExpressionParser {
   }
 
   /** Rejects INSERT INTO table followed by a list of items, or by something that is not an item. */
-  #refuseInserted(table: string): InsertStatement {
+  #rejectInserted(table: string): InsertStatement {
     if (this.maybeTakeKeyword("values")) throw notWellFormed("Expected LEFT_PAREN");
     this.collecting(() => this.parseTerm());
     this.note(validationException(

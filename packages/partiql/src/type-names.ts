@@ -4,7 +4,7 @@ import type { Cursor } from "./cursor.ts";
 import { notWellFormed } from "./statement-error.ts";
 
 /** `tested`: as in attribute_type, or MISSING. */
-export type TypeName = { readonly tested: string } | { readonly refused: string };
+export type TypeName = { readonly tested: string } | { readonly unsupported: string };
 
 const testedByName: ReadonlyMap<string, string> = new Map(Object.entries({
   missing: "MISSING", null: "NULL", bool: "BOOL", boolean: "BOOL", blob: "B", string: "S", numeric: "N", struct: "M",
@@ -29,5 +29,5 @@ export function parseTypeName(cursor: Cursor): TypeName {
     while (cursor.current.kind === "number" || cursor.isSymbol(",")) cursor.advance();
     cursor.takeSymbol(")", "RIGHT_PAREN");
   }
-  return tested === undefined ? { refused: `${classByName.get(name)}Type` } : { tested };
+  return tested === undefined ? { unsupported: `${classByName.get(name)}Type` } : { tested };
 }

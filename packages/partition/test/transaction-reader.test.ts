@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { PointReadCommand } from "@azimuth/operations/operation.ts";
-import { conflictRefusal } from "@azimuth/operations/transact-plan.ts";
+import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import type { DeliveryResult } from "../src/transactions/transaction-coordinator.ts";
 import { readTransaction, type TransactionReadResult } from "../src/transactions/transaction-reader.ts";
 import type { TransactionReadCommand } from "../src/transactions/transaction-reads.ts";
@@ -51,13 +51,13 @@ test("when an item changed, all are looked at again, under new watches", async (
 test("items that change every time are a conflict in the end", async () => {
   const { result } = await read(({ step, position }) =>
     (step === "look" ? seen(0) : verdict(Buffer.from(position.key).toString() === "x")));
-  assert.deepEqual(result, { kind: "cancelled", refusals: [undefined, conflictRefusal] });
+  assert.deepEqual(result, { kind: "cancelled", refusals: [undefined, conflictError] });
 });
 
 test("an item that a transaction holds cancels the read, and nothing is verified", async () => {
   const { result, steps } = await read(({ position }) =>
-    (Buffer.from(position.key).toString() === "y" ? { kind: "ok", outcome: { refused: conflictRefusal } } : seen(1)));
-  assert.deepEqual(result, { kind: "cancelled", refusals: [undefined, conflictRefusal] });
+    (Buffer.from(position.key).toString() === "y" ? { kind: "ok", outcome: { refused: conflictError } } : seen(1)));
+  assert.deepEqual(result, { kind: "cancelled", refusals: [undefined, conflictError] });
   assert.deepEqual(steps, ["look x", "look y"]);
 });
 

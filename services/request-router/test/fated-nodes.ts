@@ -10,7 +10,7 @@ import type {
   Outcome, PointReadCommand, PointReadOperation, RangeReadCommand, RangeReadOperation, WriteCommand, WriteOperation,
 } from "@azimuth/operations/operation.ts";
 import { nodeOperations } from "@azimuth/operations/registry.ts";
-import { conflictRefusal } from "@azimuth/operations/transact-plan.ts";
+import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import {
   decideLedger, ledgerTableName, type LedgerCommand, type LedgerRecord,
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
@@ -115,7 +115,7 @@ export class FatedNodes {
     switch (this.fateOf(command)) {
       case "done": return ok(run());
       case "throttled": return ok({ refused: { type: "ThrottlingException", message: "too fast" } });
-      case "conflict": return ok({ refused: conflictRefusal, holder: "0" });
+      case "conflict": return ok({ refused: conflictError, holder: "0" });
       case "unavailable": return { kind: "unavailable", reason: "no leader" };
       case "lost": return { kind: "unknown", reason: "no answer" };
       case "done but lost":

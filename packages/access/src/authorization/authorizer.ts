@@ -3,7 +3,7 @@
 import { denialMessage, evaluate, type Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { explain, type Explanation } from "@azimuth/iam/policy/explain.ts";
 import { readPolicy } from "@azimuth/iam/policy/policy.ts";
-import { tagKey, type Question } from "@azimuth/iam/policy/question.ts";
+import { tagKey, type AccessRequest } from "@azimuth/iam/policy/access-request.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ResourcePolicy } from "@azimuth/model/table.ts";
 import type { Need } from "@azimuth/operations/permissions/need.ts";
@@ -51,7 +51,7 @@ export class Authorizer {
     return explain(sender.identity, this.#question(sender, need), guard);
   }
 
-  #question(sender: Sender, { action, resource, keys, table }: Need): Question {
+  #question(sender: Sender, { action, resource, keys, table }: Need): AccessRequest {
     return {
       action, resource,
       keys: (name) => sender.identity.keys(name) ?? keys?.(name) ?? originKey(name, sender, this.#region)

@@ -7,7 +7,7 @@ import { identityOf, type Identity } from "@azimuth/iam/account/identity.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
 import { rootArn } from "@azimuth/iam/policy/principals.ts";
-import { keysOf } from "@azimuth/iam/policy/question.ts";
+import { keysOf } from "@azimuth/iam/policy/access-request.ts";
 import { awsApis } from "@azimuth/model/aws-apis.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";

@@ -5,7 +5,7 @@ import type { Trail } from "@azimuth/iam/account/records.ts";
 import { refusal, type Call, type Operations } from "@azimuth/iam/api/call.ts";
 import { tagList } from "@azimuth/iam/api/entities.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
-import { tagKey } from "@azimuth/iam/policy/question.ts";
+import { tagKey } from "@azimuth/iam/policy/access-request.ts";
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { jsonCall } from "@azimuth/aws-protocol/json-call.ts";

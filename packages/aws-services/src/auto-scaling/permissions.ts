@@ -1,6 +1,6 @@
 // The permissions that calls to Application Auto Scaling need.
 import { onResources, type PermissionRule } from "@azimuth/aws-protocol/aws-service.ts";
-import { keysOf } from "@azimuth/iam/policy/question.ts";
+import { keysOf } from "@azimuth/iam/policy/access-request.ts";
 import { nameIn, need, tableTarget } from "@azimuth/operations/permissions/need.ts";
 
 export const scalingPermissions: PermissionRule = ({ operation, action, input }, context) => {

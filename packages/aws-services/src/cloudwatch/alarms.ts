@@ -3,7 +3,7 @@
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed, textOf } from "@azimuth/consumers/state-table.ts";
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { MetricsTable } from "./metrics-table.ts";
 import { minuteAt } from "../metrics/minute-series.ts";
@@ -216,7 +216,7 @@ export class Alarms {
   #replace(before: Alarm | undefined, after: Alarm): Promise<boolean> {
     const condition = before === undefined ? { ConditionExpression: "attribute_not_exists(alarm)" }
       : { ConditionExpression: "alarm = :before", ExpressionAttributeValues: { ":before": written(before).alarm } };
-    return hasHeld(this.#deps.table.put(alarmsKey, after.settings.name, written(after), condition));
+    return conditionPassed(this.#deps.table.put(alarmsKey, after.settings.name, written(after), condition));
   }
 
   #arnOf(name: string): string {

@@ -5,7 +5,7 @@
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { textOf } from "@azimuth/consumers/kept-items.ts";
+import { textOf } from "@azimuth/consumers/state-table.ts";
 import type { MetricsTable } from "./metrics-table.ts";
 import { minuteMs, type Minute, type MinuteSeries } from "../metrics/minute-series.ts";
 import { addSamples, type Sample } from "../metrics/samples.ts";

@@ -11,9 +11,9 @@ import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";
 import type { PutItemCommand } from "@azimuth/operations/items/put-item.ts";
 import type { PageCommand, PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { partitionPrefix, positionOf, sortKeyBytes } from "@azimuth/operations/request/position.ts";
-import { throwIfRefused } from "@azimuth/operations/request/reply-text.ts";
+import { throwIfRejected } from "@azimuth/operations/request/reply-text.ts";
 import { decodeBatch, encodeBatch, type RecordBatch } from "@azimuth/streams/kinesis/record-batch.ts";
-import { hasHeld } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed } from "@azimuth/consumers/state-table.ts";
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 
 /** A batch and its number in the shard. */
@@ -46,7 +46,7 @@ export class KinesisTable extends SystemTable {
       names: { "#batch": "batch" }, values: undefined, condition: "attribute_not_exists(#batch)", returnOld: false,
       returnItemOnFailure: false,
     };
-    return hasHeld(this.write(command).then(throwIfRefused));
+    return conditionPassed(this.write(command).then(throwIfRejected));
   }
 
   async removeBatch(shard: string, number: number): Promise<void> {

@@ -5,7 +5,7 @@
 // removal of its records (sweeper.ts), and its name is released. Clients never see a marked stream.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { KinesisStream } from "@azimuth/streams/kinesis/kinesis-stream.ts";
-import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed, textOf } from "@azimuth/consumers/state-table.ts";
 import type { SystemTable } from "@azimuth/cluster/client/system-table.ts";
 
 export type StreamItems = Pick<SystemTable, "table" | "make" | "put" | "delete" | "read">;
@@ -82,7 +82,7 @@ export class StreamCatalog {
   async #finishDeletion(stream: KinesisStream, deletedAt: number): Promise<void> {
     const deleted: DeletedStream = { id: stream.id, shards: stream.shards.map(({ number }) => number), deletedAt };
     await this.#table.put(deletedKey, stream.id, { deleted: { S: JSON.stringify(deleted) } });
-    await hasHeld(this.#table.delete(streamsKey, stream.name, ifStill(stream)));
+    await conditionPassed(this.#table.delete(streamsKey, stream.name, ifStill(stream)));
   }
 
   #look(): Promise<readonly KinesisStream[]> {
@@ -97,7 +97,7 @@ export class StreamCatalog {
 
   /** Stores a stream. Returns false if the condition fails. */
   async #put(stream: KinesisStream, condition: object): Promise<boolean> {
-    return hasHeld(this.#table.put(streamsKey, stream.name, written(stream), condition));
+    return conditionPassed(this.#table.put(streamsKey, stream.name, written(stream), condition));
   }
 }
 

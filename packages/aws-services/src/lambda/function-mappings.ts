@@ -8,7 +8,7 @@ import { FunctionShard } from "@azimuth/consumers/functions/function-shard.ts";
 import { noFunctions, type FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Mapping, Place } from "@azimuth/consumers/functions/mapping.ts";
 import { newUuid } from "@azimuth/consumers/functions/uuid.ts";
-import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed, textOf } from "@azimuth/consumers/state-table.ts";
 import { Leases } from "@azimuth/consumers/leases.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -120,7 +120,7 @@ export class FunctionMappings {
         ExpressionAttributeValues: { ":before": { S: JSON.stringify(before) } },
       };
     const kept = { mapping: { S: JSON.stringify(mapping) } };
-    if (!await hasHeld(this.#deps.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
+    if (!await conditionPassed(this.#deps.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
     this.#mayBegin();
     void this.look();
     return true;

@@ -4,7 +4,7 @@
 import { hash } from "node:crypto";
 import { pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { Mapping } from "@azimuth/consumers/functions/mapping.ts";
-import { hasHeld, textOf } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed, textOf } from "@azimuth/consumers/state-table.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -41,7 +41,7 @@ export class MappingLocks {
     try {
       await work();
     } finally {
-      wasHeld = await hasHeld(table.delete(key, sortKey, heldBy(holder)));
+      wasHeld = await conditionPassed(table.delete(key, sortKey, heldBy(holder)));
     }
     return wasHeld;
   }
@@ -53,7 +53,7 @@ export class MappingLocks {
       const isAbandoned = seen.holder !== "" && clock.now() - seen.since >= takeOverAfterMs;
       const expires = { N: String(Math.floor(clock.wallNow() / 1000) + expiresAfterSeconds) };
       const condition = isAbandoned ? heldBy(seen.holder) : isFree;
-      if (await hasHeld(table.put(key, sortKey, { holder: { S: holder }, expires }, condition))) return;
+      if (await conditionPassed(table.put(key, sortKey, { holder: { S: holder }, expires }, condition))) return;
       const current = textOf((await table.read(key))[0] ?? {}, "holder");
       if (current !== seen.holder) seen = { holder: current, since: clock.now() };
       await pause(clock, pollMs);

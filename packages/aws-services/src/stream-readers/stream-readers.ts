@@ -8,7 +8,7 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import type { Attributes, KeptItems } from "@azimuth/consumers/kept-items.ts";
+import type { Attributes, StateTable } from "@azimuth/consumers/state-table.ts";
 import type { StreamSource } from "@azimuth/consumers/stream-source.ts";
 import { Worker } from "@azimuth/consumers/worker.ts";
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
@@ -48,7 +48,7 @@ export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
 }
 
 /** A system table that is created on the first read or write. */
-export class ConsumersTable implements KeptItems {
+export class ConsumersTable implements StateTable {
   readonly #items: SystemTable;
 
   constructor(items: SystemTable) {

@@ -7,7 +7,7 @@
 //   open        ID        marks the job as unfinished
 //   tokens      TOKEN     the job that a client token refers to
 //   errors/ID   NUMBER    an item error, as a log line
-import { hasHeld, numberOf, textOf, type Attributes, type KeptItems } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed, numberOf, textOf, type Attributes, type StateTable } from "@azimuth/consumers/state-table.ts";
 
 export type JobKind = "import" | "export";
 
@@ -38,9 +38,9 @@ export interface LogLine {
 const keptMs = 90 * 86_400_000;
 
 export class JobStore {
-  readonly #table: KeptItems & { readonly isThere: boolean };
+  readonly #table: StateTable & { readonly isThere: boolean };
 
-  constructor(table: KeptItems & { readonly isThere: boolean }) {
+  constructor(table: StateTable & { readonly isThere: boolean }) {
     this.#table = table;
   }
 
@@ -78,7 +78,7 @@ export class JobStore {
 
   /** Saves a job. Returns false if another router has taken it over. It is safe to retry. */
   async save(stored: StoredJob, seen: Pick<StoredJob, "holder" | "beat">): Promise<boolean> {
-    return hasHeld(this.#table.put(`job/${stored.job.id}`, "state", attributesOf(stored), {
+    return conditionPassed(this.#table.put(`job/${stored.job.id}`, "state", attributesOf(stored), {
       ConditionExpression: "(holder = :seen AND beat = :before) OR (holder = :holder AND beat = :beat)",
       ExpressionAttributeValues: {
         ":seen": { S: seen.holder }, ":before": { N: String(seen.beat) },
@@ -102,7 +102,7 @@ export class JobStore {
     const condition = seen === undefined
       ? { ConditionExpression: "attribute_not_exists(id)" }
       : { ConditionExpression: "id = :seen", ExpressionAttributeValues: { ":seen": { S: seen } } };
-    return hasHeld(this.#table.put("tokens", token, {
+    return conditionPassed(this.#table.put("tokens", token, {
       id: { S: job.id }, digest: { S: digest }, ...expiry(job),
     }, condition));
   }

@@ -94,9 +94,9 @@ export class Transfers {
     const none = { imports: [], exports: [] };
     switch (request.kind) {
       case "begin-import":
-        return { ...none, imports: [await this.#beginImport(request.wish, request.digest)] };
+        return { ...none, imports: [await this.#beginImport(request.spec, request.digest)] };
       case "begin-export":
-        return this.#beginExport(request.wish, request.digest);
+        return this.#beginExport(request.spec, request.digest);
       case "find-import":
       case "find-export": {
         const found = await this.#store.find(request.id);

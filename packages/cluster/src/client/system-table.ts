@@ -4,7 +4,7 @@
 // Every item has a partition key `of` and a sort key `at`, both strings.
 import { enforcementTag } from "@azimuth/capacity/enforcement.ts";
 import type { Dispatcher, DispatchResult } from "../delivery/dispatch.ts";
-import { hasHeld, type Attributes } from "@azimuth/consumers/kept-items.ts";
+import { conditionPassed, type Attributes } from "@azimuth/consumers/state-table.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -122,7 +122,7 @@ export class SystemTable {
 
 /** Returns true for only the first call with this `number` on any router, so that the task `name` runs once. */
 export async function isFirst(table: Pick<SystemTable, "put">, name: string, number: number): Promise<boolean> {
-  return hasHeld(table.put(name, name, { number: { N: String(number) } }, {
+  return conditionPassed(table.put(name, name, { number: { N: String(number) } }, {
     ConditionExpression: "attribute_not_exists(#number) OR #number < :number",
     ExpressionAttributeNames: { "#number": "number" },
     ExpressionAttributeValues: { ":number": { N: String(number) } },

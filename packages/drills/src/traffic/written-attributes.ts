@@ -7,7 +7,7 @@ import { resolvePath, samePath } from "@azimuth/expression/document-path.ts";
 import { forEachOperand, type PathOperand, type UpdateAction } from "@azimuth/expression/syntax-tree.ts";
 import { compileAnyUpdate } from "@azimuth/expression/update.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "@azimuth/operations/request/expressions.ts";
+import { bindPlaceholders, type CommandPlaceholders } from "@azimuth/operations/request/expressions.ts";
 import type { ParsedRequest } from "./parsed-request.ts";
 
 const none: Item = new Map();
@@ -17,7 +17,7 @@ export function assignedBy(command: WriteCommand): Item {
   if (command.operation === "PutItem") return decodeItem(command["item"] as Uint8Array);
   const text = command["update"];
   if (command.operation !== "UpdateItem" || typeof text !== "string") return none;
-  const bindings = bindPlaceholders(command as Partial<CarriedPlaceholders>);
+  const bindings = bindPlaceholders(command as Partial<CommandPlaceholders>);
   const assigned = new Map<string, AttributeValue>();
   for (const action of compileAnyUpdate(text).actions) {
     if (action.kind !== "SET" || action.value.kind !== "value" || action.path.elements.length > 1) continue;
@@ -56,7 +56,7 @@ function attributesOf(
 ): ReadonlySet<string> | undefined {
   const text = command["update"];
   if (command.operation !== "UpdateItem" || typeof text !== "string") return undefined;
-  const bindings = bindPlaceholders(command as Partial<CarriedPlaceholders>);
+  const bindings = bindPlaceholders(command as Partial<CommandPlaceholders>);
   return new Set(compileAnyUpdate(text).actions.filter((action) => isWanted(action, bindings))
     .map(({ path: { elements: [name = ""] } }) => bindings.names.get(String(name)) ?? String(name)));
 }

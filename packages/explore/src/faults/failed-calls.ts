@@ -2,7 +2,7 @@
 // a kill after a write, and a leader failover.
 import { sleep } from "@azimuth/drills/sleep.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
-import { conflictRefusal } from "@azimuth/operations/transact-plan.ts";
+import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
 import { partsOf } from "../calls/request-parts.ts";
@@ -120,8 +120,8 @@ function failingEveryAttempt(error: string, respond: () => HttpResponse): FaultD
 }
 
 function conflictResponse(call: Call): HttpResponse {
-  if (!isTransaction(call)) return errorResponse(400, conflictRefusal.type, { message: conflictRefusal.message });
-  const reasons = partsOf(call.operation, call.request).map((_, at) => (at === 0 ? conflictRefusal : undefined));
+  if (!isTransaction(call)) return errorResponse(400, conflictError.type, { message: conflictError.message });
+  const reasons = partsOf(call.operation, call.request).map((_, at) => (at === 0 ? conflictError : undefined));
   const { type, message, members } = transactionCancelled(reasons);
   return errorResponse(400, type, { ...members, Message: message });
 }

@@ -4,7 +4,7 @@ import { globalArn } from "@azimuth/model/arn.ts";
 import { readPolicy, type Policy } from "../policy/policy.ts";
 import { awsPolicies } from "./aws-policies.ts";
 import {
-  recordId, type AccessKey, type AccountRecord, type Holder, type ManagedPolicy, type RecordOf, type User,
+  recordId, type AccessKey, type AccountRecord, type IamIdentity, type ManagedPolicy, type RecordOf, type User,
 } from "./records.ts";
 
 export class Account {
@@ -40,22 +40,22 @@ export class Account {
     return this.#policyByArn.get(arn);
   }
 
-  holderAt(arn: string): Holder | undefined {
+  holderAt(arn: string): IamIdentity | undefined {
     const name = arn.slice(arn.lastIndexOf("/") + 1);
     return [this.find("user", name), this.find("role", name), this.find("group", name)]
       .find((holder) => holder !== undefined && this.arnOf(holder) === arn);
   }
 
-  arnOf(record: Pick<Holder | ManagedPolicy, "kind" | "path" | "name">): string {
+  arnOf(record: Pick<IamIdentity | ManagedPolicy, "kind" | "path" | "name">): string {
     return globalArn("iam", "isOfAws" in record ? "aws" : this.id, `${record.kind}${record.path}${record.name}`);
   }
 
-  groupsOf({ groups }: User): readonly Holder[] {
+  groupsOf({ groups }: User): readonly IamIdentity[] {
     return this.all("group").filter(({ id }) => groups.includes(id));
   }
 
   /** Inline and attached ones; of a user also those of its groups. */
-  policiesOf(holder: Holder): readonly Policy[] {
+  policiesOf(holder: IamIdentity): readonly Policy[] {
     return [...new Set([
       ...holder.inline.map((inline) => this.#compile(inline, `${holder.kind}/${holder.name}/${inline.name}`)),
       ...this.managed(holder.attached),

@@ -3,14 +3,14 @@ import { globalArn } from "@azimuth/model/arn.ts";
 import type { Principal } from "../policy/evaluate.ts";
 import { readPolicy } from "../policy/policy.ts";
 import { rootArn } from "../policy/principals.ts";
-import { keysOf, type ContextKeys } from "../policy/question.ts";
+import { keysOf, type ContextKeys } from "../policy/access-request.ts";
 import type { Account } from "./account.ts";
-import type { Holder } from "./records.ts";
+import type { IamIdentity } from "./records.ts";
 import type { Session } from "./sessions.ts";
 
 export interface Identity extends Principal {
   /** Undefined: the root. A group is a caller only in simulations. */
-  readonly holder: Holder | undefined;
+  readonly holder: IamIdentity | undefined;
   readonly session: Session | undefined;
   /** As `${aws:userid}` gives it. */
   readonly userId: string;
@@ -18,7 +18,7 @@ export interface Identity extends Principal {
 }
 
 /** A role without a session, which only simulations have, stands for one named "simulation". */
-export function identityOf(account: Account, holder?: Holder, session?: Session): Identity {
+export function identityOf(account: Account, holder?: IamIdentity, session?: Session): Identity {
   const { name = "simulation", policy, policyArns = [], tags = {} } = session ?? {};
   const isRole = holder?.kind === "role";
   const ownArn = holder === undefined ? rootArn(account.id) : account.arnOf(holder);

@@ -48,7 +48,7 @@ export interface Role extends WithPolicies {
 }
 
 /** What can have policies. */
-export type Holder = User | Group | Role;
+export type IamIdentity = User | Group | Role;
 
 export interface ManagedPolicy extends Named {
   readonly kind: "policy";
@@ -99,7 +99,7 @@ export interface Trail {
   };
 }
 
-export type AccountRecord = Holder | ManagedPolicy | KmsKey | Seal | Trail;
+export type AccountRecord = IamIdentity | ManagedPolicy | KmsKey | Seal | Trail;
 export type RecordOf<Kind extends AccountRecord["kind"]> = AccountRecord & { readonly kind: Kind };
 
 /** Names that differ only in case are one name. */

@@ -1,7 +1,7 @@
 // IAM's operations on the access keys of users. A secret is told once, when its key is made.
 import type { AccessKey, User } from "../account/records.ts";
 import { checkQuota, newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
-import { namedHolder, namedOrCallingUser } from "./entities.ts";
+import { namedIdentity, namedOrCallingUser } from "./entities.ts";
 
 export const accessKeyOperations: Operations = {
   CreateAccessKey(call) {
@@ -23,7 +23,7 @@ export const accessKeyOperations: Operations = {
       call.authorize("*");
       throw noSuchKey(id);
     }
-    const { name } = namedHolder(call, "user", { name: found.user.name });
+    const { name } = namedIdentity(call, "user", { name: found.user.name });
     const { at, service = "N/A", region = "N/A" } = found.key.lastUse ?? {};
     const LastUsedDate = at === undefined ? undefined : new Date(at);
     return { UserName: name, AccessKeyLastUsed: { LastUsedDate, ServiceName: service, Region: region } };

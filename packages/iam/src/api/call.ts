@@ -7,7 +7,7 @@ import type { Account } from "../account/account.ts";
 import type { Identity } from "../account/identity.ts";
 import type { AccountRecord } from "../account/records.ts";
 import type { Guard } from "../policy/evaluate.ts";
-import type { Question } from "../policy/question.ts";
+import type { AccessRequest } from "../policy/access-request.ts";
 import type { Input } from "./input.ts";
 
 export interface Call {
@@ -19,7 +19,9 @@ export interface Call {
   /** Fit for secrets. */
   readonly random: Random;
   /** Throws unless the caller may do it to this resource. The action is the operation's own, if none is given. */
-  authorize(resource: string, more?: Partial<Pick<Question, "action" | "keys">> & { readonly guard?: Guard }): void;
+  authorize(
+    resource: string, more?: Partial<Pick<AccessRequest, "action" | "keys">> & { readonly guard?: Guard },
+  ): void;
   put(record: AccountRecord): void;
   remove(record: AccountRecord): void;
 }

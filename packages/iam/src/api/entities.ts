@@ -1,23 +1,23 @@
 // What IAM's operations share: finding the user, group, role or policy that a call names, with the permission for it,
 // making a new one, and describing one. Permission comes first, so that a stranger does not learn what exists.
-import type { Holder, ManagedPolicy, RecordOf, Tags } from "../account/records.ts";
+import type { IamIdentity, ManagedPolicy, RecordOf, Tags } from "../account/records.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { readNewPolicy, type Policy, type PolicyKind } from "../policy/policy.ts";
-import { keysOf, requestTagKeys, tagKey, type ContextKeys } from "../policy/question.ts";
+import { keysOf, requestTagKeys, tagKey, type ContextKeys } from "../policy/access-request.ts";
 import { checkQuota, newId, refusal, type Call } from "./call.ts";
 
-export type Entity = Holder | ManagedPolicy;
+export type Entity = IamIdentity | ManagedPolicy;
 
 /** As the names of operations and members have them. */
 export const titles = { user: "User", group: "Group", role: "Role", policy: "Policy" } as const;
 const idPrefixes = { user: "AIDA", group: "AGPA", role: "AROA", policy: "ANPA" } as const;
 
 /** `keys`: the context keys of the operation. `name`: instead of the member UserName or its like. */
-export function namedHolder<Kind extends Holder["kind"]>(
+export function namedIdentity<Kind extends IamIdentity["kind"]>(
   call: Call, kind: Kind, { keys, name }: { readonly keys?: ContextKeys; readonly name?: string | undefined } = {},
 ): RecordOf<Kind> {
   const wanted = name ?? call.input.text(`${titles[kind]}Name`);
-  const holder = call.account.find(kind, wanted) as Holder | undefined;
+  const holder = call.account.find(kind, wanted) as IamIdentity | undefined;
   call.authorize(call.account.arnOf(holder ?? { kind, path: "/", name: wanted }), {
     keys: (key) => keys?.(key) ?? (key === "iam:permissionsboundary" ? holder?.boundary : resourceTag(key, holder)),
   });
@@ -28,7 +28,7 @@ export function namedHolder<Kind extends Holder["kind"]>(
 export function namedOrCallingUser(call: Call): RecordOf<"user"> {
   const { holder } = call.caller;
   const name = call.input.maybeText("UserName") ?? (holder?.kind === "user" ? holder.name : undefined);
-  if (name !== undefined) return namedHolder(call, "user", { name });
+  if (name !== undefined) return namedIdentity(call, "user", { name });
   throw refusal("ValidationError", "Must specify userName when calling with non-User credentials");
 }
 
@@ -63,7 +63,7 @@ export function newEntity<Kind extends Entity["kind"]>(call: Call, kind: Kind, b
   call.authorize(arn, { keys });
   if (Object.keys(tags).length > 0) call.authorize(arn, { keys, action: `iam:Tag${titles[kind]}` });
   checkNameFree(call, kind, name);
-  const plural = kind === "policy" ? "Policies" : `${titles[kind as Holder["kind"]]}s` as const;
+  const plural = kind === "policy" ? "Policies" : `${titles[kind as IamIdentity["kind"]]}s` as const;
   checkQuota(`${plural}PerAccount`, account.all(kind).length + 1);
   const description = input.maybeText("Description");
   return { kind, name, path, tags, createdAt, description, id: newId(random, idPrefixes[kind]) };

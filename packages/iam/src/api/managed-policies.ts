@@ -1,11 +1,12 @@
 // IAM's operations on managed policies and their versions. The default version is the one in force.
 import { awsPolicies } from "../account/aws-policies.ts";
-import type { Holder, ManagedPolicy } from "../account/records.ts";
+import type { IamIdentity, ManagedPolicy } from "../account/records.ts";
 import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, describe, namedPolicy, newEntity, sizeOf, titles, underPath } from "./entities.ts";
 
 type Version = ManagedPolicy["versions"][number];
-type Uses = (policy: ManagedPolicy) => { readonly attached: readonly Holder[]; readonly bounded: readonly Holder[] };
+type Uses = (policy: ManagedPolicy) =>
+  { readonly attached: readonly IamIdentity[]; readonly bounded: readonly IamIdentity[] };
 
 const versionsMax = 5;
 

@@ -2,7 +2,7 @@
 // supplies. It is the evaluation that requests get. Only the pairs of the page that is asked for are evaluated.
 import { identityOf } from "../account/identity.ts";
 import { evaluate, type Guard, type Principal } from "../policy/evaluate.ts";
-import { keysOf, type ContextKeys, type Question } from "../policy/question.ts";
+import { keysOf, type ContextKeys, type AccessRequest } from "../policy/access-request.ts";
 import { refusal, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, noSuch } from "./entities.ts";
 
@@ -44,20 +44,20 @@ function simulate({ input }: Call, base: Principal, known: ContextKeys): object 
   const resources = input.texts("ResourceArns", listedMax);
   const pairs = input.texts("ActionNames", listedMax)
     .flatMap((action) => (resources.length > 0 ? resources : ["*"]).map((resource) => ({ action, resource, keys })))
-    .map((question, at) => ({ question, name: String(at).padStart(6, "0") }));
+    .map((accessRequest, at) => ({ accessRequest, name: String(at).padStart(6, "0") }));
   if (pairs.length === 0) throw refusal("InvalidInput", "ActionNames must name at least one action.");
   const valuesMost = Math.max(1, ...entries.map(([, values]) => [values].flat().length));
   const onPage = Math.min(pairs.length, input.integer("MaxItems", 1, 1000) ?? 100);
   if (JSON.stringify([principal.policies, principal.boundary, guard]).length * valuesMost * onPage > workMax) {
     throw refusal("InvalidInput", "The simulation is too large: give fewer policies, values or MaxItems.");
   }
-  return input.page("EvaluationResults", pairs, ({ question }) => resultOf(principal, question, guard));
+  return input.page("EvaluationResults", pairs, ({ accessRequest }) => resultOf(principal, accessRequest, guard));
 }
 
-function resultOf(principal: Principal, question: Question, guard: Guard | undefined): object {
-  const { action, resource, keys } = question;
+function resultOf(principal: Principal, accessRequest: AccessRequest, guard: Guard | undefined): object {
+  const { action, resource, keys } = accessRequest;
   const { policies, boundary } = principal;
-  const { decision, policy } = evaluate(principal, question, guard);
+  const { decision, policy } = evaluate(principal, accessRequest, guard);
   const missing = [...policies, ...boundary ?? [], ...(guard ? [guard.policy] : [])]
     .flatMap((each) => each.about(action)).filter(({ coversResource }) => coversResource(resource, keys))
     .flatMap(({ conditions }) => conditions.map(({ key }) => key))
@@ -70,7 +70,8 @@ function resultOf(principal: Principal, question: Question, guard: Guard | undef
     }],
     MissingContextValues: [...new Set(missing)],
     PermissionsBoundaryDecisionDetail: boundary && {
-      AllowedByPermissionsBoundary: evaluate({ ...principal, policies: boundary }, question).decision === "allowed",
+      AllowedByPermissionsBoundary:
+        evaluate({ ...principal, policies: boundary }, accessRequest).decision === "allowed",
     },
   };
 }

@@ -2,11 +2,11 @@
 //
 // Unlike on AWS the root may assume a role that trusts the account, because the root key is what a new cluster has.
 import { identityOf } from "../account/identity.ts";
-import type { Holder, Role, Seal, Tags } from "../account/records.ts";
+import type { IamIdentity, Role, Seal, Tags } from "../account/records.ts";
 import { sealSession, type Session } from "../account/sessions.ts";
 import type { Guard } from "../policy/evaluate.ts";
 import { readPolicy, type Policy } from "../policy/policy.ts";
-import { keysOf, requestTagKeys, type ContextKeys } from "../policy/question.ts";
+import { keysOf, requestTagKeys, type ContextKeys } from "../policy/access-request.ts";
 import { newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, resourceTag } from "./entities.ts";
 
@@ -81,7 +81,7 @@ function secondsFor({ input, caller }: Call, role: Role): number {
     ? "1 hour session limit for roles assumed by role chaining" : "MaxSessionDuration set for this role"}.`);
 }
 
-function issue(call: Call, holder: Holder | undefined, seconds: number, claims: Partial<Session> = {}) {
+function issue(call: Call, holder: IamIdentity | undefined, seconds: number, claims: Partial<Session> = {}) {
   if (call.input.has("SerialNumber")) {
     throw refusal("AccessDenied", "MultiFactorAuthentication failed: a cluster has no MFA devices.");
   }

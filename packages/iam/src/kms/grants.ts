@@ -5,7 +5,7 @@ import { refusal } from "../api/call.ts";
 import { Input } from "../api/input.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { rootArn } from "../policy/principals.ts";
-import { keysOf } from "../policy/question.ts";
+import { keysOf } from "../policy/access-request.ts";
 import { allKeys, keyArn } from "./find-key.ts";
 import { guardOf } from "./key-guard.ts";
 import type { Grant, KmsKey } from "./key-record.ts";

@@ -1,7 +1,7 @@
 // What decides on the use of a key: its policy, which has to allow in any case, with its grants as further statements.
 import type { Guard } from "../policy/evaluate.ts";
 import { readPolicy } from "../policy/policy.ts";
-import { tagKey, type ContextKeys } from "../policy/question.ts";
+import { tagKey, type ContextKeys } from "../policy/access-request.ts";
 import type { KeyScope } from "./find-key.ts";
 import type { EncryptionContext, Grant, KmsKey } from "./key-record.ts";
 

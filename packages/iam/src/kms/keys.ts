@@ -5,7 +5,7 @@ import { evaluate } from "../policy/evaluate.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { readNewPolicy } from "../policy/policy.ts";
 import { rootArn } from "../policy/principals.ts";
-import { requestTagKeys } from "../policy/question.ts";
+import { requestTagKeys } from "../policy/access-request.ts";
 import { allKeys, keyArn, keyIdFrom } from "./find-key.ts";
 import { contextKeysOf, guardOf } from "./key-guard.ts";
 import { stateOf, type KmsKey } from "./key-record.ts";

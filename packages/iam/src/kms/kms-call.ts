@@ -3,7 +3,7 @@ import { isJsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { refusal, type Call } from "../api/call.ts";
 import type { Input } from "../api/input.ts";
-import type { ContextKeys } from "../policy/question.ts";
+import type { ContextKeys } from "../policy/access-request.ts";
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "./find-key.ts";
 import { contextKeysOf, guardOf } from "./key-guard.ts";
 import { stateOf, type EncryptionContext, type KmsKey } from "./key-record.ts";

@@ -7,7 +7,7 @@ import { isJsonObject } from "@azimuth/model/attribute-json.ts";
 import { syntaxError } from "./malformed-policy.ts";
 import { operatorByName } from "./operators.ts";
 import { readTemplate, type Template } from "./patterns.ts";
-import type { ContextKeys, KeyValue } from "./question.ts";
+import type { ContextKeys, KeyValue } from "./access-request.ts";
 
 export interface Condition {
   /** Both as the policy writes them. */

@@ -9,7 +9,7 @@
 // Source: IAM User Guide, "Policy evaluation logic".
 import type { Policy, Statement } from "./policy.ts";
 import type { Naming, PrincipalNames } from "./principals.ts";
-import type { Question } from "./question.ts";
+import type { AccessRequest } from "./access-request.ts";
 
 /** A caller with its policies. */
 export interface Principal extends PrincipalNames {
@@ -41,15 +41,15 @@ export interface Verdict {
 const closeness: Readonly<Record<Naming, number>> = { none: 0, account: 1, role: 2, itself: 3 };
 
 /** `guard`: the policy of the resource, if it has one. */
-export function evaluate(principal: Principal, question: Question, guard?: Guard): Verdict {
+export function evaluate(principal: Principal, accessRequest: AccessRequest, guard?: Guard): Verdict {
   const { policies, boundary, sessionPolicies } = principal;
-  const own = judge(policies, "identity-based policy", question);
+  const own = evaluatePolicies(policies, "identity-based policy", accessRequest);
   if (own.decision === "explicitDeny") return own;
-  const guarded = guard && judgeGuard(guard, principal, question);
+  const guarded = guard && evaluateGuard(guard, principal, accessRequest);
   if (guarded?.decision === "explicitDeny") return guarded;
-  const bounded = boundary && judge(boundary, "permissions boundary", question);
+  const bounded = boundary && evaluatePolicies(boundary, "permissions boundary", accessRequest);
   if (bounded?.decision === "explicitDeny") return bounded;
-  const ofSession = sessionPolicies && judge(sessionPolicies, "session policy", question);
+  const ofSession = sessionPolicies && evaluatePolicies(sessionPolicies, "session policy", accessRequest);
   if (ofSession?.decision === "explicitDeny") return ofSession;
 
   if (guarded?.naming === "itself") return guarded;
@@ -62,7 +62,7 @@ export function evaluate(principal: Principal, question: Question, guard?: Guard
 }
 
 /** The sentence with which AWS refuses a request. */
-export function denialMessage({ arn }: PrincipalNames, { action, resource }: Question, verdict: Verdict): string {
+export function denialMessage({ arn }: PrincipalNames, { action, resource }: AccessRequest, verdict: Verdict): string {
   const { decision, layer } = verdict;
   const denied = `User: ${arn} is not authorized to perform: ${action} on resource: ${resource}`;
   if (layer === "role trust policy") return denied;
@@ -70,11 +70,11 @@ export function denialMessage({ arn }: PrincipalNames, { action, resource }: Que
   return `${denied} with an explicit deny in ${layer === "identity-based policy" ? "an" : "a"} ${layer}`;
 }
 
-function judge(policies: readonly Policy[], layer: Layer, question: Question): Verdict {
+function evaluatePolicies(policies: readonly Policy[], layer: Layer, accessRequest: AccessRequest): Verdict {
   let allowed: Verdict | undefined;
   for (const policy of policies) {
-    for (const statement of policy.about(question.action)) {
-      if ((statement.effect === "Allow" && allowed !== undefined) || !applies(statement, question)) continue;
+    for (const statement of policy.about(accessRequest.action)) {
+      if ((statement.effect === "Allow" && allowed !== undefined) || !applies(statement, accessRequest)) continue;
       if (statement.effect === "Deny") return { decision: "explicitDeny", layer, policy, statement };
       allowed = { decision: "allowed", layer, policy, statement };
     }
@@ -84,17 +84,17 @@ function judge(policies: readonly Policy[], layer: Layer, question: Question): V
 
 type GuardVerdict = Verdict & { readonly naming: Naming };
 
-function judgeGuard({ layer, policy }: Guard, principal: Principal, question: Question): GuardVerdict {
+function evaluateGuard({ layer, policy }: Guard, principal: Principal, accessRequest: AccessRequest): GuardVerdict {
   let best: GuardVerdict = { decision: "implicitDeny", layer, naming: "none" };
-  for (const statement of policy.about(question.action)) {
+  for (const statement of policy.about(accessRequest.action)) {
     const naming = statement.names(principal);
-    if (naming === "none" || !applies(statement, question)) continue;
+    if (naming === "none" || !applies(statement, accessRequest)) continue;
     if (statement.effect === "Deny") return { decision: "explicitDeny", layer, policy, statement, naming };
     if (closeness[naming] > closeness[best.naming]) best = { decision: "allowed", layer, policy, statement, naming };
   }
   return best;
 }
 
-function applies({ coversResource, conditions }: Statement, { resource, keys }: Question): boolean {
+function applies({ coversResource, conditions }: Statement, { resource, keys }: AccessRequest): boolean {
   return coversResource(resource, keys) && conditions.every((condition) => condition.holds(keys));
 }

@@ -4,7 +4,7 @@ import { isMissing, type Condition } from "./conditions.ts";
 import { evaluate, type Guard, type Layer, type Principal, type Verdict } from "./evaluate.ts";
 import { fill } from "./patterns.ts";
 import type { Policy, Statement } from "./policy.ts";
-import type { ContextKeys, Question } from "./question.ts";
+import type { ContextKeys, AccessRequest } from "./access-request.ts";
 
 /** Plain JSON. */
 export interface Explanation {
@@ -27,8 +27,8 @@ export interface StatementFinding {
 
 const shownLengthMax = 300;
 
-export function explain(principal: Principal, question: Question, guard?: Guard): Explanation {
-  const verdict = evaluate(principal, question, guard);
+export function explain(principal: Principal, accessRequest: AccessRequest, guard?: Guard): Explanation {
+  const verdict = evaluate(principal, accessRequest, guard);
   const layers: readonly (readonly [Layer, readonly Policy[] | undefined])[] = [
     ["identity-based policy", principal.policies],
     ...(guard === undefined ? [] : [[guard.layer, [guard.policy]] as const]),
@@ -40,14 +40,14 @@ export function explain(principal: Principal, question: Question, guard?: Guard)
       name: nameOf(statement, layer, policy),
       effect: statement.effect,
       decides: statement === verdict.statement && layer === verdict.layer,
-      finding: findingOf(statement, principal, question),
+      finding: findingOf(statement, principal, accessRequest),
     }))));
-  const { action, resource } = question;
+  const { action, resource } = accessRequest;
   const { decision } = verdict;
-  return { principal: principal.arn, action, resource, decision, sentence: sentenceOf(verdict), statements };
+  return { principal: principal.arn, action, resource, decision, sentence: summaryOf(verdict), statements };
 }
 
-function sentenceOf({ decision, layer, policy, statement }: Verdict): string {
+function summaryOf({ decision, layer, policy, statement }: Verdict): string {
   if (decision === "implicitDeny") return `Denied: no ${layer} allows it.`;
   if (policy === undefined || statement === undefined) return "Allowed: the root needs no permission.";
   return `${decision === "allowed" ? "Allowed" : "Denied"} by ${nameOf(statement, layer, policy)}.`;
@@ -57,7 +57,7 @@ function nameOf({ number, sid }: Statement, layer: Layer, policy: Policy): strin
   return `statement ${number}${sid === undefined ? "" : ` (${sid})`} of the ${layer} ${policy.name}`;
 }
 
-function findingOf(statement: Statement, principal: Principal, { action, resource, keys }: Question): string {
+function findingOf(statement: Statement, principal: Principal, { action, resource, keys }: AccessRequest): string {
   const { written: { Resource, NotResource }, conditions, effect } = statement;
   if (!statement.coversAction(action.toLowerCase(), keys)) return "is about other actions";
   const naming = statement.names(principal);

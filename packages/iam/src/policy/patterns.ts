@@ -3,7 +3,7 @@
 // A text with a variable that has no single value matches nothing.
 //
 // Matching never goes back behind a star, so no pattern takes exponential time as a regular expression could.
-import type { ContextKeys } from "./question.ts";
+import type { ContextKeys } from "./access-request.ts";
 
 /** Text as it is written, or a variable. */
 export type Template = readonly (string | ((keys: ContextKeys) => string | undefined))[];

@@ -4,7 +4,7 @@
 import { DynamoDbException, invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { RouterOperation } from "../plan.ts";
 import { readRequest } from "../request/request-shape.ts";
-import { answerAboutTable, answerAtOnce, onTable } from "../tables/table-lookup.ts";
+import { respondAboutTable, respondImmediately, onTable } from "../tables/table-lookup.ts";
 import { shapesOf, type DeclaredMembers } from "../request/declared-members.ts";
 import { creationMembers, replicaMembers, scalingMembers, settingsMembers } from "./global-table-members.ts";
 import { checkMembers, type OperationName } from "../request/members/member-order.ts";
@@ -22,7 +22,7 @@ const list: RouterOperation = {
       ExclusiveStartGlobalTableName: "String", Limit: "Integer", RegionName: "String",
     });
     checkMembers("ListGlobalTables", request, context);
-    return answerAtOnce({ GlobalTables: [] });
+    return respondImmediately({ GlobalTables: [] });
   },
 };
 
@@ -41,14 +41,14 @@ export const globalTablesOnRouter: readonly RouterOperation[] = [
 ];
 
 function onReplicas(name: OperationName, members: DeclaredMembers): RouterOperation {
-  return onTable(name, (table) => answerAboutTable(table, () => {
+  return onTable(name, (table) => respondAboutTable(table, () => {
     throw new DynamoDbException("ResourceNotFoundException", doesNotExist(table));
   }), shapesOf(members));
 }
 
 function onGlobalTable(
   name: OperationName, members: DeclaredMembers,
-  refusal: (table: string, request: GlobalTableRequest) => DynamoDbException,
+  errorOf: (table: string, request: GlobalTableRequest) => DynamoDbException,
 ): RouterOperation {
   return {
     name,
@@ -56,7 +56,7 @@ function onGlobalTable(
     parse(input, context) {
       const request = readRequest<GlobalTableRequest>(input, { GlobalTableName: "String", ...shapesOf(members) });
       checkMembers(name, request, context);
-      throw refusal(request.GlobalTableName, request);
+      throw errorOf(request.GlobalTableName, request);
     },
   };
 }

@@ -2,7 +2,7 @@
 import type { BackupRecord } from "@azimuth/model/backup.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { tableArn } from "../request/table-name.ts";
 import type { DescriptionContext } from "../tables/table-description.ts";
 
@@ -42,7 +42,7 @@ export function backupIn(outcome: TableCommandOutcome, arn: string, context: Des
 
 export function throwAboutBackup(outcome: TableCommandOutcome, arn: string): void {
   if (outcome.refused?.type === "BackupNotFoundException") throw notFound(arn);
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
 }
 
 function notFound(arn: string): DynamoDbException {

@@ -53,18 +53,19 @@ function sourceFeatures(backup: BackupRecord, context: DescriptionContext): obje
   const { timeToLive, streams } = backup.table;
   const stream = streams?.at(-1);
   /** Selects the members of each index that a restored table would also have. */
-  const told = (indexes: unknown, ...members: readonly string[]): readonly object[] | undefined =>
+  const selectMembers = (indexes: unknown, ...members: readonly string[]): readonly object[] | undefined =>
     (indexes as readonly Described[] | undefined)?.map((index) =>
       Object.fromEntries(["IndexName", "Projection", ...members].map((member) => [member, index[member]])));
   const capacity = (indexes: unknown): readonly object[] | undefined =>
-    told(indexes, "KeySchema", "ProvisionedThroughput", "OnDemandThroughput")?.map((index) => {
+    selectMembers(indexes, "KeySchema", "ProvisionedThroughput", "OnDemandThroughput")?.map((index) => {
       const { ReadCapacityUnits, WriteCapacityUnits } = (index as Described)["ProvisionedThroughput"] as Described;
       return { ...index, ProvisionedThroughput: { ReadCapacityUnits, WriteCapacityUnits } };
     });
   return {
     GlobalSecondaryIndexes: capacity(table["GlobalSecondaryIndexes"]),
-    LocalSecondaryIndexes: told(table["LocalSecondaryIndexes"], "KeySchema"),
-    VectorIndexes: told(table["VectorIndexes"], "VectorAttribute", "SearchSchema", "Dimensions", "DistanceFunction"),
+    LocalSecondaryIndexes: selectMembers(table["LocalSecondaryIndexes"], "KeySchema"),
+    VectorIndexes:
+      selectMembers(table["VectorIndexes"], "VectorAttribute", "SearchSchema", "Dimensions", "DistanceFunction"),
     SSEDescription: table["SSEDescription"],
     ...(isWritten(stream) ? { StreamDescription: { StreamEnabled: true, StreamViewType: stream?.view } } : {}),
     ...(typeof timeToLive === "string"

@@ -3,7 +3,7 @@ import type { BackupKind } from "@azimuth/model/backup.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
 import { listBackupsMax } from "../request/limits.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
 import { backupArn, backupIdIn, backupTableIn, backupIn, checkOwnBackup } from "./backup-arn.ts";
@@ -89,7 +89,7 @@ function parseList(input: unknown, context: ParseContext): ControlPlan {
       ...(kind === "AWS_BACKUP" ? { table: "" } : kind === "ALL" ? {} : { kind }),
     },
     reply(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       const { backups = [], lastBackup } = outcome;
       const last = lastBackup === undefined ? undefined : backups.at(-1);
       return JSON.stringify({

@@ -69,13 +69,13 @@ function parseMoment(input: unknown, context: ParseContext): ControlPlan {
   const source = SourceTableArn ?? SourceTableName;
   checkTableName(source, context);
   const table = namedTable(source, context);
-  if (!isLatest && RestoreDateTime === undefined) return refuseTimeless(table);
+  if (!isLatest && RestoreDateTime === undefined) return rejectMissingTime(table);
   const time = RestoreDateTime === undefined ? undefined : RestoreDateTime * 1000;
   return planOf(request, { table, time }, context, (outcome) => throwAboutSavedTable(outcome, table));
 }
 
 /** Rejects a request without a restore time. DynamoDB reports a missing table first. */
-function refuseTimeless(name: string): ControlPlan {
+function rejectMissingTime(name: string): ControlPlan {
   return {
     kind: "control",
     command: { operation: "DescribeTable", name },

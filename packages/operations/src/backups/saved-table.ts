@@ -1,11 +1,11 @@
 // The errors of the backup operations for a missing table. A table that is still being created counts as missing.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 
 export function throwAboutSavedTable(outcome: TableCommandOutcome, nameOrArn: string): void {
   if (outcome.refused?.type === "ResourceNotFoundException") {
     throw new DynamoDbException("TableNotFoundException", `Table not found: ${nameOrArn}`);
   }
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
 }

@@ -7,10 +7,10 @@ import { encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { keyOfJsonKey } from "@azimuth/model/key.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import {
-  addTo, batchCapacityJson, byTableJson, DistinctItems, refuseOtherAccounts, throwIfAllFailed,
+  addTo, batchCapacityJson, byTableJson, DistinctItems, rejectOtherAccounts, throwIfAllFailed,
 } from "./batch.ts";
 import type { CapacityMode } from "../request/capacity.ts";
-import { refuseParameterMix, type ExpressionParameters, type ParsedExpressions } from "../request/expressions.ts";
+import { rejectParameterMix, type ExpressionParameters, type ParsedExpressions } from "../request/expressions.ts";
 import type { GetItemCommand, GetItemOutcome } from "./get-item.ts";
 import { checkKeyPaths } from "../request/key-paths.ts";
 import type { LegacyParameters } from "../request/legacy-parameters.ts";
@@ -18,7 +18,7 @@ import { batchBytesMax, batchGetKeysMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { BatchPlan, PartResult, RouterOperation } from "../plan.ts";
 import { positionOf } from "../request/position.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { callerDenied, findActiveTable, mentionedTables } from "../request/table-name.ts";
 import { checkMembers } from "../request/members/member-order.ts";
@@ -64,14 +64,14 @@ export const batchGetItemOnRouter: RouterOperation = { name: "BatchGetItem", tab
 function parse(input: unknown, context: ParseContext): BatchPlan {
   const request = readRequest<BatchGetItemRequest>(input, members);
   checkMembers("BatchGetItem", request, context);
-  refuseMixedProjections(request);
+  rejectMixedProjections(request);
   const requests = Object.entries(request.RequestItems).map(([name, asSent]) => {
     const { request: table, expressions } = readContent("KeysAndAttributes", asSent);
     return { name, table, expressions };
   });
   const count = requests.reduce((sum, { table }) => sum + table.Keys.length, 0);
   if (count > batchGetKeysMax) throw validationException("Too many items requested for the BatchGetItem call");
-  refuseOtherAccounts(request.RequestItems, context, callerDenied);
+  rejectOtherAccounts(request.RequestItems, context, callerDenied);
   const tables = requests.map(({ name }) => findActiveTable(name, context));
   const distinct = new DistinctItems();
   const parts = requests.flatMap(({ name, table, expressions }, position) =>
@@ -80,12 +80,12 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
 }
 
 /** A batch may use projection expressions or AttributesToGet but not both, even for different tables. */
-function refuseMixedProjections({ RequestItems }: BatchGetItemRequest): void {
+function rejectMixedProjections({ RequestItems }: BatchGetItemRequest): void {
   const tables = Object.values(RequestItems);
   const byExpression = tables.find((table) => table.ProjectionExpression !== undefined);
   const byAttributes = tables.find((table) => table.AttributesToGet !== undefined);
   if (byExpression === undefined || byAttributes === undefined) return;
-  refuseParameterMix({ ...byExpression, ...byAttributes }, ["ProjectionExpression"]);
+  rejectParameterMix({ ...byExpression, ...byAttributes }, ["ProjectionExpression"]);
 }
 
 function partsOf(
@@ -123,7 +123,7 @@ function reply(request: BatchGetItemRequest, parts: readonly Part[], results: re
   parts.forEach(({ table, key }, position) => {
     const result = results[position] as PartResult;
     if ("outcome" in result) {
-      throwIfRefused(result.outcome);
+      throwIfRejected(result.outcome);
       const { item, units: consumed } = result.outcome as GetItemOutcome;
       bytes += item ? encodedItemSize(item) : 0;
       if (bytes <= batchBytesMax) {

@@ -6,7 +6,7 @@ import { DynamoDbException, validationException } from "@azimuth/model/exception
 import { keyMismatch, keyOfJsonItem, keyOfJsonKey, type Key } from "@azimuth/model/key.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import {
-  addTo, batchCapacityJson, byTableJson, DistinctItems, refuseOtherAccounts, throwIfAllFailed,
+  addTo, batchCapacityJson, byTableJson, DistinctItems, rejectOtherAccounts, throwIfAllFailed,
 } from "./batch.ts";
 import { addIndexUnits, noIndexUnits, type CapacityMode, type IndexUnits } from "../request/capacity.ts";
 import type { DeleteItemCommand } from "./delete-item.ts";
@@ -16,10 +16,10 @@ import type { Outcome, ParseContext } from "../operation.ts";
 import type { BatchPlan, PartResult, RouterOperation } from "../plan.ts";
 import { positionOf } from "../request/position.ts";
 import type { PutItemCommand } from "./put-item.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { findActiveTable, mentionedTables } from "../request/table-name.ts";
-import { conflictRefusal } from "../transact-plan.ts";
+import { conflictError } from "../transact-plan.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 import { collectionKey, collectionMetricsJson, type WriteOutcome } from "./write-request.ts";
 import { readContent } from "../request/content-order.ts";
@@ -82,7 +82,7 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
   const count = requests.reduce((sum, [, entries]) => sum + entries.length, 0);
   if (count > batchWriteRequestsMax)
     throw validationException("Too many items requested for the BatchWriteItem call");
-  refuseOtherAccounts(request.RequestItems, context);
+  rejectOtherAccounts(request.RequestItems, context);
   const tables = requests.map(([name]) => findActiveTable(name, context));
   const distinct = new DistinctItems();
   const parts = requests.flatMap(([name, entries], position) => {
@@ -142,7 +142,7 @@ function keyOfPut(table: TableDefinition, item: JsonObject): Key {
 
 /** Returns whether a transaction has locked the item, in which case the client may retry the entry. */
 function isConflict({ refused }: Outcome): boolean {
-  return refused?.type === conflictRefusal.type;
+  return refused?.type === conflictError.type;
 }
 
 function reply(
@@ -159,7 +159,7 @@ function reply(
     const result = results[position] as PartResult;
     if ("failed" in result || isConflict(result.outcome))
       return unprocessed.set(table, [...(unprocessed.get(table) ?? []), entry]);
-    throwIfRefused(result.outcome);
+    throwIfRejected(result.outcome);
     const { units: consumed, indexUnits: ofIndexes, collectionBytes } = result.outcome as WriteOutcome;
     if (ofIndexes) indexUnits.set(table, addIndexUnits(indexUnits.get(table) ?? noIndexUnits, ofIndexes));
     if (typeof collectionBytes === "number") {

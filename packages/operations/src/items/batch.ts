@@ -6,14 +6,14 @@ import { DynamoDbException, validationException } from "@azimuth/model/exception
 import { capacityJson, type CapacityMode, type IndexUnits } from "../request/capacity.ts";
 import type { ParseContext } from "../operation.ts";
 import type { PartResult } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
-import { refuseElsewhere } from "../request/table-name.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
+import { rejectElsewhere } from "../request/table-name.ts";
 
 /** Throws for tables of another account. `denial` is the operation's message for them. */
-export function refuseOtherAccounts(
+export function rejectOtherAccounts(
   requestItems: Readonly<Record<string, unknown>>, context: ParseContext, denial?: string,
 ): void {
-  refuseElsewhere(Object.keys(requestItems).map((name) => ({ name, path: "requestItems" })), context, denial);
+  rejectElsewhere(Object.keys(requestItems).map((name) => ({ name, path: "requestItems" })), context, denial);
 }
 
 /** The keys seen so far in a batch. Rejects a second occurrence of the same item. */
@@ -34,7 +34,7 @@ export function throwIfAllFailed(results: readonly PartResult[]): void {
     throw new DynamoDbException("InternalServerError", "Internal server error", 500);
   }
   for (const result of results) {
-    if ("failed" in result && result.failed === "throttled") throwIfRefused(result);
+    if ("failed" in result && result.failed === "throttled") throwIfRejected(result);
   }
   throw throughputExceeded();
 }

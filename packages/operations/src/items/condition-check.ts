@@ -3,10 +3,10 @@
 import { decodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { writeUnits } from "../request/capacity.ts";
 import { conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "../request/expressions.ts";
+import { bindPlaceholders, type CommandPlaceholders } from "../request/expressions.ts";
 import type { Decision, WriteOperation } from "../operation.ts";
 
-export interface ConditionCheckCommand extends ConditionalCommand, CarriedPlaceholders {
+export interface ConditionCheckCommand extends ConditionalCommand, CommandPlaceholders {
   readonly operation: "ConditionCheck";
 }
 

@@ -29,7 +29,7 @@ export function conditionHolds(
 }
 
 /** Returns the members of a command that hold its condition. */
-export function carryCondition(request: {
+export function conditionMembersOf(request: {
   readonly ConditionExpression?: string;
   readonly ReturnValuesOnConditionCheckFailure?: string;
 }): Conditional {

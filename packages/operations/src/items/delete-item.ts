@@ -4,8 +4,8 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import { keyOfJsonKey } from "@azimuth/model/key.ts";
 import { writeUnits } from "../request/capacity.ts";
-import { carryCondition, conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "../request/expressions.ts";
+import { conditionMembersOf, conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
+import { bindPlaceholders, type CommandPlaceholders } from "../request/expressions.ts";
 import { checkKeyPaths } from "../request/key-paths.ts";
 import type { Decision, ParseContext, WriteOperation } from "../operation.ts";
 import type { RouterOperation, WritePlan } from "../plan.ts";
@@ -20,7 +20,7 @@ interface DeleteItemRequest extends WriteRequest {
   readonly Key: JsonObject;
 }
 
-export interface DeleteItemCommand extends ConditionalCommand, CarriedPlaceholders {
+export interface DeleteItemCommand extends ConditionalCommand, CommandPlaceholders {
   readonly operation: "DeleteItem";
   readonly returnOld: boolean;
 }
@@ -51,7 +51,7 @@ export function planDeleteItem(asSent: DeleteItemRequest, context: ParseContext)
     names,
     values,
     returnOld: request.ReturnValues === "ALL_OLD",
-    ...carryCondition(request),
+    ...conditionMembersOf(request),
   };
   return { kind: "write", command, reply: (outcome) => writeReply(request, outcome, table, request.Key) };
 }

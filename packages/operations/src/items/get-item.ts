@@ -13,7 +13,7 @@ import type { Outcome, ParseContext, PointReadCommand, PointReadOperation } from
 import type { PointReadPlan, RouterOperation } from "../plan.ts";
 import { positionOf } from "../request/position.ts";
 import { projector, type Projected } from "./read-request.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { findActiveTable, mentionedTable } from "../request/table-name.ts";
 import { checkMembers } from "../request/members/member-order.ts";
@@ -76,7 +76,7 @@ function read(command: GetItemCommand, _table: unknown, found: Uint8Array | unde
 }
 
 function reply(request: GetItemRequest, outcome: Outcome): string {
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
   const { item, units } = outcome as GetItemOutcome;
   return objectText({
     Item: item === undefined || item === null ? undefined : encodedItemToJson(item),

@@ -5,7 +5,7 @@ import { isJsonObject, parseValue, soleType, type JsonObject } from "@azimuth/mo
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import {
-  keyValueFits, partitionKeyBytesMax, refuseEmptyIndexKey, refuseEmptyValue, sortKeyBytesMax, type KeyValue,
+  keyValueFits, partitionKeyBytesMax, rejectEmptyIndexKey, rejectEmptyValue, sortKeyBytesMax, type KeyValue,
 } from "@azimuth/model/key.ts";
 import type { IndexDefinition, KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import { equalValues } from "@azimuth/model/value-compare.ts";
@@ -31,7 +31,7 @@ export function checkIndexKeysOfPut(table: TableDefinition, item: JsonObject): v
     if (actual !== key.attribute.type) throw typeMismatch(key, actual);
     const value = parseValue(json) as KeyValue;
     const { index, attribute } = key;
-    refuseEmptyIndexKey(value, index.name, attribute.name);
+    rejectEmptyIndexKey(value, index.name, attribute.name);
     checkSize(key, value);
   }
   checkVectorsOfPut(table, item);
@@ -46,7 +46,7 @@ export function checkIndexKeysGiven(table: TableDefinition, given: () => readonl
     const attribute = givenByName.get(key.attribute.name);
     if (attribute === undefined) continue;
     if (attribute.type !== key.attribute.type) throw typeMismatch(key, attribute.type);
-    if (attribute.value !== undefined) refuseEmptyValue(attribute.value as KeyValue, unsupportedUpdate);
+    if (attribute.value !== undefined) rejectEmptyValue(attribute.value as KeyValue, unsupportedUpdate);
   }
 }
 
@@ -67,7 +67,7 @@ export function checkIndexKeysOfUpdate(table: TableDefinition, before: Item | un
         "The update expression attempted to update the secondary index key to unsupported type",
       );
     }
-    refuseEmptyValue(value as KeyValue, unsupportedUpdate);
+    rejectEmptyValue(value as KeyValue, unsupportedUpdate);
     checkSize(key, value as KeyValue);
   }
   checkVectorsOfUpdate(table, before, after);

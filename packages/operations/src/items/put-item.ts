@@ -4,8 +4,8 @@ import { decodeItem, encodedItemSize } from "@azimuth/model/item-codec.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { keyOfJsonItem } from "@azimuth/model/key.ts";
 import { writeUnits } from "../request/capacity.ts";
-import { carryCondition, conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "../request/expressions.ts";
+import { conditionMembersOf, conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
+import { bindPlaceholders, type CommandPlaceholders } from "../request/expressions.ts";
 import { checkIndexKeysOfPut } from "./index-key-values.ts";
 import { checkKeyPaths } from "../request/key-paths.ts";
 import type { Decision, ParseContext, WriteOperation } from "../operation.ts";
@@ -21,7 +21,7 @@ interface PutItemRequest extends WriteRequest {
   readonly Item: JsonObject;
 }
 
-export interface PutItemCommand extends ConditionalCommand, CarriedPlaceholders {
+export interface PutItemCommand extends ConditionalCommand, CommandPlaceholders {
   readonly operation: "PutItem";
   readonly item: Uint8Array;
   readonly returnOld: boolean;
@@ -46,7 +46,7 @@ export function planPutItem(asSent: PutItemRequest, context: ParseContext): Writ
   const key = keyOfJsonItem(table.key, request.Item);
   checkIndexKeysOfPut(table, request.Item);
   checkKeyPaths(request, bindings, table);
-  const { condition, returnItemOnFailure } = carryCondition(request);
+  const { condition, returnItemOnFailure } = conditionMembersOf(request);
   const command: PutItemCommand = {
     kind: "write",
     operation: "PutItem",

@@ -1,10 +1,10 @@
 // The code that all reads share: projects an item on the storage node, before it is sent to the router.
 import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";
 import { compileProjection, projectItem } from "@azimuth/expression/projection.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "../request/expressions.ts";
+import { bindPlaceholders, type CommandPlaceholders } from "../request/expressions.ts";
 
 /** The members of a read command that hold its projection. */
-export interface Projected extends CarriedPlaceholders {
+export interface Projected extends CommandPlaceholders {
   readonly projection: string | undefined;
 }
 

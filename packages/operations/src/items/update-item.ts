@@ -15,9 +15,9 @@ import {
 } from "@azimuth/expression/update.ts";
 import { givenAttributes, givenSize } from "@azimuth/expression/update-given.ts";
 import { writeUnits } from "../request/capacity.ts";
-import { carryCondition, conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
+import { conditionMembersOf, conditionFailed, conditionHolds, type ConditionalCommand } from "./conditions.ts";
 import {
-  bindPlaceholders, type CarriedPlaceholders, type ExpressionParameters, type ParsedExpressions,
+  bindPlaceholders, type CommandPlaceholders, type ExpressionParameters, type ParsedExpressions,
 } from "../request/expressions.ts";
 import { checkIndexKeysGiven, checkIndexKeysOfUpdate } from "./index-key-values.ts";
 import { checkKeyPaths } from "../request/key-paths.ts";
@@ -35,7 +35,7 @@ interface UpdateItemRequest extends WriteRequest {
   readonly Key: JsonObject;
 }
 
-export interface UpdateItemCommand extends ConditionalCommand, CarriedPlaceholders {
+export interface UpdateItemCommand extends ConditionalCommand, CommandPlaceholders {
   readonly operation: "UpdateItem";
   /** The encoded key, from which the item is created if it does not exist. */
   readonly keyItem: Uint8Array;
@@ -80,7 +80,7 @@ export function planUpdateItem(asSent: UpdateItemRequest, context: ParseContext)
     names,
     values,
     returnValues: request.ReturnValues ?? "NONE",
-    ...carryCondition(request),
+    ...conditionMembersOf(request),
   };
   return { kind: "write", command, reply: (outcome) => writeReply(request, outcome, table, request.Key) };
 }

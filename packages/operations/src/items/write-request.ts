@@ -6,7 +6,7 @@ import { capacityJson, noIndexUnits, type CapacityMode, type IndexUnits } from "
 import type { ExpressionParameters } from "../request/expressions.ts";
 import { expectedShape, type LegacyParameters } from "../request/legacy-parameters.ts";
 import type { Outcome } from "../operation.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import type { Members } from "../request/request-shape.ts";
 import type { returnValues } from "../request/members/common-rules.ts";
 
@@ -58,7 +58,7 @@ export function collectionKey(table: TableDefinition, item: JsonObject): JsonObj
 export function writeReply(
   request: WriteRequest, outcome: Outcome, table: TableDefinition, subject: JsonObject,
 ): string {
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
   const { units, attributes, indexUnits, collectionBytes } = outcome as WriteOutcome;
   const wantsCollection =
     request.ReturnItemCollectionMetrics === "SIZE" && typeof collectionBytes === "number";

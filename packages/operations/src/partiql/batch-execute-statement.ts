@@ -13,12 +13,12 @@ import type { GetItemCommand, GetItemOutcome } from "../items/get-item.ts";
 import type { Outcome, ParseContext, PointReadCommand, WriteCommand } from "../operation.ts";
 import { notOneItem, plannedPointRead, type PlannedPointRead } from "./point-read.ts";
 import {
-  bindOwnStatement, findStatementTable, inStatementWords, mentionedInStatements, type StatementRequest,
+  bindOwnStatement, findStatementTable, withStatementErrors, mentionedInStatements, type StatementRequest,
 } from "./statements.ts";
 import { translateWrite } from "./writes.ts";
 import type { BatchPlan, PartResult, RouterOperation } from "../plan.ts";
 import { positionOf } from "../request/position.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 import { batchStatementsMax } from "../request/limits.ts";
@@ -121,7 +121,7 @@ function translate(request: BatchStatement, context: ParseContext): Translated {
 function planRead(read: PlannedPointRead | undefined, request: BatchStatement, table: TableDefinition): Runnable {
   if (read === undefined) throw notOneItem("BatchExecuteStatement");
   const { get, toJson } = read;
-  const { names, values } = inStatementWords(() => parseExpressions(get, ["ProjectionExpression"]));
+  const { names, values } = withStatementErrors(() => parseExpressions(get, ["ProjectionExpression"]));
   const command: GetItemCommand = {
     kind: "point-read",
     operation: "GetItem",
@@ -135,7 +135,7 @@ function planRead(read: PlannedPointRead | undefined, request: BatchStatement, t
   return {
     command,
     itemOf(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       const { item } = outcome as GetItemOutcome;
       return item === undefined || item === null ? undefined : toJson(item);
     },

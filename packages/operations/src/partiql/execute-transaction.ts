@@ -17,7 +17,7 @@ import type { ParseContext, WriteCommand } from "../operation.ts";
 import { readParameters } from "./parameter-values.ts";
 import { notOneItem, plannedPointRead } from "./point-read.ts";
 import {
-  attributesJson, bindStatement, findStatementTable, inStatementWords, mentionedInStatements, placeholderParameters,
+  attributesJson, bindStatement, findStatementTable, withStatementErrors, mentionedInStatements, placeholderParameters,
   tableOf, type BoundStatement, type StatementRequest,
 } from "./statements.ts";
 import { duplicateItem, plannedWrite, type WriteOptions, type WriteStatement } from "./writes.ts";
@@ -25,7 +25,7 @@ import type { RouterOperation } from "../plan.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { commandOf as commandOfGet, readGet, replyOfGets, type ReadGet } from "../transactions/transact-get-items.ts";
 import type { TransactGetPlan, TransactWritePlan, TransactWriteResult } from "../transact-plan.ts";
-import { canonical, commandsOrCancel, refuseSharedItems } from "../transactions/transact-reply.ts";
+import { canonical, commandsOrCancel, rejectSharedItems } from "../transactions/transact-reply.ts";
 import {
   checkAggregateSize, commandOf as commandOfAction, readAction, replyOfActions, type ActionEntry, type ReadAction,
 } from "../transactions/transact-write-items.ts";
@@ -95,7 +95,7 @@ function isRead(bound: BoundStatement): bound is BoundStatement<SelectStatement>
 /** Runs a step for one statement, and prefixes its errors with the statement's zero-based number. */
 function inStatement<Result>(position: number, run: () => Result): Result {
   try {
-    return inStatementWords(run);
+    return withStatementErrors(run);
   } catch (error) {
     if (!(error instanceof DynamoDbException) || error.type !== "ValidationException") throw error;
     if (error instanceof StatementKeyError) throw error;
@@ -154,7 +154,7 @@ function planReads(
     return { ...readGet(read.get), toJson: read.toJson };
   });
   const parts = commandsOf(prepared, commandOfGet);
-  refuseSharedItems(parts);
+  rejectSharedItems(parts);
   const replied = allReady(prepared).map(({ ready: { get, toJson } }) => ({ table: get.TableName, toJson }));
   const { ReturnConsumedCapacity: mode } = request;
   return { kind: "transact-get", parts, reply: (result) => replyOfGets(replied, mode, result) };
@@ -168,7 +168,7 @@ function planWrites(
   const prepared = prepare(bound, context, (each, table, position) =>
     readAction(entryOf(each, request.TransactStatements[position] as TransactStatement, table)));
   const parts = commandsOf<ReadAction, WriteCommand>(prepared, commandOfAction);
-  refuseSharedItems(parts);
+  rejectSharedItems(parts);
   const all = allReady(prepared);
   const actions = all.map(({ ready }) => ready);
   checkAggregateSize(actions);
@@ -182,7 +182,7 @@ function planWrites(
     clientToken: request.ClientRequestToken,
     payloadHash: hash("sha256", canonical(request.TransactStatements as unknown as Json)),
     reply(result) {
-      const answer = replyOfActions(choices, actions, tables, inWordsOfStatements(bound, result));
+      const answer = replyOfActions(choices, actions, tables, withDuplicateItemErrors(bound, result));
       return answer === "{}" ? '{"Responses":[]}' : `{"Responses":[],${answer.slice(1)}`;
     },
   };
@@ -224,11 +224,11 @@ function conditionCheckOf(
 }
 
 /** An INSERT's condition is implicit, so its failure is reported as a duplicate item. */
-function inWordsOfStatements(bound: readonly BoundStatement[], result: TransactWriteResult): TransactWriteResult {
+function withDuplicateItemErrors(bound: readonly BoundStatement[], result: TransactWriteResult): TransactWriteResult {
   if (result.kind !== "cancelled") return result;
-  const refusals = result.refusals.map((refusal, position) =>
-    bound[position]?.statement.kind === "insert" && refusal?.type === "ConditionalCheckFailedException"
+  const refusals = result.refusals.map((partError, position) =>
+    bound[position]?.statement.kind === "insert" && partError?.type === "ConditionalCheckFailedException"
       ? duplicateItem
-      : refusal);
+      : partError);
   return { kind: "cancelled", refusals };
 }

@@ -32,9 +32,9 @@ export function readOrder(
   if (!hasWhere) throw validationException("Must have WHERE clause in the statement when using ORDER BY clause.");
   const partition = schema.partition.name;
   const sort = schema.sort?.name;
-  const stranger = orderBy.find(({ attribute }) => attribute !== partition && attribute !== sort);
-  if (stranger !== undefined) {
-    throw validationException(`Attribute ${stranger.attribute} in ORDER BY clause must be part of the primary key`);
+  const nonKeyTerm = orderBy.find(({ attribute }) => attribute !== partition && attribute !== sort);
+  if (nonKeyTerm !== undefined) {
+    throw validationException(`Attribute ${nonKeyTerm.attribute} in ORDER BY clause must be part of the primary key`);
   }
   if (reads === undefined) {
     throw validationException(

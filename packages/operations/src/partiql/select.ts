@@ -20,12 +20,12 @@ import { columnsJson, projectedAttributes } from "./projection.ts";
 import { isEmpty, isWithin, rangedReads, readOrder, restOfRange, type RangedRead } from "./reads.ts";
 import { checkFilterProjected, sourceOf, type ReadSource } from "./source.ts";
 import {
-  findStatementTable, inStatementWords, placeholderParameters, type BoundStatement, type StatementRequest,
+  findStatementTable, withStatementErrors, placeholderParameters, type BoundStatement, type StatementRequest,
 } from "./statements.ts";
 import type { RangeReadPlan } from "../plan.ts";
 import type { QueryCommand } from "../queries/query.ts";
 import { continued, pageMembers, type PageOutcome } from "../queries/range-read.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { scanOnRouter } from "../queries/scan.ts";
 
 export interface SelectRequest extends StatementRequest {
@@ -86,7 +86,7 @@ function planScan(selection: Selection, where: Condition | undefined, context: P
   const request = pageRequest(selection, where);
   const { position } = selection;
   const start = position === undefined ? {} : { ExclusiveStartKey: itemToJson(position.lastKey) };
-  const plan = inStatementWords(() => scanOnRouter.parse({ ...request, ...start }, context) as RangeReadPlan);
+  const plan = withStatementErrors(() => scanOnRouter.parse({ ...request, ...start }, context) as RangeReadPlan);
   return { ...plan, reply: (outcomes) => reply(selection, outcomes, () => 0, unitsOfScan) };
 }
 
@@ -141,7 +141,7 @@ function commandOf(selection: Selection, { range, filter }: RangedRead, reverse:
   const { table, index } = selection.source;
   checkFilterProjected(selection.source, filter);
   const request = pageRequest(selection, filter);
-  const { bindings, names, values } = inStatementWords(() => parseExpressions(request, kinds));
+  const { bindings, names, values } = withStatementErrors(() => parseExpressions(request, kinds));
   return {
     kind: "range-read",
     operation: "Query",
@@ -169,7 +169,7 @@ function reply(
   readAfter: (lastKey: Item, pages: number) => number | undefined,
   unitsOf: (pages: readonly PageOutcome[], consistent: boolean) => number,
 ): string {
-  for (const outcome of outcomes) throwIfRefused(outcome);
+  for (const outcome of outcomes) throwIfRejected(outcome);
   const pages = outcomes as readonly PageOutcome[];
   const last = pages.at(-1)?.lastKey ?? undefined;
   const read = last && readAfter(decodeItem(last), pages.length);

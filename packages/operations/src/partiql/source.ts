@@ -10,7 +10,7 @@ import { attributesOf, attributesOfKey, type SortCondition } from "@azimuth/part
 import type { Comparator, Condition, Operand, PathReference, SelectStatement } from "@azimuth/partiql/syntax-tree.ts";
 import { parseExpressions } from "../request/expressions.ts";
 import { entryPosition } from "../index-entries.ts";
-import { findIndex, indexRangeOf, refuseUnprojectedFilter, resolveIndexCondition } from "../queries/index-reads.ts";
+import { findIndex, indexRangeOf, rejectUnprojectedFilter, resolveIndexCondition } from "../queries/index-reads.ts";
 import { checkConditionValues, rangeOf, type KeyRange } from "../queries/key-range.ts";
 import { placeholderParameters } from "./statements.ts";
 import { positionOf } from "../request/position.ts";
@@ -62,7 +62,7 @@ export function tableSource(table: TableDefinition): ReadSource {
 }
 
 export function checkFilterProjected({ table, index }: ReadSource, filter: Condition | undefined): void {
-  if (filter !== undefined) refuseUnprojectedFilter(table, index, attributesOf(filter));
+  if (filter !== undefined) rejectUnprojectedFilter(table, index, attributesOf(filter));
 }
 
 function indexSource(table: TableDefinition, index: IndexDefinition): ReadSource {

@@ -59,7 +59,7 @@ export function bindStatement(
     ...(inner.kind === "select" && inner.projection && { ProjectionExpression: writer.projection(inner.projection) }),
     ...placeholderParameters(writer),
   };
-  const { bindings } = inStatementWords(() => parseExpressions(whole, kinds));
+  const { bindings } = withStatementErrors(() => parseExpressions(whole, kinds));
   return { statement, parameters, where, whole, bindings };
 }
 
@@ -125,7 +125,7 @@ const operationPrefix =
   /^(?:1 validation error detected: )?(?:Invalid (?:Condition|Filter|Projection|Update)Expression: )?/;
 
 /** Runs the translated operation, and rewords its errors so that they do not mention the generated expressions. */
-export function inStatementWords<Result>(run: () => Result): Result {
+export function withStatementErrors<Result>(run: () => Result): Result {
   try {
     return run();
   } catch (error) {

@@ -13,10 +13,10 @@ import type {
 import { planDeleteItem } from "../items/delete-item.ts";
 import type { Outcome, ParseContext, WriteCommand } from "../operation.ts";
 import {
-  attributesJson, findStatementTable, inStatementWords, placeholderParameters, type BoundStatement,
+  attributesJson, findStatementTable, withStatementErrors, placeholderParameters, type BoundStatement,
 } from "./statements.ts";
 import { planPutItem } from "../items/put-item.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { planUpdateItem } from "../items/update-item.ts";
 import type { ReturnValues, WriteOutcome } from "../items/write-request.ts";
 import { withHashedSets } from "../request/hash-order.ts";
@@ -57,7 +57,7 @@ export function translateWrite(
   const { ReturnValuesOnConditionCheckFailure } = options;
   const request = { ...write.request, TableName: statement.table, ReturnValuesOnConditionCheckFailure };
   return () => {
-    const { command } = inStatementWords(() => plannerByAction[write.action](request as never, context));
+    const { command } = withStatementErrors(() => plannerByAction[write.action](request as never, context));
     return { command, itemOf: (outcome) => itemOf(statement, outcome) };
   };
 }
@@ -117,7 +117,7 @@ function itemOf(statement: WriteStatement, outcome: Outcome): string | undefined
   if (statement.kind === "insert" && outcome.refused?.type === "ConditionalCheckFailedException") {
     throw new DynamoDbException(duplicateItem.type, duplicateItem.message);
   }
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
   const { attributes } = outcome as WriteOutcome;
   return attributes === undefined || attributes === null ? undefined : withHashedSets(encodedItemToJson(attributes));
 }

@@ -1,7 +1,7 @@
 // DynamoDB's condition context keys, with which policies grant access to single items and attributes. Source: the
 // Developer Guide's "Using IAM policy conditions for fine-grained access control". Expensive keys are computed once,
 // and only if a policy uses them.
-import type { ContextKeys } from "@azimuth/iam/policy/question.ts";
+import type { ContextKeys } from "@azimuth/iam/policy/access-request.ts";
 import { base64, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { nameIn } from "./need.ts";

@@ -1,7 +1,7 @@
 // A permission that a request requires. Permissions are derived before the request is validated, so that an
 // unauthorized caller learns nothing about a table. A member of the wrong type counts as absent here; validation
 // rejects it later.
-import type { ContextKeys } from "@azimuth/iam/policy/question.ts";
+import type { ContextKeys } from "@azimuth/iam/policy/access-request.ts";
 import { isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ResourcePolicy, TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext } from "../operation.ts";

@@ -1,6 +1,6 @@
 // The permissions that each operation requires. An operation that is not listed requires the action of its own name on
 // the table in its TableName, so a new operation is never open to everyone.
-import { requestTagKeys } from "@azimuth/iam/policy/question.ts";
+import { requestTagKeys } from "@azimuth/iam/policy/access-request.ts";
 import { globalArn, regionalArn, s3ObjectArn } from "@azimuth/model/arn.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { ParseContext } from "../operation.ts";

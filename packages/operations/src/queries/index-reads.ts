@@ -5,7 +5,7 @@ import type { Item } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import {
-  checkPartitionKeySize, checkSortKeySize, keyNames, keyOfItem, refuseEmptyKeyValue, type KeyValue,
+  checkPartitionKeySize, checkSortKeySize, keyNames, keyOfItem, rejectEmptyKeyValue, type KeyValue,
 } from "@azimuth/model/key.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { tokenOf } from "@azimuth/placement/token.ts";
@@ -79,7 +79,7 @@ export function mustFetch(
 }
 
 /** A read by key may filter only on attributes that the index projects. A scan of the index may filter on any. */
-export function refuseUnprojectedFilter(
+export function rejectUnprojectedFilter(
   table: TableDefinition,
   index: IndexDefinition | undefined,
   filterNames: readonly string[],
@@ -136,12 +136,12 @@ function resolveLegacy(
 
 function checkValues({ partitionValues, sorts }: ResolvedCompositeCondition, { key }: IndexDefinition): void {
   partitionValues.forEach((value, position) => {
-    refuseEmptyKeyValue(key.partition[position]!.name, value as KeyValue);
+    rejectEmptyKeyValue(key.partition[position]!.name, value as KeyValue);
     checkPartitionKeySize(value as KeyValue);
   });
   sorts.forEach(({ operator, values }, position) => {
     for (const value of values) {
-      if (operator !== "begins_with") refuseEmptyKeyValue(key.sort[position]!.name, value as KeyValue);
+      if (operator !== "begins_with") rejectEmptyKeyValue(key.sort[position]!.name, value as KeyValue);
       checkSortKeySize(value as KeyValue);
     }
   });

@@ -5,7 +5,7 @@ import { prefixEnd } from "@azimuth/foundation/bytes.ts";
 import { parseValue } from "@azimuth/model/attribute-json.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import {
-  checkPartitionKeySize, checkSortKeySize, refuseEmptyKeyValue, type KeyValue,
+  checkPartitionKeySize, checkSortKeySize, rejectEmptyKeyValue, type KeyValue,
 } from "@azimuth/model/key.ts";
 import { compareValues } from "@azimuth/model/value-compare.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";
@@ -79,10 +79,10 @@ export function sortKeyMatches(value: KeyValue, { operator, values }: SortCondit
 /** The values of a key condition obey the limits of keys, too. */
 export function checkConditionValues(condition: ResolvedKeyCondition, schema: KeySchema): void {
   const partition = condition.partitionValue as KeyValue;
-  refuseEmptyKeyValue(schema.partition.name, partition);
+  rejectEmptyKeyValue(schema.partition.name, partition);
   checkPartitionKeySize(partition);
   for (const value of condition.sort?.values ?? []) {
-    if (condition.sort?.operator !== "begins_with") refuseEmptyKeyValue(schema.sort!.name, value as KeyValue);
+    if (condition.sort?.operator !== "begins_with") rejectEmptyKeyValue(schema.sort!.name, value as KeyValue);
     checkSortKeySize(value as KeyValue);
   }
 }

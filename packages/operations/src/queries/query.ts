@@ -9,7 +9,7 @@ import {
   compileKeyCondition, resolveKeyCondition, type ResolvedCompositeCondition,
 } from "@azimuth/expression/key-condition.ts";
 import {
-  findIndex, indexRangeOf, mustFetch, readKeyNames, readsFrom, refuseUnprojectedFilter, resolveIndexCondition,
+  findIndex, indexRangeOf, mustFetch, readKeyNames, readsFrom, rejectUnprojectedFilter, resolveIndexCondition,
 } from "./index-reads.ts";
 import { checkKeyPaths } from "../request/key-paths.ts";
 import {
@@ -55,7 +55,7 @@ function parse(input: unknown, context: ParseContext): RangeReadPlan {
   checkFilter(asSent, request, bindings, readKeyNames(table, index));
   if (request.FilterExpression !== undefined) {
     const filter = compileCondition(request.FilterExpression, "FilterExpression");
-    refuseUnprojectedFilter(table, index, conditionAttributeNames(filter, bindings));
+    rejectUnprojectedFilter(table, index, conditionAttributeNames(filter, bindings));
   }
   const fetch = mustFetch(request, bindings, table, index);
   const command: QueryCommand = {

@@ -15,7 +15,7 @@ import { bindPlaceholders } from "../request/expressions.ts";
 import { pageBytesMax } from "../request/limits.ts";
 import type { Outcome, RangeReader, RangeReadCommand, RangeReadOperation } from "../operation.ts";
 import { projector, type Projected } from "../items/read-request.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import type { RangeReadRequest } from "./range-request.ts";
 
@@ -122,7 +122,7 @@ export function pageReply(
   outcomes: readonly Outcome[],
   index?: IndexDefinition | undefined,
 ): string {
-  for (const outcome of outcomes) throwIfRefused(outcome);
+  for (const outcome of outcomes) throwIfRejected(outcome);
   const pages = outcomes as readonly PageOutcome[];
   const lastKey = pages.at(-1)?.lastKey;
   const consistent = request.ConsistentRead === true;

@@ -6,7 +6,7 @@ import {
   DynamoDbException, invalidParameter, MalformedValueException, validationException,
 } from "@azimuth/model/exceptions.ts";
 import {
-  checkPartitionKeySize, checkSortKeySize, keyOfItem, refuseEmptyKeyValue, type KeyValue,
+  checkPartitionKeySize, checkSortKeySize, keyOfItem, rejectEmptyKeyValue, type KeyValue,
 } from "@azimuth/model/key.ts";
 import type { IndexDefinition, KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import { equalValues } from "@azimuth/model/value-compare.ts";
@@ -42,7 +42,7 @@ export function checkStartShape(start: Item, table: TableDefinition, index: Inde
   const attributes = keyAttributes(table, index);
   const fits = start.size === attributes.length && attributes.every(({ name, type }) => start.get(name)?.type === type);
   if (!fits) throw validationException(invalidStart);
-  for (const { name } of attributes) refuseEmptyKeyValue(name, start.get(name) as KeyValue);
+  for (const { name } of attributes) rejectEmptyKeyValue(name, start.get(name) as KeyValue);
   const { partition, sort } = keyOfItem(table.key, start);
   checkPartitionKeySize(partition);
   if (sort !== undefined) checkSortKeySize(sort);

@@ -13,8 +13,8 @@ import {
 import { readStartKey } from "../queries/start-key.ts";
 import { counted } from "./error-count.ts";
 import {
-  noExpressions, parseActionExpressions, parseTranslated, readPlaceholders, refuseParameterMix,
-  type CarriedPlaceholders, type ParsedExpressions,
+  noExpressions, parseActionExpressions, parseTranslated, readPlaceholders, rejectParameterMix,
+  type CommandPlaceholders, type ParsedExpressions,
 } from "./expressions.ts";
 import { withoutLegacy } from "./legacy-parameters.ts";
 
@@ -44,7 +44,7 @@ interface Route {
   readonly kinds: readonly ExpressionKind[];
   readonly stages: readonly Stage[];
   /** Rewords a stage's error, on routes that have their own messages. */
-  readonly words?: (error: DynamoDbException) => DynamoDbException;
+  readonly reword?: (error: DynamoDbException) => DynamoDbException;
 }
 
 const condition = ["ConditionExpression"] as const;
@@ -54,13 +54,13 @@ const filter = [...projection, "FilterExpression"] as const;
 
 const routes = {
   PutItem: {
-    kinds: condition, words: ofWrite,
+    kinds: condition, reword: ofWrite,
     stages: ["mix", "item", "placeholders", "only old", "legacy", "expressions", "size"],
   },
   DeleteItem: {
-    kinds: condition, words: ofWrite, stages: ["mix", "key", "placeholders", "only old", "legacy", "expressions"],
+    kinds: condition, reword: ofWrite, stages: ["mix", "key", "placeholders", "only old", "legacy", "expressions"],
   },
-  UpdateItem: { kinds: update, words: ofWrite, stages: ["mix", "key", "deep placeholders", "legacy", "expressions"] },
+  UpdateItem: { kinds: update, reword: ofWrite, stages: ["mix", "key", "deep placeholders", "legacy", "expressions"] },
   GetItem: { kinds: projection, stages: ["mix", "key", "placeholders", "legacy", "expressions"] },
   Query: {
     kinds: [...filter, "KeyConditionExpression"],
@@ -96,27 +96,27 @@ export function readContent<Request extends object>(name: keyof typeof routes, a
     return takeStages(route, asSent as Request & AnyContent);
   } catch (error) {
     if (!(error instanceof DynamoDbException)) throw error;
-    const refusal = withoutSize(error);
-    throw route.words?.(refusal) ?? refusal;
+    const reworded = withoutSize(error);
+    throw route.reword?.(reworded) ?? reworded;
   }
 }
 
 function takeStages<Request extends AnyContent>({ kinds, stages }: Route, asSent: Request): Content<Request> {
   let request = asSent;
   let expressions = noExpressions;
-  let placeholders: CarriedPlaceholders = noExpressions;
+  let placeholders: CommandPlaceholders = noExpressions;
   let item: Uint8Array | undefined;
   let startKey: (() => Item | undefined) | undefined;
   let start: Item | undefined;
   for (const stage of stages) {
     switch (stage) {
-      case "mix": refuseParameterMix(asSent, kinds); break;
+      case "mix": rejectParameterMix(asSent, kinds); break;
       case "item": item = encodeItemFromJson(asSent.Item); break;
       case "key": checkItem(asSent.Key); break;
       case "keys": asSent.Keys.forEach(checkItem); break;
       case "placeholders": placeholders = readPlaceholders(asSent, kinds); break;
       case "deep placeholders": placeholders = readPlaceholders(asSent, kinds, nestingMax - comparedNestingMax); break;
-      case "only old": refuseImagesOfUpdate(asSent); break;
+      case "only old": rejectImagesOfUpdate(asSent); break;
       case "start form": startKey = readStartKey(asSent.ExclusiveStartKey); break;
       case "legacy": request = withoutLegacy(asSent); break;
       case "key condition": checkKeyConditionGiven(asSent); break;
@@ -131,7 +131,7 @@ function takeStages<Request extends AnyContent>({ kinds, stages }: Route, asSent
   return { request, expressions, item, start };
 }
 
-function refuseImagesOfUpdate({ ReturnValues: choice = "NONE" }: AnyContent): void {
+function rejectImagesOfUpdate({ ReturnValues: choice = "NONE" }: AnyContent): void {
   if (choice !== "NONE" && choice !== "ALL_OLD") throw validationException("ReturnValues can only be ALL_OLD or NONE");
 }
 

@@ -8,7 +8,7 @@ export interface Declared {
   readonly shape: Shape;
   readonly isRequired?: boolean;
   /** Called only if the value is present. */
-  constrain?(faults: ConstraintList, value: unknown, path: string): void;
+  constrain?(violations: ConstraintList, value: unknown, path: string): void;
 }
 
 export type DeclaredMembers = Readonly<Record<string, Declared>>;
@@ -19,29 +19,31 @@ export function shapesOf(members: DeclaredMembers): Members {
 
 /** `request` was read by `shapesOf(members)`. `prefix`: the path before the members, with its dot. */
 export function constrainDeclared(
-  faults: ConstraintList, request: object, members: DeclaredMembers, prefix = "",
+  violations: ConstraintList, request: object, members: DeclaredMembers, prefix = "",
 ): void {
   for (const [name, member] of Object.entries(members)) {
     const [value, path] = [(request as JsonObject)[name], prefix + name.charAt(0).toLowerCase() + name.slice(1)];
-    if (member.isRequired === true) faults.required(value, path);
-    if (value !== undefined) member.constrain?.(faults, value, path);
+    if (member.isRequired === true) violations.required(value, path);
+    if (value !== undefined) member.constrain?.(violations, value, path);
   }
 }
 
 export const required = (member: Declared): Declared => ({ ...member, isRequired: true });
 
-export const positive: Declared = { shape: "Long", constrain: (faults, value, path) => faults.range(value, path, 1) };
+export const positive: Declared = {
+  shape: "Long", constrain: (violations, value, path) => violations.range(value, path, 1),
+};
 
 export function oneOf(...choices: readonly string[]): Declared {
-  return { shape: "String", constrain: (faults, value, path) => faults.oneOf(value, path, choices) };
+  return { shape: "String", constrain: (violations, value, path) => violations.oneOf(value, path, choices) };
 }
 
 export function text(lengthMin: number, lengthMax: number, pattern?: string): Declared {
   return {
     shape: "String",
-    constrain(faults, value, path) {
-      if (pattern !== undefined) faults.pattern(value, path, pattern);
-      faults.length(value, path, lengthMin, lengthMax);
+    constrain(violations, value, path) {
+      if (pattern !== undefined) violations.pattern(value, path, pattern);
+      violations.length(value, path, lengthMin, lengthMax);
     },
   };
 }
@@ -49,7 +51,7 @@ export function text(lengthMin: number, lengthMax: number, pattern?: string): De
 export function structure(members: DeclaredMembers): Declared {
   return {
     shape: { members: shapesOf(members) },
-    constrain: (faults, value, path) => constrainDeclared(faults, value as object, members, `${path}.`),
+    constrain: (violations, value, path) => constrainDeclared(violations, value as object, members, `${path}.`),
   };
 }
 
@@ -57,10 +59,10 @@ export function structure(members: DeclaredMembers): Declared {
 export function listOf(members: DeclaredMembers, lengthMin = 0, lengthMax?: number): Declared {
   return {
     shape: { list: { members: shapesOf(members), element: true } },
-    constrain(faults, value, path) {
-      faults.length(value, path, lengthMin, lengthMax);
+    constrain(violations, value, path) {
+      violations.length(value, path, lengthMin, lengthMax);
       (value as readonly (object | null)[]).forEach((element, position) =>
-        constrainDeclared(faults, element ?? {}, members, `${path}.${position + 1}.member.`));
+        constrainDeclared(violations, element ?? {}, members, `${path}.${position + 1}.member.`));
     },
   };
 }

@@ -3,7 +3,7 @@
 import { MalformedValueException, validationException, type DynamoDbException } from "@azimuth/model/exceptions.ts";
 
 /** Rejects a value that is not in an enumeration. The message has no error count. */
-export function refuseOther(value: string | undefined, path: string, allowed: readonly string[]): void {
+export function checkEnumValue(value: string | undefined, path: string, allowed: readonly string[]): void {
   if (value === undefined || allowed.includes(value)) return;
   throw validationException(
     `Value '${value}' at '${path}' failed to satisfy constraint: ` +

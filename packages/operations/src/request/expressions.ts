@@ -31,12 +31,12 @@ export interface ExpressionParameters {
 }
 
 /** The placeholders as a command holds them: names as a plain object, values encoded. */
-export interface CarriedPlaceholders {
+export interface CommandPlaceholders {
   readonly names: Readonly<Record<string, string>> | undefined;
   readonly values: Uint8Array | undefined;
 }
 
-export interface ParsedExpressions extends CarriedPlaceholders {
+export interface ParsedExpressions extends CommandPlaceholders {
   readonly bindings: Bindings;
 }
 
@@ -54,7 +54,7 @@ export function hasLegacy(request: object): boolean {
  * Rejects a request that mixes expressions with legacy parameters. Only KeyConditions may be combined with other
  * expressions. `kinds` are in the order in which the message names them.
  */
-export function refuseParameterMix(request: ExpressionParameters, kinds: readonly ExpressionKind[]): void {
+export function rejectParameterMix(request: ExpressionParameters, kinds: readonly ExpressionKind[]): void {
   if (!hasLegacy(request)) return;
   const used = kinds.filter((kind) => request[kind] !== undefined);
   if (used.length === 0) return;
@@ -75,7 +75,7 @@ export function readPlaceholders(
   request: ExpressionParameters,
   kinds: readonly ExpressionKind[],
   depth = 0,
-): CarriedPlaceholders {
+): CommandPlaceholders {
   const placeholders = encodePlaceholders(request, kinds, depth);
   const { values } = placeholders;
   if (values === undefined || request.isStatement || encodedItemSize(values) <= expressionValuesBytesMax) {
@@ -86,7 +86,7 @@ export function readPlaceholders(
 
 function encodePlaceholders(
   request: ExpressionParameters, kinds: readonly ExpressionKind[], depth: number,
-): CarriedPlaceholders {
+): CommandPlaceholders {
   const { ExpressionAttributeNames: names, ExpressionAttributeValues: sent } = request;
   if (names === undefined && sent === undefined) return noPlaceholders;
   checkPlaceholderKeys({ names, values: sent });
@@ -100,7 +100,7 @@ function encodePlaceholders(
   return { names, values };
 }
 
-const noPlaceholders: CarriedPlaceholders = { names: undefined, values: undefined };
+const noPlaceholders: CommandPlaceholders = { names: undefined, values: undefined };
 
 export const noExpressions: ParsedExpressions = {
   bindings: { names: new Map(), values: new Map() }, names: undefined, values: undefined,
@@ -114,7 +114,7 @@ const checkedKinds: readonly ExpressionKind[] = ["ConditionExpression", "UpdateE
 export function parseExpressions(
   request: ExpressionParameters,
   kinds: readonly ExpressionKind[],
-  placeholders: CarriedPlaceholders = readPlaceholders(request, kinds),
+  placeholders: CommandPlaceholders = readPlaceholders(request, kinds),
 ): ParsedExpressions {
   if (kinds.every((kind) => request[kind] === undefined)) return noExpressions;
   const bindings = bindPlaceholders(placeholders);
@@ -148,7 +148,7 @@ export function parseTranslated<Request extends ExpressionParameters>(
   asSent: Request,
   request: Request,
   kinds: readonly ExpressionKind[],
-  placeholders: CarriedPlaceholders,
+  placeholders: CommandPlaceholders,
 ): ParsedExpressions {
   if (request === asSent) return parseExpressions(request, kinds, placeholders);
   if (kinds.some((kind) => (request[kind]?.length ?? 0) > translatedBytesMax)) {

@@ -10,7 +10,7 @@ import {
 } from "@azimuth/model/exceptions.ts";
 import { compareValues } from "@azimuth/model/value-compare.ts";
 import { hasLegacy, type ExpressionParameters } from "./expressions.ts";
-import { refuseOther } from "./error-count.ts";
+import { checkEnumValue } from "./error-count.ts";
 import type { Members, Shape } from "./request-shape.ts";
 
 export const comparisonOperators = ["IN", "NULL", "BETWEEN", "LT", "NOT_CONTAINS", "EQ", "GT", "NOT_NULL", "NE",
@@ -94,16 +94,16 @@ function checkNames(request: LegacyParameters): void {
   for (const byName of [Expected, AttributeUpdates, QueryFilter, ScanFilter, KeyConditions]) {
     for (const name in byName) checkAttributeName(name);
   }
-  refuseNull(Expected, (name) =>
+  rejectNull(Expected, (name) =>
     `${invalidParameterText}ExpectedAttributeValue must not be null for Attribute: ${name}`);
-  refuseNull(AttributeUpdates, (name) =>
+  rejectNull(AttributeUpdates, (name) =>
     `Supplied AttributeValueUpdate is empty, must contain one of the supported actions: ${name} is null`);
   for (const conditions of [QueryFilter, ScanFilter, KeyConditions]) {
-    refuseNull(conditions, (name) => `The filter condition for an attribute cannot be null: ${name}`);
+    rejectNull(conditions, (name) => `The filter condition for an attribute cannot be null: ${name}`);
   }
 }
 
-function refuseNull(byName: object | undefined, message: (name: string) => string): void {
+function rejectNull(byName: object | undefined, message: (name: string) => string): void {
   const found = byName && Object.entries(byName).find(([, value]) => value === null);
   if (found !== undefined) throw new MalformedValueException(message(found[0]));
 }
@@ -119,7 +119,7 @@ function checkConditionalOperator(operator: string | undefined, conditionCount: 
       "ConditionalOperator can only be used when Filter or Expected has two or more elements",
     );
   }
-  refuseOther(operator, "conditionalOperator", ["AND", "OR"]);
+  checkEnumValue(operator, "conditionalOperator", ["AND", "OR"]);
 }
 
 /** The names and values seen so far, each under a generated placeholder. */
@@ -196,7 +196,7 @@ const operandTypes: Partial<Record<ComparisonOperator, readonly AttributeType[]>
 /** Validates conditions of the member of a request at `path`: QueryFilter, ScanFilter or KeyConditions. */
 export function checkedConditions<C extends LegacyCondition>(conditions: ByAttribute<C>, path: string): ByAttribute<C> {
   for (const [name, { ComparisonOperator, AttributeValueList }] of Object.entries(conditions)) {
-    refuseOther(ComparisonOperator, `${path}.${name}.member.comparisonOperator`, comparisonOperators);
+    checkEnumValue(ComparisonOperator, `${path}.${name}.member.comparisonOperator`, comparisonOperators);
     checkValues(ComparisonOperator as ComparisonOperator, AttributeValueList ?? []);
   }
   return conditions;
@@ -241,7 +241,7 @@ function checkedExpectation(name: string, expectation: LegacyExpectation): Legac
   if (AttributeValueList !== undefined && Value !== undefined) {
     refuse("Value and AttributeValueList cannot be used together");
   }
-  refuseOther(ComparisonOperator, `expected.${name}.member.comparisonOperator`, comparisonOperators);
+  checkEnumValue(ComparisonOperator, `expected.${name}.member.comparisonOperator`, comparisonOperators);
   if (ComparisonOperator !== undefined) {
     if (Exists !== undefined) refuse("Exists and ComparisonOperator cannot be used together");
     const list = AttributeValueList ?? (Value === undefined ? undefined : [Value]);
@@ -268,7 +268,7 @@ const deletable: readonly AttributeType[] = ["SS", "NS", "BS"];
 function updateText(updates: ByAttribute<LegacyUpdate>, placeholders: Placeholders): string {
   const sections: Record<"SET" | "REMOVE" | "ADD" | "DELETE", string[]> = { SET: [], REMOVE: [], ADD: [], DELETE: [] };
   for (const [name, { Action = "PUT", Value }] of Object.entries(updates)) {
-    refuseOther(Action, `attributeUpdates.${name}.member.action`, ["ADD", "DELETE", "PUT"]);
+    checkEnumValue(Action, `attributeUpdates.${name}.member.action`, ["ADD", "DELETE", "PUT"]);
     const path = placeholders.name(name);
     if (Value === undefined) {
       if (Action !== "DELETE") {

@@ -17,7 +17,7 @@ export function objectText(members: { readonly [name: string]: string | undefine
 }
 
 /** Throws the exception for an outcome that is an error. */
-export function throwIfRefused(outcome: Pick<Outcome, "refused">): void {
+export function throwIfRejected(outcome: Pick<Outcome, "refused">): void {
   const { refused } = outcome;
   if (refused === undefined || refused === null) return;
   const members = {

@@ -3,7 +3,7 @@
 import { DynamoDbException, invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
-import { throwIfRefused } from "./reply-text.ts";
+import { throwIfRejected } from "./reply-text.ts";
 import { accessDenied, namePattern } from "./table-name.ts";
 
 const arnForm = new RegExp(`^arn:[a-z-]+:dynamodb:([a-z0-9-]+):([0-9]{12}):table/(${namePattern})(?:/(index|stream)/.+)?$`);
@@ -43,7 +43,7 @@ export function tableOfArn(
 export function throwIfNotThere(outcome: TableCommandOutcome, arn: string): void {
   const { status } = outcome.table ?? {};
   if (status === "DELETING" || outcome.refused?.type === "ResourceNotFoundException") throw resourceNotFound(arn);
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
 }
 
 function resourceNotFound(arn: string): DynamoDbException {

@@ -90,7 +90,7 @@ export interface NamedTable {
 }
 
 /** Throws if any table is in another region or account. `denial` is the operation's message for another account. */
-export function refuseElsewhere(
+export function rejectElsewhere(
   tables: readonly NamedTable[], context: ParseContext, denial = "Access is denied",
 ): void {
   const constraints = new ConstraintList();
@@ -113,7 +113,7 @@ export const callerDenied = "The caller is not authorized to access the specifie
  * ResourceNotFoundException if it is missing or not serving requests.
  */
 export function findActiveTable(nameOrArn: string, context: ParseContext): TableDefinition {
-  if (nameOrArn.startsWith("arn:")) refuseElsewhere([{ name: nameOrArn, path: "tableName" }], context, callerDenied);
+  if (nameOrArn.startsWith("arn:")) rejectElsewhere([{ name: nameOrArn, path: "tableName" }], context, callerDenied);
   const name = nameOfTable(nameOrArn, context);
   const table = name === undefined ? undefined : context.findTable(name);
   if (table === undefined || table.status === "CREATING" || table.status === "DELETING") {

@@ -6,7 +6,7 @@ import { shardsPerPageMax } from "@azimuth/streams/limits.ts";
 import { sequenceNumber } from "@azimuth/streams/sequence-number.ts";
 import type { Outcome, ParseContext, ShardsOutcome, StreamReadCommand } from "../operation.ts";
 import type { RouterOperation, StreamReadPlan } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { aboveMaximum, findStream, mentionedStream, type FoundStream } from "./find-stream.ts";
 import { checkMembers } from "../request/members/member-order.ts";
@@ -51,7 +51,7 @@ function parse(input: unknown, context: ParseContext): StreamReadPlan {
 function reply(
   found: FoundStream, request: DescribeStreamRequest, outcomes: readonly Outcome[], showsView: boolean,
 ): string {
-  for (const outcome of outcomes) throwIfRefused(outcome);
+  for (const outcome of outcomes) throwIfRejected(outcome);
   const { Limit = shardsPerPageMax, ExclusiveStartShardId: start = "", ShardFilter } = request;
   const after = (outcomes as readonly ShardsOutcome[]).flatMap(({ shards }) => shards)
     .filter(({ id, parent }) => id > start && (ShardFilter?.ShardId === undefined || parent === ShardFilter.ShardId))

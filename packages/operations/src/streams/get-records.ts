@@ -8,7 +8,7 @@ import {
 } from "@azimuth/streams/shard-iterator.ts";
 import type { ParseContext, StreamRecordsOutcome } from "../operation.ts";
 import type { RouterOperation, StreamReadPlan } from "../plan.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { findStream, mentionedStream, type FoundStream } from "./find-stream.ts";
 import { recordText } from "./record-text.ts";
@@ -50,7 +50,7 @@ function reply(
   found: FoundStream, iterator: ShardIterator, outcome: StreamRecordsOutcome,
   { region, now = 0, isInternal: isExact = false }: ParseContext,
 ): string {
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
   const { epoch, records, next } = outcome;
   const { shardId } = iterator;
   const texts = records.map(({ index, record }) =>

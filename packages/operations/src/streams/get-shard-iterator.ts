@@ -8,7 +8,7 @@ import { tokenOfShard } from "@azimuth/streams/shard-id.ts";
 import { writeIterator } from "@azimuth/streams/shard-iterator.ts";
 import type { ParseContext, ShardPositionOutcome, StreamStart } from "../operation.ts";
 import type { RouterOperation, StreamReadPlan } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { findStream, mentionedStream } from "./find-stream.ts";
 import { checkMembers } from "../request/members/member-order.ts";
@@ -48,7 +48,7 @@ function parse(input: unknown, context: ParseContext): StreamReadPlan {
     },
     next: () => undefined,
     reply([outcome]) {
-      throwIfRefused(outcome as ShardPositionOutcome);
+      throwIfRejected(outcome as ShardPositionOutcome);
       if (SequenceNumber !== undefined && !hasSequence(start)) throw needless("SequenceNumber");
       const { position } = outcome as ShardPositionOutcome;
       const iterator = { streamArn: StreamArn, shardId: shard, position, madeAt: context.now ?? 0 };

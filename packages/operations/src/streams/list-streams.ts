@@ -4,7 +4,7 @@ import type { ParseContext } from "../operation.ts";
 import type { Plan, RouterOperation } from "../plan.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { nameOfTable } from "../request/table-name.ts";
-import { answerAtOnce } from "../tables/table-lookup.ts";
+import { respondImmediately } from "../tables/table-lookup.ts";
 import { compareStreams, streamsOf } from "./find-stream.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
@@ -30,7 +30,7 @@ function parse(input: unknown, context: ParseContext): Plan {
     .filter((stream) => startTable === undefined
       || compareStreams(stream, { tableName: startTable, stream: { label } }) > 0);
   const page = after.slice(0, limit);
-  return answerAtOnce({
+  return respondImmediately({
     Streams: page.map(({ arn, tableName, stream }) =>
       ({ StreamArn: arn, TableName: tableName, StreamLabel: stream.label })),
     LastEvaluatedStreamArn: after.length > limit ? page.at(-1)?.arn : undefined,

@@ -148,7 +148,7 @@ export function furtherCapacityAtCreation(
   settings: CapacityOfOne,
   owner: CapacityOwner,
 ): { readonly onDemandMaximum?: OnDemandMaximum; readonly warmThroughput?: Throughput } {
-  if (mode === "PROVISIONED") refuseMaximum(settings, owner);
+  if (mode === "PROVISIONED") rejectMaximum(settings, owner);
   checkOnDemandInBounds(settings, owner, "creation");
   checkWarmInBounds(settings, owner);
   const throughput = throughputOf(settings.ProvisionedThroughput);
@@ -172,7 +172,7 @@ export function furtherCapacityAtCreation(
   };
 }
 
-function refuseMaximum({ OnDemandThroughput: requested }: CapacityOfOne, { index }: CapacityOwner): void {
+function rejectMaximum({ OnDemandThroughput: requested }: CapacityOfOne, { index }: CapacityOwner): void {
   for (const direction of directions) {
     const member = `Max${direction}RequestUnits` as const;
     if (requested?.[member] === undefined) continue;

@@ -6,8 +6,8 @@ import type { TableOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
 import type { Plan, RouterOperation } from "../plan.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
-import { answerAboutTable, answerAtOnce } from "./table-lookup.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { respondAboutTable, respondImmediately } from "./table-lookup.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
@@ -49,13 +49,13 @@ function parseInsights(input: unknown, context: ParseContext, isUpdate: boolean)
   checkMembers(isUpdate ? "UpdateContributorInsights" : "DescribeContributorInsights", request, context);
   const { IndexName, ContributorInsightsAction: action, ContributorInsightsMode: mode } = request;
   const name = namedTable(request.TableName, context);
-  if (!isUpdate) return answerAboutTable(name, (table) => describe(table, IndexName));
+  if (!isUpdate) return respondAboutTable(name, (table) => describe(table, IndexName));
   const kept = action === "ENABLE" ? (mode as KeyInsights["mode"] | undefined) ?? modes[0] : undefined;
   return {
     kind: "control",
     command: { operation: "SetInsights", name, index: IndexName, mode: kept },
     reply(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       const { table } = outcome as TableOutcome;
       const isUnchanged = "ignored" in outcome && outcome.ignored === true;
       const status = kept === undefined ? isUnchanged ? "DISABLED" : "DISABLING" : isUnchanged ? "ENABLED" : "ENABLING";
@@ -113,6 +113,6 @@ function parseList(input: unknown, context: ParseContext): Plan {
       TableName: name, IndexName: index, ContributorInsightsStatus: "ENABLED", ContributorInsightsMode: mode,
     }))),
   });
-  if (TableName === undefined) return answerAtOnce(summaries(context.tables?.() ?? []));
-  return answerAboutTable(namedTable(TableName, context), (table) => summaries([table]));
+  if (TableName === undefined) return respondImmediately(summaries(context.tables?.() ?? []));
+  return respondAboutTable(namedTable(TableName, context), (table) => summaries([table]));
 }

@@ -58,7 +58,7 @@ export const createTableOnRouter: RouterOperation = { name: "CreateTable", table
 
 function parse(input: unknown, context: ParseContext): ControlPlan {
   const request = readRequest<CreateTableRequest>(input, members);
-  refuseWhatIsNotBuilt(input as Record<string, unknown>);
+  rejectUnimplemented(input as Record<string, unknown>);
   checkMembers("CreateTable", request, context);
   const { region } = context;
   const billingMode = request.BillingMode ?? "PROVISIONED";
@@ -143,7 +143,7 @@ function keySchemaOf(request: CreateTableRequest): KeySchema {
   return { partition: attributeOf(hash!.AttributeName), sort: range && attributeOf(range.AttributeName) };
 }
 
-function refuseWhatIsNotBuilt(input: Readonly<Record<string, unknown>>): void {
+function rejectUnimplemented(input: Readonly<Record<string, unknown>>): void {
   const refused = notBuilt.filter((member) => input[member] !== undefined && input[member] !== null);
   if (refused.length === 0) return;
   throw invalidParameter(`${refused.join(", ")}: not supported by this version of Azimuth`);

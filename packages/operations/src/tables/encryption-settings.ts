@@ -47,13 +47,13 @@ export function encryptionOf(
   if (asked === undefined) return undefined;
   const { Enabled, SSEType, KMSMasterKeyId } = asked;
   if (Enabled === false) {
-    if (SSEType !== undefined) throw refusal("SSEType can not be specified if Enabled is false");
-    if (KMSMasterKeyId !== undefined) throw refusal("KMSMasterKeyId can not be specified if Enabled is false");
+    if (SSEType !== undefined) throw invalidSettings("SSEType can not be specified if Enabled is false");
+    if (KMSMasterKeyId !== undefined) throw invalidSettings("KMSMasterKeyId can not be specified if Enabled is false");
     return {};
   }
-  if (SSEType === "AES256") throw refusal("SSEType AES256 is not supported");
+  if (SSEType === "AES256") throw invalidSettings("SSEType AES256 is not supported");
   if (SSEType === undefined && KMSMasterKeyId !== undefined) {
-    throw refusal("SSEType KMS is required if KMSMasterKeyId is specified");
+    throw invalidSettings("SSEType KMS is required if KMSMasterKeyId is specified");
   }
   if (Enabled === undefined && SSEType === undefined) return {};
   const named = KMSMasterKeyId ?? aliasOfDynamoDb;
@@ -77,6 +77,6 @@ function keyNotFound(why: string): Error {
   return validationException(`KMS validation error: com.amazonaws.services.kms.model.NotFoundException: ${why}`);
 }
 
-function refusal(why: string): Error {
+function invalidSettings(why: string): Error {
   return invalidParameter(why);
 }

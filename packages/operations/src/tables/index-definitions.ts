@@ -165,7 +165,7 @@ export function readIndexes(
   for (const index of global ?? []) {
     checkUnitsOfIndex(index, billingMode);
     indexes.push(readGlobalIndex(index, AttributeDefinitions, billingMode, region));
-    refuseSameName(index.IndexName, names);
+    rejectSameName(index.IndexName, names);
   }
   if (globalKeys.length > globalIndexesMax) {
     throw invalidParameter(`GlobalSecondaryIndex count exceeds the per-table limit of ${globalIndexesMax}`);
@@ -209,7 +209,7 @@ function readLocalKey(
 
 function readLocalIndex(index: IndexRequest, key: IndexKeySchema, names: Set<string>): NewIndex {
   const projection = readProjection(index);
-  refuseSameName(index.IndexName, names);
+  rejectSameName(index.IndexName, names);
   const throughput = { readUnits: 0, writeUnits: 0 };
   return { name: index.IndexName, kind: "local", key, projection, tiesHashed: true, throughput };
 }
@@ -305,7 +305,7 @@ function withoutDuplicates(names: readonly string[]): readonly string[] {
   throw invalidParameter(`Duplicate element in NonKeyAttributes: ${repeated}`);
 }
 
-export function refuseSameName(name: string, names: Set<string>): void {
+export function rejectSameName(name: string, names: Set<string>): void {
   if (names.has(name)) throw invalidParameter(`Duplicate index name: ${name}`);
   names.add(name);
 }

@@ -5,10 +5,10 @@ import type { KinesisDestination, TableDefinition } from "@azimuth/model/table.t
 import type { SetKinesisDestinationCommand, TableOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
-import { answerAboutTable, onTable } from "./table-lookup.ts";
+import { respondAboutTable, onTable } from "./table-lookup.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
 interface Configuration {
@@ -32,7 +32,7 @@ const members: Members = {
 };
 
 const describe = onTable("DescribeKinesisStreamingDestination", (table) =>
-  answerAboutTable(table, ({ name, kinesis = [] }) => ({
+  respondAboutTable(table, ({ name, kinesis = [] }) => ({
     TableName: name,
     KinesisDataStreamDestinations: kinesis.map(({ streamArn, status, precision, problem }) => ({
       StreamArn: streamArn, DestinationStatus: status, DestinationStatusDescription: problem,
@@ -56,7 +56,7 @@ function parse(asked: Asked, input: unknown, context: ParseContext): ControlPlan
     kind: "control",
     command: { operation: "SetKinesisDestination", name, change: changeOf(asked, request) },
     reply(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       return JSON.stringify(answer(asked, request, (outcome as TableOutcome).table));
     },
   };
@@ -76,10 +76,10 @@ function changeOf(asked: Asked, request: DestinationRequest): SetKinesisDestinat
 function answer(asked: Asked, request: DestinationRequest, { name, kinesis = [] }: TableDefinition): object {
   const { StreamArn } = request;
   const DestinationStatus = kinesis.find(({ streamArn }) => streamArn === StreamArn)?.status;
-  const told = { TableName: name, StreamArn, DestinationStatus };
-  if (asked === "Disable") return told;
+  const response = { TableName: name, StreamArn, DestinationStatus };
+  if (asked === "Disable") return response;
   const configuration = `${asked}KinesisStreamingConfiguration` as const;
-  return { ...told, [configuration]: request[configuration] ?? {} };
+  return { ...response, [configuration]: request[configuration] ?? {} };
 }
 
 export const kinesisDestinationsOnRouter: readonly RouterOperation[] = [

@@ -8,10 +8,10 @@ import { DynamoDbException, invalidParameter, validationException } from "@azimu
 import { policyNotFoundText, policyOwner } from "@azimuth/model/resource-policy.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest } from "../request/request-shape.ts";
 import { tableOfArn } from "../request/resource-arn.ts";
-import { answerAboutTable } from "./table-lookup.ts";
+import { respondAboutTable } from "./table-lookup.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
 type PolicyRequest = Partial<Readonly<Record<"ResourceArn" | "ExpectedRevisionId" | "Policy", string>>>;
@@ -44,7 +44,7 @@ function parse(input: unknown, context: ParseContext, verb: "Get" | "Put" | "Del
   const [, ofTable = arn, stream] = /^([^/]+\/[^/]+)\/stream\/(.+)$/.exec(arn) ?? [];
   const name = tableOfArn(ofTable, context, "policy");
   if (verb === "Get") {
-    return answerAboutTable(name, (table) => {
+    return respondAboutTable(name, (table) => {
       const owner = policyOwner(table, stream);
       if (owner?.policy !== undefined) return { Policy: owner.policy.document, RevisionId: owner.policy.revision };
       if (owner !== undefined) throw new DynamoDbException("PolicyNotFoundException", policyNotFoundText + arn);
@@ -57,7 +57,7 @@ function parse(input: unknown, context: ParseContext, verb: "Get" | "Put" | "Del
     kind: "control",
     command: { operation: "SetResourcePolicy", name, stream, document, expected },
     reply(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       return JSON.stringify({ RevisionId: outcome.policyRevision });
     },
   };

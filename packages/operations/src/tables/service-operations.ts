@@ -3,7 +3,7 @@ import { accountUnitsMax, tableUnitsMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { BatchPlan, RouterOperation } from "../plan.ts";
 import { readRequest } from "../request/request-shape.ts";
-import { answerAtOnce } from "./table-lookup.ts";
+import { respondImmediately } from "./table-lookup.ts";
 
 /** How long a client may cache the response of DescribeEndpoints. The value is DynamoDB's. */
 const cachePeriodInMinutes = 1440;
@@ -34,5 +34,5 @@ function addressOf({ host, region }: ParseContext): string {
 
 function answer(input: unknown, response: object): BatchPlan {
   readRequest(input, {});
-  return answerAtOnce(response);
+  return respondImmediately(response);
 }

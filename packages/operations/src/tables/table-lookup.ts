@@ -5,24 +5,24 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { isBeingRestored, type TableDefinition } from "@azimuth/model/table.ts";
 import type { TableCommandOutcome, TableOutcome } from "@azimuth/model/table-commands.ts";
 import type { BatchPlan, ControlPlan, RouterOperation } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
 import { checkMembers, type OperationName } from "../request/members/member-order.ts";
 
 /** Returns a plan without commands, for which the router contacts no node. */
-export function answerAtOnce(response: object): BatchPlan {
+export function respondImmediately(response: object): BatchPlan {
   return { kind: "batch", parts: [], reply: () => JSON.stringify(response) };
 }
 
-/** Returns a plan that looks up a table. If it exists, `answer` returns the response or throws. */
-export function answerAboutTable(name: string, answer: (table: TableDefinition) => object): ControlPlan {
+/** Returns a plan that looks up a table. If it exists, `respond` returns the response or throws. */
+export function respondAboutTable(name: string, respond: (table: TableDefinition) => object): ControlPlan {
   return {
     kind: "control",
     command: { operation: "DescribeTable", name },
     reply(outcome) {
-      throwIfRefused(outcome);
-      return JSON.stringify(answer(settledTable(outcome)));
+      throwIfRejected(outcome);
+      return JSON.stringify(respond(settledTable(outcome)));
     },
   };
 }

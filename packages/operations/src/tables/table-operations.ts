@@ -4,7 +4,7 @@ import type { TableCommandOutcome, TableListOutcome, TableOutcome } from "@azimu
 import { listTablesMax } from "../request/limits.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { describeTable, type DescriptionContext } from "./table-description.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
@@ -41,7 +41,7 @@ export const listTablesOnRouter: RouterOperation = {
 };
 
 export function tableReply(member: string, outcome: TableCommandOutcome, context: DescriptionContext): string {
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
   const { table, sizes } = outcome as TableOutcome;
   return JSON.stringify({ [member]: describeTable(table, sizes, context) });
 }
@@ -68,7 +68,7 @@ function parseListTables(input: unknown, context: ParseContext): ControlPlan {
       limit: request.Limit ?? listTablesMax,
     },
     reply(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       const { names, last } = outcome as TableListOutcome;
       return JSON.stringify({ TableNames: names, LastEvaluatedTableName: last ?? undefined });
     },

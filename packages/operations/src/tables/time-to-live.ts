@@ -5,7 +5,7 @@ import { validationException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ParseContext } from "../operation.ts";
 import type { ControlPlan, RouterOperation } from "../plan.ts";
-import { throwIfRefused } from "../request/reply-text.ts";
+import { throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
 import { settledTable } from "./table-lookup.ts";
@@ -36,7 +36,7 @@ function parseUpdate(input: unknown, context: ParseContext): ControlPlan {
     kind: "control",
     command: { operation: "UpdateTimeToLive", name: namedTable(request.TableName, context), attribute, enabled },
     reply(outcome) {
-      throwIfRefused(outcome);
+      throwIfRejected(outcome);
       return JSON.stringify({ TimeToLiveSpecification: { Enabled: enabled, AttributeName: attribute } });
     },
   };
@@ -53,7 +53,7 @@ function parseDescribe(input: unknown, context: ParseContext): ControlPlan {
 }
 
 function describe(outcome: TableCommandOutcome): string {
-  throwIfRefused(outcome);
+  throwIfRejected(outcome);
   const { timeToLive, status } = settledTable(outcome);
   if (status === "CREATING" || status === "DELETING") {
     throw validationException(

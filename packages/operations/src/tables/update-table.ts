@@ -1,7 +1,7 @@
 // UpdateTable: billing mode and capacity, table class, deletion protection, encryption, streams, global secondary
 // indexes. The API's other settings are not implemented and are rejected by name.
 //
-// update-concerns.ts defines which settings a request may change together. The control plane applies the change.
+// update-combinations.ts defines which settings a request may change together. The control plane applies the change.
 import { invalidParameter } from "@azimuth/model/exceptions.ts";
 import type { UpdateTableCommand } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -18,7 +18,7 @@ import { checkStream, streamMembers } from "./stream-settings.ts";
 import { mentionedTable, namedTable } from "../request/table-name.ts";
 import { tableReply } from "./table-operations.ts";
 import { settingsMembers } from "./table-settings.ts";
-import type { TableChanges } from "./update-concerns.ts";
+import type { TableChanges } from "./update-combinations.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 
 type UpdateTableRequest = TableChanges & { readonly TableName: string };
@@ -42,7 +42,7 @@ export const updateTableOnRouter: RouterOperation = { name: "UpdateTable", table
 
 function parse(input: unknown, context: ParseContext): ControlPlan {
   const request = readRequest<UpdateTableRequest>(input, members);
-  refuseWhatIsNotBuilt(input as Readonly<Record<string, unknown>>);
+  rejectUnimplemented(input as Readonly<Record<string, unknown>>);
   checkMembers("UpdateTable", request, context);
   checkStream(request, "change");
   const name = namedTable(request.TableName, context);
@@ -56,7 +56,7 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
   };
 }
 
-function refuseWhatIsNotBuilt(input: Readonly<Record<string, unknown>>): void {
+function rejectUnimplemented(input: Readonly<Record<string, unknown>>): void {
   const refused = notBuilt.filter((member) => input[member] !== undefined && input[member] !== null);
   if (refused.length === 0) return;
   throw invalidParameter(`${refused.join(", ")}: not supported by this version of Azimuth`);

@@ -10,7 +10,7 @@ import type {
 import type { Members, Shape } from "../request/request-shape.ts";
 import { indexedNameLengthMax } from "../request/limits.ts";
 import {
-  constrainIndexName, constrainProjection, projectionShape, readProjection, refuseSameName,
+  constrainIndexName, constrainProjection, projectionShape, readProjection, rejectSameName,
   type AttributeDefinition, type ProjectionRequest,
 } from "./index-definitions.ts";
 
@@ -89,7 +89,7 @@ export function readVectorIndexes(
   if (requests.length === 0) throw invalidParameter("List of VectorIndexes is empty");
   if (billingMode !== "PAY_PER_REQUEST") throw invalidParameter(onDemandOnly);
   const indexes = requests.map((request) => {
-    refuseSameName(request.IndexName, names);
+    rejectSameName(request.IndexName, names);
     return readVectorIndex(request, definitions);
   });
   if (indexes.length > vectorIndexesMax) {

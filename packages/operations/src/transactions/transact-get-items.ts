@@ -16,10 +16,10 @@ import type { RouterOperation } from "../plan.ts";
 import { positionOf } from "../request/position.ts";
 import { objectText } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
-import { findActiveTable, refuseElsewhere } from "../request/table-name.ts";
+import { findActiveTable, rejectElsewhere } from "../request/table-name.ts";
 import type { TransactGetPlan, TransactGetResult } from "../transact-plan.ts";
 import {
-  commandsOrCancel, mentionedTablesOfTransaction, refuseSharedItems, transactBytesMax, transactCapacityJson,
+  commandsOrCancel, mentionedTablesOfTransaction, rejectSharedItems, transactBytesMax, transactCapacityJson,
   transactionCancelled,
 } from "./transact-reply.ts";
 import { placeholderMembers } from "../items/write-request.ts";
@@ -71,12 +71,12 @@ function parse(input: unknown, context: ParseContext): TransactGetPlan {
   const request = readRequest<TransactGetItemsRequest>(input, members);
   checkMembers("TransactGetItems", request, context);
   const gets = request.TransactItems.map(({ Get: get }) => readGet(get));
-  refuseElsewhere(gets.map(({ get: { TableName: name } }, position) =>
+  rejectElsewhere(gets.map(({ get: { TableName: name } }, position) =>
     ({ name, path: `transactItems.${position + 1}.member.get.tableName` })), context);
   const tables = gets.map(({ get }) => findActiveTable(get.TableName, context));
   const parts = commandsOrCancel(gets.map((get, position) =>
     () => commandOf(get, tables[position] as TableDefinition)));
-  refuseSharedItems(parts);
+  rejectSharedItems(parts);
   const replied = gets.map(({ get }) => ({ table: get.TableName, toJson: encodedItemToJson }));
   const { ReturnConsumedCapacity: mode } = request;
   return { kind: "transact-get", parts, reply: (result) => replyOfGets(replied, mode, result) };

@@ -11,7 +11,7 @@ export const transactBytesMax = 4 * 1024 * 1024;
 /** Units of a transactional operation per unit of the same operation alone. */
 export const transactionFactor = 2;
 
-type Refusal = Outcome["refused"];
+type PartError = Outcome["refused"];
 
 /** The CancellationReasons code for each exception that the action would have thrown outside a transaction. */
 const codes: Readonly<Record<string, string>> = {
@@ -31,8 +31,8 @@ const emptyKeyValue = /cannot contain an empty/;
  * Returns the exception with one reason per action, in request order; "None" marks actions without an error. An empty
  * value for a table or index key yields a validation error for the whole request instead.
  */
-export function transactionCancelled(refusals: readonly Refusal[]): DynamoDbException {
-  const empty = refusals.find((refusal) => refusal && emptyKeyValue.test(refusal.message));
+export function transactionCancelled(refusals: readonly PartError[]): DynamoDbException {
+  const empty = refusals.find((partError) => partError && emptyKeyValue.test(partError.message));
   if (empty) return validationException(empty.message);
   const reasons = refusals.map(reasonOf);
   const list = reasons.map(({ Code }) => Code).join(", ");
@@ -40,18 +40,18 @@ export function transactionCancelled(refusals: readonly Refusal[]): DynamoDbExce
   return new DynamoDbException("TransactionCanceledException", message, 400, { CancellationReasons: reasons });
 }
 
-function reasonOf(refusal: Refusal): { readonly Code: string; readonly [member: string]: unknown } {
-  if (refusal === undefined || refusal === null) return { Code: "None" };
-  const Code = codes[refusal.type];
-  const status = refusal.type === "InternalServerError" ? 500 : 400;
-  if (Code === undefined) throw new DynamoDbException(refusal.type, refusal.message, status);
-  const Item = refusal.item ? { Item: itemToJson(decodeItem(refusal.item)) } : {};
-  return { Code, ...Item, Message: refusal.message };
+function reasonOf(partError: PartError): { readonly Code: string; readonly [member: string]: unknown } {
+  if (partError === undefined || partError === null) return { Code: "None" };
+  const Code = codes[partError.type];
+  const status = partError.type === "InternalServerError" ? 500 : 400;
+  if (Code === undefined) throw new DynamoDbException(partError.type, partError.message, status);
+  const Item = partError.item ? { Item: itemToJson(decodeItem(partError.item)) } : {};
+  return { Code, ...Item, Message: partError.message };
 }
 
 /** Returns every part's command. A part that is invalid for its table cancels the transaction, as if it had run. */
 export function commandsOrCancel<Command>(makers: readonly (() => Command)[]): readonly Command[] {
-  const refusals: Refusal[] = [];
+  const refusals: PartError[] = [];
   const commands: Command[] = [];
   for (const make of makers) {
     try {
@@ -62,12 +62,12 @@ export function commandsOrCancel<Command>(makers: readonly (() => Command)[]): r
       refusals.push({ type: error.type, message: error.message });
     }
   }
-  if (refusals.some((refusal) => refusal !== undefined)) throw transactionCancelled(refusals);
+  if (refusals.some((partError) => partError !== undefined)) throw transactionCancelled(refusals);
   return commands;
 }
 
 /** Rejects two actions on the same item. */
-export function refuseSharedItems(parts: readonly { tableId: number; position: ItemPosition }[]): void {
+export function rejectSharedItems(parts: readonly { tableId: number; position: ItemPosition }[]): void {
   const seen = new Set<string>();
   for (const { tableId, position } of parts) {
     seen.add(`${tableId}/${Buffer.from(position.key).toString("latin1")}`);

@@ -13,7 +13,7 @@ import { keyAsItem, keyOfJsonItem, keyOfJsonKey } from "@azimuth/model/key.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { byTableJson } from "../items/batch.ts";
 import { readUnits, type CapacityMode } from "../request/capacity.ts";
-import { carryCondition } from "../items/conditions.ts";
+import { conditionMembersOf } from "../items/conditions.ts";
 import type { ExpressionParameters, ParsedExpressions } from "../request/expressions.ts";
 import { checkIndexKeysOfPut } from "../items/index-key-values.ts";
 import { checkKeyPaths } from "../request/key-paths.ts";
@@ -22,10 +22,10 @@ import type { RouterOperation } from "../plan.ts";
 import { positionOf } from "../request/position.ts";
 import { objectText } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
-import { findActiveTable, refuseElsewhere } from "../request/table-name.ts";
-import type { PartAnswer, TransactWritePlan, TransactWriteResult } from "../transact-plan.ts";
+import { findActiveTable, rejectElsewhere } from "../request/table-name.ts";
+import type { PartOutcome, TransactWritePlan, TransactWriteResult } from "../transact-plan.ts";
 import {
-  canonical, commandsOrCancel, mentionedTablesOfTransaction, refuseSharedItems, transactBytesMax,
+  canonical, commandsOrCancel, mentionedTablesOfTransaction, rejectSharedItems, transactBytesMax,
   transactCapacityJson, transactionCancelled,
 } from "./transact-reply.ts";
 import { checkUpdateForTable } from "../items/update-item.ts";
@@ -99,12 +99,12 @@ function parse(input: unknown, context: ParseContext): TransactWritePlan {
   const request = readRequest<TransactWriteItemsRequest>(input, members);
   checkMembers("TransactWriteItems", request, context);
   const actions = request.TransactItems.map(readAction);
-  refuseElsewhere(actions.map(({ name, action }, position) =>
+  rejectElsewhere(actions.map(({ name, action }, position) =>
     ({ name: action.TableName, path: `${pathOf(name, position)}.tableName` })), context);
   const tables = actions.map(({ action }) => findActiveTable(action.TableName, context));
   const parts = commandsOrCancel(actions.map((action, position) =>
     () => commandOf(action, tables[position] as TableDefinition)));
-  refuseSharedItems(parts);
+  rejectSharedItems(parts);
   checkAggregateSize(actions);
   return {
     kind: "transact-write",
@@ -141,7 +141,8 @@ export function commandOf({ name, action, item, expressions }: ReadAction, table
   if (name === "Update") checkUpdateForTable(action, expressions, table);
   checkKeyPaths(action, bindings, table);
   const common = {
-    kind: "write" as const, tableId: table.tableId, position: positionOf(key), names, values, ...carryCondition(action),
+    kind: "write" as const, tableId: table.tableId, position: positionOf(key), names, values,
+    ...conditionMembersOf(action),
   };
   switch (name) {
     case "Put":
@@ -199,13 +200,13 @@ export function replyOfActions(
 function capacity(
   request: ReplyChoices,
   actions: readonly ReadAction[],
-  answers: readonly PartAnswer[],
+  answers: readonly PartOutcome[],
   replayed: boolean,
 ): string | undefined {
   const parts = answers.map((answer, position) => {
     const table = (actions[position] as ReadAction).action.TableName;
     if (replayed) return { table, units: readUnits(answer.itemBytes, true) };
-    const { units, indexUnits } = answer as PartAnswer & WriteOutcome;
+    const { units, indexUnits } = answer as PartOutcome & WriteOutcome;
     return { table, units, ...(indexUnits ? { indexUnits } : {}) };
   });
   const arm = replayed ? "ReadCapacityUnits" : "WriteCapacityUnits";
@@ -219,12 +220,12 @@ function collectionMetrics(
   request: ReplyChoices,
   actions: readonly ReadAction[],
   tables: readonly TableDefinition[],
-  answers: readonly PartAnswer[],
+  answers: readonly PartOutcome[],
 ): string | undefined {
   if (request.ReturnItemCollectionMetrics !== "SIZE") return undefined;
   const byTable = new Map<string, Map<string, string>>();
   answers.forEach((answer, position) => {
-    const { collectionBytes } = answer as PartAnswer & WriteOutcome;
+    const { collectionBytes } = answer as PartOutcome & WriteOutcome;
     if (typeof collectionBytes !== "number") return;
     const { action } = actions[position] as ReadAction;
     const key = collectionKey(tables[position] as TableDefinition, (action.Item ?? action.Key) as JsonObject);

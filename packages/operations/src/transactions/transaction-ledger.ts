@@ -17,7 +17,7 @@ import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 import type { Decision, ItemPosition, WriteCommand, WriteContext, WriteOperation } from "../operation.ts";
 import { positionOf } from "../request/position.ts";
-import type { PartAnswer } from "../transact-plan.ts";
+import type { PartOutcome } from "../transact-plan.ts";
 
 /** The ledger's table name, which is invalid for a client's table. */
 export const ledgerTableName = "$transactions";
@@ -54,7 +54,7 @@ export interface LedgerRecord {
   /** The items of the transaction, kept until it is done. */
   readonly participants: readonly ParticipantItem[];
   /** The outcomes of the parts, once the transaction is committed. */
-  readonly answers: readonly PartAnswer[];
+  readonly answers: readonly PartOutcome[];
   /** The timestamp of the changes in archives, in milliseconds since 1970. Absent if no table involved is archived. */
   readonly committedAt?: number;
 }
@@ -65,7 +65,7 @@ export type LedgerEvent =
     readonly participants: readonly ParticipantItem[]; readonly attempt?: ClientAttempt | undefined;
   }
   | {
-    readonly event: "commit"; readonly run: string; readonly answers: readonly PartAnswer[];
+    readonly event: "commit"; readonly run: string; readonly answers: readonly PartOutcome[];
     /** The latest timestamp at any of the transaction's items. Absent if no table involved is archived. */
     readonly notBefore?: number | undefined;
   }
@@ -77,7 +77,7 @@ export type LedgerEvent =
 
 export type LedgerCommand = WriteCommand & LedgerEvent & { readonly operation: "Ledger" };
 
-export type LedgerAnswer =
+export type LedgerResponse =
   /** The result of `begin`: this owner now coordinates the transaction, as this run. */
   | { readonly state: "begun"; readonly run: string }
   | { readonly state: "in-progress" }
@@ -91,7 +91,7 @@ export type LedgerAnswer =
 export interface LedgerDecision {
   /** The new record. Undefined leaves it unchanged, and null deletes it. */
   readonly next?: LedgerRecord | null;
-  readonly answer: LedgerAnswer;
+  readonly answer: LedgerResponse;
 }
 
 export const ledgerOnNode: WriteOperation<LedgerCommand> = { kind: "write", decide };

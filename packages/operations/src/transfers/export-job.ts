@@ -55,6 +55,7 @@ export interface ExportJob {
   /** The last part of the export's ARN. */
   readonly id: string;
   readonly startedAt: number;
+  /** The job's specification, under its stored name. */
   readonly wish: ExportSpec;
   /** UUID of the table. */
   readonly tableId: string;
@@ -63,13 +64,13 @@ export interface ExportJob {
   readonly state: ExportState;
 }
 
-export function exportArn({ id, wish }: Pick<ExportJob, "id" | "wish">, { region, accountId }: ArnContext): string {
-  return `${tableArn(wish.table, region, accountId)}/export/${id}`;
+export function exportArn(job: Pick<ExportJob, "id" | "wish">, { region, accountId }: ArnContext): string {
+  return `${tableArn(job.wish.table, region, accountId)}/export/${job.id}`;
 }
 
 export function describeExport(job: ExportJob, context: ArnContext): object {
-  const { wish, state, tableId, time, startedAt } = job;
-  const { changes } = wish;
+  const { wish: spec, state, tableId, time, startedAt } = job;
+  const { changes } = spec;
   const { failure, files } = state;
   const isOver = state.status === "COMPLETED";
   return {
@@ -78,20 +79,20 @@ export function describeExport(job: ExportJob, context: ArnContext): object {
     StartTime: startedAt / 1000,
     EndTime: state.endedAt === undefined ? undefined : state.endedAt / 1000,
     ExportManifest: state.manifest,
-    TableArn: tableArn(wish.table, context.region, context.accountId),
+    TableArn: tableArn(spec.table, context.region, context.accountId),
     TableId: tableId,
     ...(changes === undefined ? { ExportTime: time / 1000 } : {}),
-    ClientToken: wish.clientToken,
-    S3Bucket: wish.bucket, S3BucketOwner: wish.owner, S3Prefix: wish.prefix,
-    S3SseAlgorithm: wish.encryption, S3SseKmsKeyId: wish.encryptionKey,
+    ClientToken: spec.clientToken,
+    S3Bucket: spec.bucket, S3BucketOwner: spec.owner, S3Prefix: spec.prefix,
+    S3SseAlgorithm: spec.encryption, S3SseKmsKeyId: spec.encryptionKey,
     ...(failure === undefined ? {} : { FailureCode: failure.code, FailureMessage: failure.message }),
-    ExportFormat: wish.format,
+    ExportFormat: spec.format,
     ...(isOver ? { BilledSizeBytes: sum(files, "bytes"), ItemCount: sum(files, "items") } : {}),
-    ExportType: exportType(wish),
+    ExportType: exportType(spec),
     ...(changes === undefined ? {} : { IncrementalExportSpecification: {
       ExportFromTime: changes.from / 1000, ExportToTime: time / 1000, ExportViewType: changes.view,
     } }),
-    FilterSpecification: wish.filter,
+    FilterSpecification: spec.filter,
   };
 }
 

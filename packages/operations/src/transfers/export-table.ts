@@ -60,7 +60,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   checkMembers("ExportTableToPointInTime", request, context);
   if (!isOfRegion(request.TableArn, context)) throw notFound(request);
   const json = input as JsonObject;
-  const wish: ExportSpec = {
+  const spec: ExportSpec = {
     table: namedTable(request.TableArn, context),
     time: timeIn(json, "ExportTime"),
     bucket: request.S3Bucket, owner: request.S3BucketOwner, prefix: request.S3Prefix,
@@ -73,7 +73,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   const { ClientToken: _token, ...rest } = json;
   return {
     kind: "transfer",
-    request: { kind: "begin-export", wish, digest: hash("sha256", JSON.stringify(rest)) },
+    request: { kind: "begin-export", spec, digest: hash("sha256", JSON.stringify(rest)) },
     reply({ exports: [job], refused }) {
       if (refused?.type === "ResourceNotFoundException") throw notFound(request);
       if (refused !== undefined) throw new DynamoDbException(refused.type, refused.message);

@@ -51,6 +51,7 @@ export interface ImportJob {
   /** The last part of the import's ARN. */
   readonly id: string;
   readonly startedAt: number;
+  /** The job's specification, under its stored name. */
   readonly wish: ImportSpec;
   readonly state: ImportState;
 }
@@ -62,23 +63,23 @@ export interface ArnContext {
 
 export const importLogGroup = "/aws-dynamodb/imports";
 
-export function importArn({ id, wish }: Pick<ImportJob, "id" | "wish">, { region, accountId }: ArnContext): string {
-  return `${tableArn(wish.definition.name, region, accountId)}/import/${id}`;
+export function importArn(job: Pick<ImportJob, "id" | "wish">, { region, accountId }: ArnContext): string {
+  return `${tableArn(job.wish.definition.name, region, accountId)}/import/${job.id}`;
 }
 
 export function describeImport(job: ImportJob, context: ArnContext): object {
-  const { wish, state } = job;
+  const { wish: spec, state } = job;
   const { failure } = state;
   const { ImportArn, ImportStatus, TableArn, StartTime, EndTime, ...summary } = summariseImport(job, context);
   return {
     ImportArn, ImportStatus, TableArn,
     TableId: state.table,
-    ClientToken: wish.clientToken,
+    ClientToken: spec.clientToken,
     ...summary,
     ErrorCount: state.errors,
-    InputFormatOptions: wish.formatOptions,
-    InputCompressionType: wish.compression,
-    TableCreationParameters: wish.parameters,
+    InputFormatOptions: spec.formatOptions,
+    InputCompressionType: spec.compression,
+    TableCreationParameters: spec.parameters,
     StartTime, EndTime,
     ProcessedSizeBytes: state.processedBytes,
     ProcessedItemCount: state.processedItems,
@@ -88,15 +89,15 @@ export function describeImport(job: ImportJob, context: ArnContext): object {
 }
 
 export function summariseImport(job: ImportJob, context: ArnContext) {
-  const { wish, state, startedAt } = job;
+  const { wish: spec, state, startedAt } = job;
   const { region, accountId } = context;
   return {
     ImportArn: importArn(job, context),
     ImportStatus: state.status,
-    TableArn: tableArn(wish.definition.name, region, accountId),
-    S3BucketSource: { S3BucketOwner: wish.owner, S3Bucket: wish.bucket, S3KeyPrefix: wish.prefix || undefined },
+    TableArn: tableArn(spec.definition.name, region, accountId),
+    S3BucketSource: { S3BucketOwner: spec.owner, S3Bucket: spec.bucket, S3KeyPrefix: spec.prefix || undefined },
     CloudWatchLogGroupArn: regionalArn("logs", { region, accountId }, `log-group:${importLogGroup}:*`),
-    InputFormat: wish.format,
+    InputFormat: spec.format,
     StartTime: startedAt / 1000,
     EndTime: state.endedAt === undefined ? undefined : state.endedAt / 1000,
   };

@@ -54,7 +54,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   const parameters = Object.fromEntries(creationMembers.filter((name) => (given[name] ?? null) !== null)
     .map((name) => [name, given[name]])) as JsonObject;
   const { S3BucketSource: source, InputFormatOptions: options, ClientToken: clientToken } = request;
-  const wish: ImportSpec = {
+  const spec: ImportSpec = {
     definition: definitionOf(parameters, context),
     bucket: source.S3Bucket, owner: source.S3BucketOwner, prefix: source.S3KeyPrefix ?? "",
     format: request.InputFormat, compression: request.InputCompressionType ?? "NONE",
@@ -64,7 +64,7 @@ function parse(input: unknown, context: ParseContext): TransferPlan {
   const { ClientToken: _token, ...rest } = input as JsonObject;
   return {
     kind: "transfer",
-    request: { kind: "begin-import", wish, digest: hash("sha256", JSON.stringify(rest)) },
+    request: { kind: "begin-import", spec, digest: hash("sha256", JSON.stringify(rest)) },
     reply: ({ imports: [job] }) => JSON.stringify({ ImportTableDescription: describeImport(job!, context) }),
   };
 }

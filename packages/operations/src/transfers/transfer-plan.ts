@@ -6,11 +6,11 @@ import type { ImportJob, ImportSpec } from "./import-job.ts";
 export type TransferRequest =
   | {
       readonly kind: "begin-import";
-      readonly wish: ImportSpec;
+      readonly spec: ImportSpec;
       /** A digest of the whole request, to distinguish a retry from another request with the same client token. */
       readonly digest: string;
     }
-  | { readonly kind: "begin-export"; readonly wish: ExportSpec; readonly digest: string }
+  | { readonly kind: "begin-export"; readonly spec: ExportSpec; readonly digest: string }
   | { readonly kind: "find-import" | "find-export"; readonly id: string }
   | { readonly kind: "list-imports" | "list-exports" };
 

@@ -8,7 +8,7 @@ import type { ExpressionParameters } from "../request/expressions.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 import type { ParseContext } from "../operation.ts";
-import { isUnread } from "../request/older-values.ts";
+import { isUnparsable } from "../request/older-values.ts";
 
 export interface SearchVectorsRequest extends ExpressionParameters {
   readonly TableName: string;
@@ -41,7 +41,7 @@ export function readSearchRequest(input: Json, context: ParseContext): SearchVec
   if (isJsonObject(input)) checkRequired(input);
   const request = readRequest<SearchVectorsRequest>(input, members);
   const values = [...request.SearchVector, ...Object.values(request.ExpressionAttributeValues ?? {})];
-  if (values.some((value) => isUnread(value))) throw serializationException("");
+  if (values.some((value) => isUnparsable(value))) throw serializationException("");
   checkMembers("SearchVectors", request, context);
   if (request.TopK <= topKMax) return request;
   throw validationException(`Provided TopK value '${request.TopK}' is out of valid range. ` +

@@ -4,13 +4,13 @@
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import { type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
-import { checkPartitionKeySize, refuseEmptyKeyValue } from "@azimuth/model/key.ts";
+import { checkPartitionKeySize, rejectEmptyKeyValue } from "@azimuth/model/key.ts";
 import type { IndexDefinition, TableDefinition, VectorDefinition } from "@azimuth/model/table.ts";
 import { firstToken } from "@azimuth/placement/token.ts";
 import type { Outcome, ParseContext } from "../operation.ts";
 import type { RouterOperation, SearchPlan } from "../plan.ts";
 import { indexRangeOf } from "../queries/index-reads.ts";
-import { objectText, throwIfRefused } from "../request/reply-text.ts";
+import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { findActiveTable, mentionedTable } from "../request/table-name.ts";
 import { compareRanked } from "./nearest.ts";
 import { scopeOfSearch } from "./search-condition.ts";
@@ -36,7 +36,7 @@ function parse(input: unknown, context: ParseContext): SearchPlan {
   }
   const scope = scopeOfSearch(request.SearchConditionExpression, bindings, index.vector.schema ?? []);
   if (scope.partition !== undefined) {
-    refuseEmptyKeyValue(index.key.partition[0]!.name, scope.partition);
+    rejectEmptyKeyValue(index.key.partition[0]!.name, scope.partition);
     checkPartitionKeySize(scope.partition);
   }
   const range = scope.partition === undefined
@@ -81,7 +81,7 @@ function findVectorIndex(
 }
 
 function reply(request: SearchVectorsRequest, { dimensions }: VectorDefinition, outcomes: readonly Outcome[]): string {
-  for (const outcome of outcomes) throwIfRefused(outcome);
+  for (const outcome of outcomes) throwIfRejected(outcome);
   const hits = (outcomes as readonly SearchOutcome[]).flatMap((outcome) => outcome.hits)
     .toSorted(compareRanked).slice(0, request.TopK);
   const mode = request.ReturnConsumedCapacity;

@@ -6,7 +6,7 @@
 import { isJsonObject, parseValue, soleType, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { validationException, type DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { checkPartitionKeySize, refuseEmptyIndexKey, type KeyValue } from "@azimuth/model/key.ts";
+import { checkPartitionKeySize, rejectEmptyIndexKey, type KeyValue } from "@azimuth/model/key.ts";
 import type { SearchAttribute, TableDefinition, VectorDefinition } from "@azimuth/model/table.ts";
 import { equalValues } from "@azimuth/model/value-compare.ts";
 import { vectorIndexes } from "./vector-values.ts";
@@ -89,7 +89,7 @@ function checkType(index: string, { name, type }: SearchAttribute, actual: strin
 
 function checkSearched(index: string, { name, role }: SearchAttribute, value: KeyValue): void {
   if (role === "HASH") {
-    refuseEmptyIndexKey(value, index, name);
+    rejectEmptyIndexKey(value, index, name);
     return checkPartitionKeySize(value);
   }
   const size = typeof value.value === "string" ? Buffer.byteLength(value.value) : value.value.length;

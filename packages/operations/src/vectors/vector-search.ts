@@ -8,14 +8,14 @@ import { compileCondition, evaluateCondition } from "@azimuth/expression/conditi
 import { compileProjection, projectItem } from "@azimuth/expression/projection.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Outcome, RangeReadCommand } from "../operation.ts";
-import { bindPlaceholders, type CarriedPlaceholders } from "../request/expressions.ts";
+import { bindPlaceholders, type CommandPlaceholders } from "../request/expressions.ts";
 import { normOf, rankerOf, scoreOf, type Ranker } from "./distances.ts";
 import type { Ranked } from "./nearest.ts";
 import { floatsOf, unpackVector } from "./vector-values.ts";
 
 export const searchOperation = "SearchVectors";
 
-export interface SearchCommand extends RangeReadCommand, CarriedPlaceholders {
+export interface SearchCommand extends RangeReadCommand, CommandPlaceholders {
   readonly operation: typeof searchOperation;
   /** The query vector, as 32-bit floats. */
   readonly vector: Uint8Array;

@@ -13,9 +13,9 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
-import { conflictRefusal, type PartAnswer, type TransactWriteResult } from "@azimuth/operations/transact-plan.ts";
+import { conflictError, type PartOutcome, type TransactWriteResult } from "@azimuth/operations/transact-plan.ts";
 import {
-  ledgerCommand, type ClientAttempt, type LedgerAnswer, type LedgerEvent, type LedgerRecord, type ParticipantItem,
+  ledgerCommand, type ClientAttempt, type LedgerResponse, type LedgerEvent, type LedgerRecord, type ParticipantItem,
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { coordinatorMs } from "./transaction-locks.ts";
 import type { ConflictOutcome, PreparedOutcome, TransactionCommand } from "./transaction-writes.ts";
@@ -99,7 +99,7 @@ export async function runTransaction(
  */
 async function beginOrJoin(
   deps: CoordinatorDeps, transaction: WriteTransaction, event: LedgerEvent,
-): Promise<LedgerAnswer | SilentLedger> {
+): Promise<LedgerResponse | SilentLedger> {
   const { clock, random } = deps;
   for (;;) {
     const answer = await askLedger(deps, transaction, event);
@@ -160,7 +160,7 @@ async function prepareItem(
   const waitUntil = Math.min(deadline, deps.clock.now() + waitForYoungerMs);
   for (;;) {
     const result = await deps.deliver(command, deadline);
-    if (result.kind !== "ok" || result.outcome.refused?.type !== conflictRefusal.type) return result;
+    if (result.kind !== "ok" || result.outcome.refused?.type !== conflictError.type) return result;
     const { holder, ownRun } = result.outcome as ConflictOutcome;
     const mayEnd = ownRun !== undefined && deps.clock.now() < deadline;
     if (mayEnd && await endOwnRun(deps, transaction, ownRun, command)) continue;
@@ -194,7 +194,7 @@ function latestTimeIn(results: readonly DeliveryResult[]): { readonly notBefore?
   return times.length === 0 ? {} : { notBefore: Math.max(...times) };
 }
 
-function answerOf(result: DeliveryResult): PartAnswer | undefined {
+function answerOf(result: DeliveryResult): PartOutcome | undefined {
   const prepared = result.kind === "ok" && result.outcome["state"] === "prepared";
   return prepared ? (result.outcome as PreparedOutcome).answer : undefined;
 }
@@ -274,7 +274,7 @@ interface SilentLedger {
   readonly reason: string;
 }
 
-function reasonOf(answer: LedgerAnswer | SilentLedger): string {
+function reasonOf(answer: LedgerResponse | SilentLedger): string {
   return answer.state === "silent" ? answer.reason : `its transaction is ${answer.state}`;
 }
 
@@ -282,9 +282,9 @@ async function askLedger(
   deps: CoordinatorDeps,
   { id, ledger, deadline }: Pick<WriteTransaction, "id" | "ledger" | "deadline">,
   event: LedgerEvent,
-): Promise<LedgerAnswer | SilentLedger> {
+): Promise<LedgerResponse | SilentLedger> {
   const result = await deps.deliver(ledgerCommand(ledger, id, event), deadline);
-  if (result.kind === "ok") return result.outcome as unknown as LedgerAnswer;
+  if (result.kind === "ok") return result.outcome as unknown as LedgerResponse;
   return { state: "silent", reason: "reason" in result ? result.reason : "the ledger of transactions is gone" };
 }
 

@@ -7,7 +7,7 @@ import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Decision } from "@azimuth/operations/operation.ts";
-import { conflictRefusal, type PartAnswer } from "@azimuth/operations/transact-plan.ts";
+import { conflictError, type PartOutcome } from "@azimuth/operations/transact-plan.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 import { isLockKey, lockKey } from "@azimuth/storage/keys/lock-key.ts";
@@ -30,7 +30,7 @@ export interface Lock {
   readonly patienceMs?: number | undefined;
   /** What a commit does to the item (`committedItem`): one effect at most. */
   readonly effects: readonly LockedEffect[];
-  readonly answer: PartAnswer;
+  readonly answer: PartOutcome;
   /** A lower bound on the change's archive timestamp. Absent if archiving was off when the lock was made. */
   readonly since?: number;
 }
@@ -110,7 +110,7 @@ export class LockTable {
 /** Throws a conflict if a transaction holds the item. `itemKey` is a full engine key. */
 export function refuseLocked(look: Look, itemKey: Uint8Array): void {
   if (look(lockKey(itemKey)) === undefined) return;
-  throw new DynamoDbException(conflictRefusal.type, conflictRefusal.message);
+  throw new DynamoDbException(conflictError.type, conflictError.message);
 }
 
 /** Returns a decision's effects on an item, in the form that a lock keeps. */

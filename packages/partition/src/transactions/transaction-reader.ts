@@ -5,7 +5,7 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Outcome, PointReadCommand } from "@azimuth/operations/operation.ts";
-import { conflictRefusal, type TransactGetResult } from "@azimuth/operations/transact-plan.ts";
+import { conflictError, type TransactGetResult } from "@azimuth/operations/transact-plan.ts";
 import type { DeliveryFailure, DeliveryResult } from "./transaction-coordinator.ts";
 import type { TransactionReadCommand, VerifiedOutcome } from "./transaction-reads.ts";
 
@@ -42,7 +42,7 @@ export async function readTransaction(
     changed = verified.map((result) => result.kind === "ok" && !(result.outcome as VerifiedOutcome).unchanged);
     if (!changed.includes(true)) return { kind: "done", outcomes: outcomes as Outcome[] };
   }
-  return { kind: "cancelled", refusals: changed.map((each) => (each ? conflictRefusal : undefined)) };
+  return { kind: "cancelled", refusals: changed.map((each) => (each ? conflictError : undefined)) };
 }
 
 /** Reads change nothing, so an unknown outcome is reported as unavailable. */

@@ -11,7 +11,7 @@
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import {
-  decodeLedgerRecord, ledgerCommand, rememberedForMs, type LedgerAnswer, type LedgerEvent, type LedgerRecord,
+  decodeLedgerRecord, ledgerCommand, rememberedForMs, type LedgerResponse, type LedgerEvent, type LedgerRecord,
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import type { EngineReader } from "@azimuth/storage/engine.ts";
@@ -107,9 +107,9 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   async function ask(
     { id, ledger }: Pick<Lock, "id" | "ledger">,
     event: LedgerEvent,
-  ): Promise<LedgerAnswer | undefined> {
+  ): Promise<LedgerResponse | undefined> {
     const result = await deps.deliver(ledgerCommand(ledger, id, event), clock.now() + askWithinMs);
-    return result.kind === "ok" ? (result.outcome as unknown as LedgerAnswer) : undefined;
+    return result.kind === "ok" ? (result.outcome as unknown as LedgerResponse) : undefined;
   }
 
   function sweepLedger(partition: Partition, ledger: number, settleAgeMs: number): void {

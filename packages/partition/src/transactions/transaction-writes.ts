@@ -17,7 +17,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { encodedItemSize } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Decision, Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
-import { conflictRefusal, type PartAnswer } from "@azimuth/operations/transact-plan.ts";
+import { conflictError, type PartOutcome } from "@azimuth/operations/transact-plan.ts";
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
@@ -48,7 +48,7 @@ export interface TransactionCommand extends WriteCommand {
 
 /** The outcome of a prepare that found another transaction's lock. */
 export interface ConflictOutcome extends Outcome {
-  readonly refused: typeof conflictRefusal;
+  readonly refused: typeof conflictError;
   /** Age of the transaction that holds the item. */
   readonly holder: string;
   /** The earlier run of this same transaction that holds the item, if any. */
@@ -58,7 +58,7 @@ export interface ConflictOutcome extends Outcome {
 /** A prepare's outcome is "prepared" (with the part's result), "over" or an error. Commit and abort give "ended". */
 export interface PreparedOutcome extends Outcome {
   readonly state: "prepared";
-  readonly answer: PartAnswer;
+  readonly answer: PartOutcome;
   /** Lock.since. */
   readonly since?: number;
 }
@@ -138,7 +138,7 @@ function prepare(
     const lock = decodeLock(held);
     if (!isOf(lock, command)) {
       const own = equalBytes(lock.id, command.id) ? { ownRun: lock.run } : {};
-      return nothingToDo({ refused: conflictRefusal, holder: lock.age, ...own });
+      return nothingToDo({ refused: conflictError, holder: lock.age, ...own });
     }
     return nothingToDo({ state: "prepared", answer: lock.answer, ...dated(lock.since) });
   }
@@ -150,7 +150,7 @@ function prepare(
     const decision = operation.decide(before, part, { table, now: clock.wallNow() });
     if (decision.outcome.refused !== undefined) return nothingToDo(decision.outcome);
     const { outcome } = followDecision(table, { key: keys.item, collection: keys.collection, before }, decision, look);
-    const answer = { ...outcome, itemBytes: largerImage(decision, before) } as PartAnswer;
+    const answer = { ...outcome, itemBytes: largerImage(decision, before) } as PartOutcome;
     const { id, run, ledger, age = "", patienceMs } = command;
     const lock: Lock = {
       id, run, ledger, age, effects: lockedEffects(part.position.key, decision.after), answer,

@@ -43,7 +43,7 @@ interface HeaderOptions {
 export function findHeader(opening: string, options: HeaderOptions): Header {
   const header = headerWithKeys(opening, options);
   const columns = withIndexKeys(header.columns, options);
-  refuseTwins(columns, header);
+  rejectDuplicateColumns(columns, header);
   return { ...header, columns };
 }
 
@@ -147,7 +147,7 @@ function withIndexKeys(columns: readonly Column[], { keys, indexKeys }: HeaderOp
 }
 
 /** The console has a column for each type that an attribute has. */
-function refuseTwins(columns: readonly Column[], { isOfConsole }: Header): void {
+function rejectDuplicateColumns(columns: readonly Column[], { isOfConsole }: Header): void {
   const indexByName = new Map<string, number>();
   for (const { name, index, type } of columns) {
     const whole = isOfConsole === true ? `${name} (${type})` : name;

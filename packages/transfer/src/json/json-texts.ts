@@ -59,14 +59,14 @@ class LineSplitter implements Splitter {
     let from = 0;
     for (const { 0: ending, index } of text.matchAll(/\r\n|\n|\r/g)) {
       const line = this.#rest + text.slice(from, index);
-      refuseEndless(line, this.#line);
+      rejectOversized(line, this.#line);
       if (line.trim() !== "") yield { text: line, line: this.#line };
       this.#rest = "";
       this.#line++;
       from = index + ending.length;
     }
     this.#rest += text.slice(from);
-    refuseEndless(this.#rest, this.#line);
+    rejectOversized(this.#rest, this.#line);
   }
 
   *end(): Iterable<JsonText> {
@@ -115,7 +115,7 @@ class ValueSplitter implements Splitter {
     this.#rest = this.#rest.slice(kept);
     this.#begin = 0;
     this.#at = next - kept;
-    refuseEndless(this.#rest, this.#beginLine);
+    rejectOversized(this.#rest, this.#beginLine);
   }
 
   /** True when a value ends with this mark. */
@@ -139,7 +139,7 @@ class ValueSplitter implements Splitter {
   }
 }
 
-function refuseEndless(text: string, line: number): void {
+function rejectOversized(text: string, line: number): void {
   if (text.length <= itemTextLengthMax) return;
   throw new FileProblem(`What begins on line ${line} is longer than any item (the limit is ` +
     `${figure(itemTextLengthMax)} characters): is this a file of items in JSON?`);

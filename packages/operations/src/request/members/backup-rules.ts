@@ -9,17 +9,18 @@ import { backupIdIn } from "../../backups/backup-arn.ts";
 import { indexKeyAttributesMax, listBackupsMax } from "../limits.ts";
 import { constrainTableName, isTableArn, nameRequired } from "../table-name.ts";
 import type { Rule } from "./common-rules.ts";
-import { among, at, each, given, ifGiven, nameForm, nameLength, range, refusing } from "./rule-makers.ts";
+import { among, at, each, given, ifGiven, nameForm, nameLength, range, rejectIf } from "./rule-makers.ts";
 import { units } from "./table-rules.ts";
 
 export const name = at("BackupName", given, nameLength, nameForm);
 export const arnGiven = at("BackupArn", given);
-export const arn: Rule<{ readonly BackupArn?: string }> = (_faults, { BackupArn = "" }) => void backupIdIn(BackupArn);
+export const arn: Rule<{ readonly BackupArn?: string }> = (_violations, { BackupArn = "" }) =>
+  void backupIdIn(BackupArn);
 
 export const page = [
   at("Limit", range(1, listBackupsMax)), at("BackupType", among("USER", "SYSTEM", "AWS_BACKUP", "ALL")),
 ];
-export const timeRange = refusing(
+export const timeRange = rejectIf(
   ({ TimeRangeLowerBound: lower, TimeRangeUpperBound: upper }: JsonObject) => Number(lower) > Number(upper),
   `${invalidParameterText}Time range lower bound must be less than or equal to upper bound`);
 
@@ -29,13 +30,13 @@ export const recovery = [
   at(`${specification}.PointInTimeRecoveryEnabled`, given),
   at(`${specification}.RecoveryPeriodInDays`, range(1, recoveryDaysMax)),
 ];
-export const idlePeriod = refusing(
+export const idlePeriod = rejectIf(
   ({ [specification]: asked }: Record<typeof specification, JsonObject>) =>
     asked["PointInTimeRecoveryEnabled"] === false && asked["RecoveryPeriodInDays"] !== undefined,
   "Invalid Request: Cannot specify RecoveryPeriodInDays when disabling point-in-time recovery.");
 
-const indexes = (keysMax: number) => each<IndexRequest>((faults, index, path) =>
-  constrainIndex(faults, index, path, keysMax));
+const indexes = (keysMax: number) => each<IndexRequest>((violations, index, path) =>
+  constrainIndex(violations, index, path, keysMax));
 
 export const target = [
   at("TargetTableName", constrainTableName),
@@ -46,18 +47,18 @@ export const target = [
   at("VectorIndexOverride", each(constrainVectorIndex)),
 ];
 
-export const bothTables = refusing(
+export const bothTables = rejectIf(
   ({ SourceTableArn, SourceTableName, TargetTableName }: JsonObject) =>
     (SourceTableArn ?? SourceTableName) === undefined || TargetTableName === undefined,
   nameRequired);
 export const source = at("SourceTableName", ifGiven(constrainTableName));
-export const oneSource = refusing(
+export const oneSource = rejectIf(
   ({ SourceTableArn, SourceTableName }: JsonObject) => SourceTableArn !== undefined && SourceTableName !== undefined,
   "Invalid Request: Must provide exactly one of: sourceTableArn, sourceTableName");
-export const tableArn = (member: string) => refusing(
+export const tableArn = (member: string) => rejectIf(
   ({ [member]: text }: JsonObject) => typeof text === "string" && text.startsWith("arn:") && !isTableArn(text),
   "Invalid Request: Table ARN is invalid.");
-export const oneTime = refusing(
+export const oneTime = rejectIf(
   ({ UseLatestRestorableTime: latest, RestoreDateTime: time }: JsonObject) => latest === true && time !== undefined,
   "Invalid Request: Both RestoreDateTime and UseLatestRestorableTime cannot be set for point-in-time restore " +
     "request. Please specify either RestoreDateTime time or UseLatestRestorableTime");

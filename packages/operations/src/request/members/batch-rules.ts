@@ -22,13 +22,14 @@ export function lacksWrites(request: AnyRequest): boolean {
     || writesOf(request).some(([, writes]) => writes.length === 0 || writes.some(isEmpty));
 }
 
-export const tablesGiven = (operation: string): Rule => (_faults, { RequestItems }) => {
+export const tablesGiven = (operation: string): Rule => (_violations, { RequestItems }) => {
   if (RequestItems === undefined) throw validationException(`The requestItems parameter is required for ${operation}`);
 };
 
-export const tableCount: Rule = (faults, { RequestItems }) => faults.memberLength(RequestItems, "RequestItems", 1);
+export const tableCount: Rule = (violations, { RequestItems }) =>
+  violations.memberLength(RequestItems, "RequestItems", 1);
 
-export const tableNames: Rule = (faults, { RequestItems }, context) => {
+export const tableNames: Rule = (violations, { RequestItems }, context) => {
   const isRight = (name: string): boolean => isTableName(name) || (isTableArn(name) && isOfRegion(name, context));
   const wrong = Object.keys(RequestItems as object).filter((name) => !isRight(name));
   if (wrong.length === 0) return;
@@ -37,48 +38,48 @@ export const tableNames: Rule = (faults, { RequestItems }, context) => {
     : `Member must have length less than or equal to ${tableNameLengthMax}, ` +
       `Member must have length greater than or equal to ${tableNameLengthMin}, ` +
       `Member must satisfy regular expression pattern: ${namePattern}`;
-  faults.fail(RequestItems, "requestItems", `Map keys must satisfy constraint: [${rules}]`);
+  violations.fail(RequestItems, "requestItems", `Map keys must satisfy constraint: [${rules}]`);
 };
 
-export const keysGiven: Rule = (faults, request) => {
-  for (const [name, { Keys }] of readsOf(request)) faults.required(Keys, `requestItems.${name}.member.keys`);
+export const keysGiven: Rule = (violations, request) => {
+  for (const [name, { Keys }] of readsOf(request)) violations.required(Keys, `requestItems.${name}.member.keys`);
 };
 
-export const keyCounts: Rule = (faults, request) => {
+export const keyCounts: Rule = (violations, request) => {
   for (const [name, { AttributesToGet, Keys }] of readsOf(request)) {
-    faults.memberLength(AttributesToGet, `RequestItems.${name}.member.AttributesToGet`, 1, attributesToGetMax);
-    faults.memberLength(Keys, `RequestItems.${name}.member.Keys`, 1, batchGetKeysMax);
+    violations.memberLength(AttributesToGet, `RequestItems.${name}.member.AttributesToGet`, 1, attributesToGetMax);
+    violations.memberLength(Keys, `RequestItems.${name}.member.Keys`, 1, batchGetKeysMax);
   }
 };
 
-export const writeCounts: Rule = (faults, request) => {
+export const writeCounts: Rule = (violations, request) => {
   for (const [name, writes] of writesOf(request)) {
-    faults.memberLength(writes, `RequestItems.${name}.member`, 1, batchWriteRequestsMax);
+    violations.memberLength(writes, `RequestItems.${name}.member`, 1, batchWriteRequestsMax);
   }
 };
 
 /** The older validator's check of the write counts, whose message repeats the request. */
-export const listedWriteCounts: Rule = (faults, request) => {
+export const listedWriteCounts: Rule = (violations, request) => {
   const lists = writesOf(request);
   if (lists.every(([, writes]) => writes.length > 0 && writes.length <= batchWriteRequestsMax)) return;
   const shown = lists.map(([name, writes]) => `${name}=[${writes.map((write) => JSON.stringify(write)).join(", ")}]`);
-  faults.failShown(`'{${shown.join(", ")}}'`, "requestItems",
+  violations.failShown(`'{${shown.join(", ")}}'`, "requestItems",
     `Map value must satisfy constraint: [Member must have length less than or equal to ${batchWriteRequestsMax}, ` +
       "Member must have length greater than or equal to 1]");
 };
 
-export const writesGiven: Rule = (faults, request) => {
+export const writesGiven: Rule = (violations, request) => {
   for (const [name, writes] of writesOf(request)) {
     writes.forEach((write, position) => {
       const path = `requestItems.${name}.member.${position + 1}.member`;
       const { DeleteRequest, PutRequest } = write ?? {};
-      if (DeleteRequest !== undefined) faults.required(DeleteRequest.Key, `${path}.deleteRequest.key`);
-      if (PutRequest !== undefined) faults.required(PutRequest.Item, `${path}.putRequest.item`);
+      if (DeleteRequest !== undefined) violations.required(DeleteRequest.Key, `${path}.deleteRequest.key`);
+      if (PutRequest !== undefined) violations.required(PutRequest.Item, `${path}.putRequest.item`);
     });
   }
 };
 
-export const nullKeys: Rule = (_faults, request) => {
+export const nullKeys: Rule = (_violations, request) => {
   const list = "The list of keys in RequestItems for BatchGetItem";
   for (const [name, read] of tablesOf<{ readonly Keys: readonly unknown[] } | null>(request)) {
     if (read === null) throw validationException(`${list} is required: ${name} has empty list`);
@@ -87,7 +88,7 @@ export const nullKeys: Rule = (_faults, request) => {
   }
 };
 
-export const nullWrites: Rule = (_faults, request) => {
+export const nullWrites: Rule = (_violations, request) => {
   const message = "The batch write request list for a table cannot be null or empty";
   for (const [name, writes] of tablesOf<readonly Write[] | null>(request)) {
     if (writes === null) throw validationException(`${message}: ${name}`);

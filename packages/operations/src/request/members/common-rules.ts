@@ -16,7 +16,7 @@ export type AnyRequest = { readonly TableName?: string } & {
 };
 
 /** Adds the constraint violations of a request to `violations`. */
-export type Rule<Request = AnyRequest> = (faults: ConstraintList, request: Request, context: ParseContext) => void;
+export type Rule<Request = AnyRequest> = (violations: ConstraintList, request: Request, context: ParseContext) => void;
 
 export const returnValues = ["ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW"] as const;
 export const failureImages = ["ALL_OLD", "NONE"] as const;
@@ -29,57 +29,59 @@ export const lacks = {
 
 /** The enumeration rules, which are the same in both validators. */
 export const choice = {
-  capacity: (faults, request) => faults.oneOf(request.ReturnConsumedCapacity, "returnConsumedCapacity", capacityModes),
-  metrics: (faults, request) =>
-    faults.oneOf(request.ReturnItemCollectionMetrics, "returnItemCollectionMetrics", metricsModes),
-  failureImage: (faults, request) =>
-    faults.oneOf(request.ReturnValuesOnConditionCheckFailure, "returnValuesOnConditionCheckFailure", failureImages),
-  operator: (faults, request) => faults.oneOf(request.ConditionalOperator, "conditionalOperator", ["OR", "AND"]),
+  capacity: (violations, request) =>
+    violations.oneOf(request.ReturnConsumedCapacity, "returnConsumedCapacity", capacityModes),
+  metrics: (violations, request) =>
+    violations.oneOf(request.ReturnItemCollectionMetrics, "returnItemCollectionMetrics", metricsModes),
+  failureImage: (violations, request) =>
+    violations.oneOf(request.ReturnValuesOnConditionCheckFailure, "returnValuesOnConditionCheckFailure", failureImages),
+  operator: (violations, request) =>
+    violations.oneOf(request.ConditionalOperator, "conditionalOperator", ["OR", "AND"]),
 } satisfies Record<string, Rule>;
 
 export const newer = {
-  emptyName: (faults, { TableName }) => faults.memberLength(TableName, "TableName", 1),
+  emptyName: (violations, { TableName }) => violations.memberLength(TableName, "TableName", 1),
   /** Reports the first rule that the table name breaks. */
-  name: (faults, { TableName = "" }) => constrainName(faults, TableName, "first"),
-  wholeName: (faults, { TableName = "" }) => constrainName(faults, TableName, "all"),
-  attributesToGet: (faults, { AttributesToGet }) =>
-    faults.memberLength(AttributesToGet, "AttributesToGet", 1, attributesToGetMax),
+  name: (violations, { TableName = "" }) => constrainName(violations, TableName, "first"),
+  wholeName: (violations, { TableName = "" }) => constrainName(violations, TableName, "all"),
+  attributesToGet: (violations, { AttributesToGet }) =>
+    violations.memberLength(AttributesToGet, "AttributesToGet", 1, attributesToGetMax),
   /** The message names neither the member nor the value. */
-  returnValues(faults, { ReturnValues }) {
+  returnValues(violations, { ReturnValues }) {
     if (ReturnValues === undefined || returnValues.includes(ReturnValues as "NONE")) return;
-    faults.failWhole("Failed to satisfy constraint: Member must satisfy enum value set: " +
+    violations.failWhole("Failed to satisfy constraint: Member must satisfy enum value set: " +
       "[ALL_OLD, UPDATED_OLD, ALL_NEW, UPDATED_NEW, NONE]");
   },
 } satisfies Record<string, Rule>;
 
 export const older = {
   /** Checks only that the table name is present and not empty. */
-  name(faults, { TableName }) {
-    if (faults.required(TableName, "tableName")) faults.length(TableName, "tableName", 1);
+  name(violations, { TableName }) {
+    if (violations.required(TableName, "tableName")) violations.length(TableName, "tableName", 1);
   },
-  item: (faults, { Item }) => void faults.required(Item, "item"),
-  key: (faults, { Key }) => void faults.required(Key, "key"),
-  limit: (faults, { Limit }) => faults.range(Limit, "limit", 1),
-  attributesToGet: (faults, { AttributesToGet }) =>
-    faults.length(AttributesToGet, "attributesToGet", 1, attributesToGetMax),
-  returnValues: (faults, { ReturnValues }) => faults.oneOf(ReturnValues, "returnValues", returnValues),
+  item: (violations, { Item }) => void violations.required(Item, "item"),
+  key: (violations, { Key }) => void violations.required(Key, "key"),
+  limit: (violations, { Limit }) => violations.range(Limit, "limit", 1),
+  attributesToGet: (violations, { AttributesToGet }) =>
+    violations.length(AttributesToGet, "attributesToGet", 1, attributesToGetMax),
+  returnValues: (violations, { ReturnValues }) => violations.oneOf(ReturnValues, "returnValues", returnValues),
 } satisfies Record<string, Rule>;
 
 /** Wraps a rule so that its violation is reported without the error count. */
 export function alone(rule: Rule): Rule {
-  return (faults, request, context) => {
-    rule(faults, request, context);
-    faults.throwUncounted();
+  return (violations, request, context) => {
+    rule(violations, request, context);
+    violations.throwUncounted();
   };
 }
 
 /** The newer validator counts characters, not UTF-16 units. */
-function constrainName(faults: ConstraintList, name: string, told: "first" | "all"): void {
+function constrainName(violations: ConstraintList, name: string, reported: "first" | "all"): void {
   if (isTableName(name)) return;
-  if (isTableArn(name)) return faults.length(name, "tableName", 1, tableArnLengthMax);
-  if (name.startsWith("arn:")) return faults.fail(name, "tableName", arnRule);
+  if (isTableArn(name)) return violations.length(name, "tableName", 1, tableArnLengthMax);
+  if (name.startsWith("arn:")) return violations.fail(name, "tableName", arnRule);
   const { length } = [...name];
   const fits = length >= tableNameLengthMin && length <= tableNameLengthMax;
-  if (told === "all" || fits) faults.pattern(name, "tableName", namePattern);
-  faults.characters(name, "tableName", tableNameLengthMin, tableNameLengthMax);
+  if (reported === "all" || fits) violations.pattern(name, "tableName", namePattern);
+  violations.characters(name, "tableName", tableNameLengthMin, tableNameLengthMax);
 }

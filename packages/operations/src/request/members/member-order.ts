@@ -180,15 +180,15 @@ export function checkMembers(operation: OperationName, request: object, context:
   takeSteps(order.newer, request, context);
 }
 
-/** Like `checkMembers`, but always uses the older validator, for a request with a malformed value (older-layer.ts). */
+/** Like `checkMembers`, but with the older validator, for a request with a malformed value (older-validator.ts). */
 export function checkMembersAsOlder(operation: OperationName, request: object, context: ParseContext): void {
   takeSteps(orderByOperation[operation].older, request, context);
 }
 
 function takeSteps(steps: readonly Step[], request: AnyRequest, context: ParseContext): void {
-  const faults = new ConstraintList();
+  const violations = new ConstraintList();
   for (const step of steps) {
-    for (const rule of step) rule(faults, request as never, context);
-    faults.throwIfAny();
+    for (const rule of step) rule(violations, request as never, context);
+    violations.throwIfAny();
   }
 }

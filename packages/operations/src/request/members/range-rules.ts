@@ -17,35 +17,39 @@ export function isOlder(request: AnyRequest, input: unknown): boolean {
     || integers.some((name) => ((input as AnyRequest)[name] ?? undefined) !== request[name]);
 }
 
-export const indexLength: Rule = (faults, { IndexName }) =>
-  faults.memberLength(IndexName, "IndexName", tableNameLengthMin, tableNameLengthMax);
-export const indexPattern: Rule = (faults, { IndexName }) => faults.pattern(IndexName, "indexName", namePattern);
-export const limit: Rule = (faults, { Limit }) => faults.memberRange(Limit, "Limit", 1);
-export const segment: Rule = (faults, { Segment }) => faults.memberRange(Segment, "Segment", 0, scanSegmentsMax - 1);
-export const totalSegments: Rule = (faults, { TotalSegments }) =>
-  faults.memberRange(TotalSegments, "TotalSegments", 1, scanSegmentsMax);
-export const vectorLength: Rule = (faults, { SearchVector }) =>
-  faults.memberLength(SearchVector, "SearchVector", 1, dimensionsMax);
-export const topK: Rule = (faults, { TopK }) => faults.memberRange(TopK, "TopK", 1);
+export const indexLength: Rule = (violations, { IndexName }) =>
+  violations.memberLength(IndexName, "IndexName", tableNameLengthMin, tableNameLengthMax);
+export const indexPattern: Rule = (violations, { IndexName }) =>
+  violations.pattern(IndexName, "indexName", namePattern);
+export const limit: Rule = (violations, { Limit }) => violations.memberRange(Limit, "Limit", 1);
+export const segment: Rule = (violations, { Segment }) =>
+  violations.memberRange(Segment, "Segment", 0, scanSegmentsMax - 1);
+export const totalSegments: Rule = (violations, { TotalSegments }) =>
+  violations.memberRange(TotalSegments, "TotalSegments", 1, scanSegmentsMax);
+export const vectorLength: Rule = (violations, { SearchVector }) =>
+  violations.memberLength(SearchVector, "SearchVector", 1, dimensionsMax);
+export const topK: Rule = (violations, { TopK }) => violations.memberRange(TopK, "TopK", 1);
 
 export const older = {
-  select: (faults, { Select }) => faults.oneOf(Select, "select", selections),
-  indexName: (faults, { IndexName }) => faults.length(IndexName, "indexName", tableNameLengthMin, tableNameLengthMax),
-  segment: (faults, { Segment }) => faults.range(Segment, "segment", 0, scanSegmentsMax - 1),
-  totalSegments: (faults, { TotalSegments }) => faults.range(TotalSegments, "totalSegments", 1, scanSegmentsMax),
-  queryFilter: (faults, { QueryFilter }) => constrainOperators(faults, QueryFilter, "queryFilter"),
-  scanFilter: (faults, { ScanFilter }) => constrainOperators(faults, ScanFilter, "scanFilter"),
-  keyConditions: (faults, { KeyConditions }) => constrainOperators(faults, KeyConditions, "keyConditions"),
+  select: (violations, { Select }) => violations.oneOf(Select, "select", selections),
+  indexName: (violations, { IndexName }) =>
+    violations.length(IndexName, "indexName", tableNameLengthMin, tableNameLengthMax),
+  segment: (violations, { Segment }) => violations.range(Segment, "segment", 0, scanSegmentsMax - 1),
+  totalSegments: (violations, { TotalSegments }) =>
+    violations.range(TotalSegments, "totalSegments", 1, scanSegmentsMax),
+  queryFilter: (violations, { QueryFilter }) => constrainOperators(violations, QueryFilter, "queryFilter"),
+  scanFilter: (violations, { ScanFilter }) => constrainOperators(violations, ScanFilter, "scanFilter"),
+  keyConditions: (violations, { KeyConditions }) => constrainOperators(violations, KeyConditions, "keyConditions"),
 } satisfies Record<string, Rule>;
 
 function lacksOperator(conditions: unknown): boolean {
   return conditions !== undefined && given(conditions).some(([, each]) => each.ComparisonOperator === undefined);
 }
 
-function constrainOperators(faults: ConstraintList, conditions: unknown, member: string): void {
+function constrainOperators(violations: ConstraintList, conditions: unknown, member: string): void {
   for (const [name, { ComparisonOperator: operator }] of given(conditions)) {
     const path = `${member}.${name}.member.comparisonOperator`;
-    if (faults.required(operator, path)) faults.oneOf(operator, path, comparisonOperators);
+    if (violations.required(operator, path)) violations.oneOf(operator, path, comparisonOperators);
   }
 }
 

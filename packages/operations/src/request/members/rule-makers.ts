@@ -7,48 +7,48 @@ import { namePattern } from "../table-name.ts";
 import type { Rule } from "./common-rules.ts";
 
 /** The value has its declared type, or is undefined. `path`: as messages name the member. */
-export type Constraint<Value = unknown> = (faults: ConstraintList, value: Value, path: string) => void;
+export type Constraint<Value = unknown> = (violations: ConstraintList, value: Value, path: string) => void;
 
 /** `member`: as the request spells it, such as `S3BucketSource.S3Bucket`. An absent structure has no members. */
 export function at(member: string, ...constraints: readonly Constraint<never>[]): Rule {
   const names = member.split(".");
   const path = names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)).join(".");
-  return (faults, request) => {
+  return (violations, request) => {
     let value: unknown = request;
     for (const name of names) {
       if (value === undefined) return;
       value = (value as JsonObject)[name];
     }
-    for (const constraint of constraints) constraint(faults, value as never, path);
+    for (const constraint of constraints) constraint(violations, value as never, path);
   };
 }
 
 /** Returns a rule with its own message, which is reported without any other violation. */
-export function refusing<Request>(isWrong: (request: Request) => boolean, message: string): Rule<Request> {
-  return (_faults, request) => {
+export function rejectIf<Request>(isWrong: (request: Request) => boolean, message: string): Rule<Request> {
+  return (_violations, request) => {
     if (isWrong(request)) throw validationException(message);
   };
 }
 
-export const given: Constraint = (faults, value, path) => void faults.required(value, path);
-export const among = (...choices: readonly string[]): Constraint => (faults, value, path) =>
-  faults.oneOf(value, path, choices);
-export const length = (min: number, max: number): Constraint => (faults, value, path) =>
-  faults.length(value, path, min, max);
-export const range = (min: number, max?: number): Constraint => (faults, value, path) =>
-  faults.range(value, path, min, max);
-export const pattern = (form: string, equivalent = form): Constraint => (faults, value, path) =>
-  faults.pattern(value, path, form, equivalent);
+export const given: Constraint = (violations, value, path) => void violations.required(value, path);
+export const among = (...choices: readonly string[]): Constraint => (violations, value, path) =>
+  violations.oneOf(value, path, choices);
+export const length = (min: number, max: number): Constraint => (violations, value, path) =>
+  violations.length(value, path, min, max);
+export const range = (min: number, max?: number): Constraint => (violations, value, path) =>
+  violations.range(value, path, min, max);
+export const pattern = (form: string, equivalent = form): Constraint => (violations, value, path) =>
+  violations.pattern(value, path, form, equivalent);
 
 export const nameForm = pattern(namePattern);
-export const nameLength: Constraint<string | undefined> = (faults, value, path) =>
-  faults.characters(value, path, tableNameLengthMin, tableNameLengthMax);
+export const nameLength: Constraint<string | undefined> = (violations, value, path) =>
+  violations.characters(value, path, tableNameLengthMin, tableNameLengthMax);
 
 export function ifGiven<Value>(constraint: Constraint<Value>): Constraint<Value | undefined> {
-  return (faults, value, path) => value === undefined || constraint(faults, value, path);
+  return (violations, value, path) => value === undefined || constraint(violations, value, path);
 }
 
 export function each<Element>(constraint: Constraint<Element>): Constraint<readonly Element[] | undefined> {
-  return (faults, list, path) =>
-    list?.forEach((element, position) => constraint(faults, element, `${path}.${position + 1}.member`));
+  return (violations, list, path) =>
+    list?.forEach((element, position) => constraint(violations, element, `${path}.${position + 1}.member`));
 }

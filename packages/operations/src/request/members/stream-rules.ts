@@ -6,22 +6,22 @@ import { streamArnLengthMin, tableArnLengthMax } from "../limits.ts";
 import type { Rule } from "./common-rules.ts";
 import { at, type Constraint } from "./rule-makers.ts";
 
-const given: Constraint = (faults, value, path) => {
-  if (value === undefined) faults.failMember(path, "Member must not be null");
+const given: Constraint = (violations, value, path) => {
+  if (value === undefined) violations.failMember(path, "Member must not be null");
 };
-const among = (...choices: readonly string[]): Constraint<string | undefined> => (faults, value, path) => {
+const among = (...choices: readonly string[]): Constraint<string | undefined> => (violations, value, path) => {
   if (value === undefined || choices.includes(value)) return;
-  faults.failMember(path, `Member must satisfy enum value set: [${choices.join(", ")}]`);
+  violations.failMember(path, `Member must satisfy enum value set: [${choices.join(", ")}]`);
 };
-const length = (min: number, max: number): Constraint => (faults, value, path) =>
-  faults.memberLength(value, path, min, max);
+const length = (min: number, max: number): Constraint => (violations, value, path) =>
+  violations.memberLength(value, path, min, max);
 const shardId = length(28, 65);
 
-export const arn: Rule<JsonObject> = (_faults, { StreamArn = "" }) => {
+export const arn: Rule<JsonObject> = (_violations, { StreamArn = "" }) => {
   if (StreamArn === "") throw invalidArn();
 };
-export const limit: Rule = (faults, { Limit }) => faults.memberRange(Limit, "limit", 1);
-export const limitUpTo = (max: number, called?: string): Rule => (_faults, { Limit }) => {
+export const limit: Rule = (violations, { Limit }) => violations.memberRange(Limit, "limit", 1);
+export const limitUpTo = (max: number, called?: string): Rule => (_violations, { Limit }) => {
   if (Number(Limit) > max) throw aboveMaximum(max, called);
 };
 export const startStream = at("ExclusiveStartStreamArn", length(streamArnLengthMin, tableArnLengthMax));

@@ -8,7 +8,7 @@ import {
 import { constrainIndexUpdates } from "../../tables/index-updates.ts";
 import { constrainStream } from "../../tables/stream-settings.ts";
 import { checkSettings, constrainSettings, type PlainSettings } from "../../tables/table-settings.ts";
-import { checkConcerns, type TableChanges } from "../../tables/update-concerns.ts";
+import { checkCombination, type TableChanges } from "../../tables/update-combinations.ts";
 import { constrainVectorIndex } from "../../tables/vector-indexes.ts";
 import { constrainDeclared, type DeclaredMembers } from "../declared-members.ts";
 import {
@@ -17,31 +17,31 @@ import {
 import { checkTableName } from "../table-name.ts";
 import type { Rule } from "./common-rules.ts";
 import {
-  among, at, each, given, ifGiven, length, nameForm, nameLength, range, refusing, type Constraint,
+  among, at, each, given, ifGiven, length, nameForm, nameLength, range, rejectIf, type Constraint,
 } from "./rule-makers.ts";
 
-export const name: Rule = (_faults, { TableName }, context) => checkTableName(TableName, context);
-export const nameIfGiven: Rule = (faults, request, context) =>
-  request.TableName === undefined || name(faults, request, context);
+export const name: Rule = (_violations, { TableName }, context) => checkTableName(TableName, context);
+export const nameIfGiven: Rule = (violations, request, context) =>
+  request.TableName === undefined || name(violations, request, context);
 
 /** Checks the length of a table name in a member other than TableName. */
-export const lengthOfName = (member: string) => refusing(
+export const lengthOfName = (member: string) => rejectIf(
   ({ [member]: text }: JsonObject) =>
     typeof text === "string" && (text.length < tableNameLengthMin || text.length > tableNameLengthMax),
   `TableName must be at least ${tableNameLengthMin} characters long and at most ${tableNameLengthMax} characters long`);
 
-export const units: Constraint<CapacityOfOne["ProvisionedThroughput"]> = (faults, value) =>
-  constrainProvisioned(faults, value);
+export const units: Constraint<CapacityOfOne["ProvisionedThroughput"]> = (violations, value) =>
+  constrainProvisioned(violations, value);
 
 export const attributes = at("AttributeDefinitions", given, ifGiven(constrainAttributeDefinitions));
 export const billing = [at("BillingMode", constrainBillingMode), at("ProvisionedThroughput", units)];
-export const key = at("KeySchema", (faults, schema: readonly KeySchemaElement[], path) =>
-  constrainKeySchema(faults, schema, path, 2));
+export const key = at("KeySchema", (violations, schema: readonly KeySchemaElement[], path) =>
+  constrainKeySchema(violations, schema, path, 2));
 export const indexes = [constrainIndexes, at("VectorIndexes", each(constrainVectorIndex))];
 export const indexUpdates = constrainIndexUpdates;
 export const settings = [constrainStream, constrainEncryption, constrainSettings];
-export const classAndReplication: Rule<PlainSettings> = (_faults, request) => checkSettings(request);
-export const oneConcern: Rule<TableChanges> = (_faults, request) => checkConcerns(request);
+export const classAndReplication: Rule<PlainSettings> = (_violations, request) => checkSettings(request);
+export const oneConcern: Rule<TableChanges> = (_violations, request) => checkCombination(request);
 
 export const page = [at("ExclusiveStartTableName", nameLength, nameForm), at("Limit", range(1, listTablesMax))];
 
@@ -51,7 +51,7 @@ export const timeToLive = [
   at("TimeToLiveSpecification.Enabled", given),
 ];
 
-export const resource = refusing(({ ResourceArn }: JsonObject) => ResourceArn === undefined, "Invalid TableArn");
+export const resource = rejectIf(({ ResourceArn }: JsonObject) => ResourceArn === undefined, "Invalid TableArn");
 export const tags = at("Tags", given);
 export const tagKeys = at("TagKeys", given);
 export const policy = at("Policy", given);
@@ -71,5 +71,5 @@ export const destination = (verb: "Enable" | "Update") => [
 
 export const globalName = at("GlobalTableName", given, nameForm);
 export const globalPage = [at("ExclusiveStartGlobalTableName", nameForm, nameLength), at("Limit", range(1))];
-export const declared = (members: DeclaredMembers): Rule => (faults, request) =>
-  constrainDeclared(faults, request, members);
+export const declared = (members: DeclaredMembers): Rule => (violations, request) =>
+  constrainDeclared(violations, request, members);

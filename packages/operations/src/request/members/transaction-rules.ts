@@ -39,56 +39,56 @@ function lacksMember(entry: Entry, name: ActionName | "Get"): boolean {
   return action?.TableName === undefined || requiredByAction[name].some((member) => action[member] === undefined);
 }
 
-export const count: Rule = (faults, { TransactItems }) =>
-  faults.memberLength(TransactItems, "TransactItems", 1, transactItemsMax);
-export const token: Rule = (faults, { ClientRequestToken }) =>
-  faults.memberLength(ClientRequestToken, "ClientRequestToken", 1, clientTokenLengthMax);
-export const olderToken: Rule = (faults, { ClientRequestToken }) =>
-  faults.length(ClientRequestToken, "clientRequestToken", 1, clientTokenLengthMax);
+export const count: Rule = (violations, { TransactItems }) =>
+  violations.memberLength(TransactItems, "TransactItems", 1, transactItemsMax);
+export const token: Rule = (violations, { ClientRequestToken }) =>
+  violations.memberLength(ClientRequestToken, "ClientRequestToken", 1, clientTokenLengthMax);
+export const olderToken: Rule = (violations, { ClientRequestToken }) =>
+  violations.length(ClientRequestToken, "clientRequestToken", 1, clientTokenLengthMax);
 
 export const gets = eachAction(() => ["Get"], "without images");
 export const actions = eachAction(namesIn, "with images");
 const namesOfActions = eachAction(namesIn, "without images");
 
 /** An entry without an action is reported instead of any violations in the other entries. */
-export const givenActions: Rule = (faults, request, context) => {
+export const givenActions: Rule = (violations, request, context) => {
   const entries = entriesOf(request);
   if (entries.includes(null)) throw validationException("TransactItems can't be null");
-  if (entries.every((entry) => namesIn(entry).length > 0)) return namesOfActions(faults, request, context);
-  faults.fail("", "transactItems", "TransactWriteRequest should contain Delete or Put or Update or ConditionCheck");
+  if (entries.every((entry) => namesIn(entry).length > 0)) return namesOfActions(violations, request, context);
+  violations.fail("", "transactItems", "TransactWriteRequest should contain Delete or Put or Update or ConditionCheck");
 };
 
-export const oneEach: Rule = (_faults, request) => {
+export const oneEach: Rule = (_violations, request) => {
   if (entriesOf(request).every((entry) => namesIn(entry).length === 1)) return;
   throw validationException("TransactItems can only contain one of Check, Put, Update or Delete");
 };
 
 /** The newer validator reports only the first bad ReturnValuesOnConditionCheckFailure. Each entry has one action. */
-export const firstImage: Rule = (faults, request) => {
+export const firstImage: Rule = (violations, request) => {
   entriesOf(request).forEach((entry, position) => {
     const name = namesIn(entry)[0]!;
-    if (faults.isEmpty) constrainImage(faults, entry![name]!, pathOf(name, position));
+    if (violations.isEmpty) constrainImage(violations, entry![name]!, pathOf(name, position));
   });
 };
 
-function constrainImage(faults: ConstraintList, action: AnyRequest, path: string): void {
+function constrainImage(violations: ConstraintList, action: AnyRequest, path: string): void {
   const { ReturnValuesOnConditionCheckFailure: image } = action;
-  faults.oneOf(image, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
+  violations.oneOf(image, `${path}.returnValuesOnConditionCheckFailure`, failureImages);
 }
 
 function eachAction(
-  expectedIn: (entry: Entry) => readonly (ActionName | "Get")[], told: "with images" | "without images",
+  expectedIn: (entry: Entry) => readonly (ActionName | "Get")[], reported: "with images" | "without images",
 ): Rule {
-  return (faults, request) => {
-    faults.required(request.TransactItems, "transactItems");
+  return (violations, request) => {
+    violations.required(request.TransactItems, "transactItems");
     entriesOf(request).forEach((entry, position) => {
       for (const name of expectedIn(entry)) {
         const [action, path] = [entry?.[name], pathOf(name, position)];
-        faults.required(action, path);
+        violations.required(action, path);
         if (action === undefined) continue;
-        constrainTableName(faults, action.TableName, `${path}.tableName`);
-        for (const member of requiredByAction[name]) faults.required(action[member], `${path}.${inPath(member)}`);
-        if (told === "with images") constrainImage(faults, action, path);
+        constrainTableName(violations, action.TableName, `${path}.tableName`);
+        for (const member of requiredByAction[name]) violations.required(action[member], `${path}.${inPath(member)}`);
+        if (reported === "with images") constrainImage(violations, action, path);
       }
     });
   };

@@ -7,7 +7,7 @@ import {
 } from "../limits.ts";
 import { accessDenied } from "../table-name.ts";
 import type { Rule } from "./common-rules.ts";
-import { among, at, given, length, pattern, range, refusing } from "./rule-makers.ts";
+import { among, at, given, length, pattern, range, rejectIf } from "./rule-makers.ts";
 
 const keyIdMax = 2048;
 const headersMax = 255;
@@ -29,19 +29,19 @@ export const ofExport = [
   at("IncrementalExportSpecification.ExportViewType", among("NEW_IMAGE", "NEW_AND_OLD_IMAGES")),
 ];
 
-export const bareName = refusing(({ TableArn }: JsonObject) => !String(TableArn).startsWith("arn:"),
+export const bareName = rejectIf(({ TableArn }: JsonObject) => !String(TableArn).startsWith("arn:"),
   `${invalidParameterText}tableArn is not a valid ARN`);
-export const idleKey = refusing(
+export const idleKey = rejectIf(
   ({ S3SseKmsKeyId, S3SseAlgorithm }: JsonObject) => S3SseKmsKeyId !== undefined && S3SseAlgorithm !== "KMS",
   "Invalid Request: KMS Key Id is not supported for this encryption type");
 
-export const exportType: Rule<JsonObject> = (_faults, { ExportType, IncrementalExportSpecification }) => {
-  const problem = misfitOf(ExportType, IncrementalExportSpecification as JsonObject | undefined);
+export const exportType: Rule<JsonObject> = (_violations, { ExportType, IncrementalExportSpecification }) => {
+  const problem = mismatchOf(ExportType, IncrementalExportSpecification as JsonObject | undefined);
   if (problem !== undefined) throw validationException(`Invalid Request: ${problem}`);
 };
 
 /** DynamoDB's message has the space before the comma too. */
-function misfitOf(type: unknown, period: JsonObject | undefined): string | undefined {
+function mismatchOf(type: unknown, period: JsonObject | undefined): string | undefined {
   if (type !== "INCREMENTAL_EXPORT") {
     return period && (type === undefined
       ? "Export Type expected to be Incremental Export when incremental export specification is provided"
@@ -59,18 +59,20 @@ export const ofImport = [
   at("S3BucketSource.S3KeyPrefix", length(0, keyPrefixMax)),
   at("InputFormat", given, among("DYNAMODB_JSON", "ION", "CSV")),
   at("InputFormatOptions.Csv.Delimiter", pattern("[,;:|\\t ]"), length(1, 1)),
-  at("InputFormatOptions.Csv.HeaderList", length(1, headersMax), (faults, headers: readonly string[], path) =>
-    faults.elementLengths(headers, path, 1, headerLengthMax)),
+  at("InputFormatOptions.Csv.HeaderList", length(1, headersMax), (violations, headers: readonly string[], path) =>
+    violations.elementLengths(headers, path, 1, headerLengthMax)),
   at("InputCompressionType", among("ZSTD", "NONE", "GZIP")),
   at("TableCreationParameters", given),
 ];
 
-export const idleOptions: Rule<JsonObject> = (_faults, { InputFormat: format, InputFormatOptions: options = {} }) => {
+export const idleOptions: Rule<JsonObject> = (
+  _violations, { InputFormat: format, InputFormatOptions: options = {} },
+) => {
   if (format === "CSV" || !("Csv" in (options as object))) return;
   throw validationException(`Invalid Request: Unsupported InputFormatOptions for the given input format: ${format}.`);
 };
 
-export const arn = (kind: "Export" | "Import"): Rule<JsonObject> => (_faults, request, { accountId }) => {
+export const arn = (kind: "Export" | "Import"): Rule<JsonObject> => (_violations, request, { accountId }) => {
   const form = new RegExp(`^arn:.+:([^:]*):table/[^/]+/${kind.toLowerCase()}/.+$`);
   const account = form.exec(String(request[`${kind}Arn`]))?.[1];
   if (account === undefined) throw validationException(`Invalid ${kind} ARN`);

@@ -9,53 +9,53 @@ import type { Json, JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, MalformedValueException, validationException } from "@azimuth/model/exceptions.ts";
 import type { RouterOperation } from "./plan.ts";
 import { parseActionExpressions, type ExpressionParameters } from "./request/expressions.ts";
-import { isUnread, refusePlaceholders, refuseValue, refuseValues } from "./request/older-values.ts";
+import { isUnparsable, validatePlaceholders, validateValue, validateValues } from "./request/older-values.ts";
 import { checkMembersAsOlder, type OperationName } from "./request/members/member-order.ts";
 import type { ParseContext } from "./operation.ts";
 
 type Request = JsonObject;
 /** Throws the older validator's error, or returns if it finds none. */
-type Judge = (request: Request) => void;
+type Validate = (request: Request) => void;
 
 /** A location of attribute values in a request, and how they are validated there. */
-interface Place {
+interface ValueLocation {
   readonly values: (request: Request) => readonly Json[];
-  readonly judge: Judge;
+  readonly validate: Validate;
 }
 
 interface OlderRules {
   /** The operation whose members are validated first. */
   readonly members?: OperationName;
   /** The locations of values, in validation order. */
-  readonly places: readonly Place[];
+  readonly locations: readonly ValueLocation[];
 }
 
 /** An item or a key. */
-const attributes = (member: string): Place => ({
+const attributes = (member: string): ValueLocation => ({
   values: (request) => Object.values(objectOf(request[member])),
-  judge: (request) => refuseValues(objectOf(request[member])),
+  validate: (request) => validateValues(objectOf(request[member])),
 });
 
-const placeholders: Place = {
+const placeholders: ValueLocation = {
   values: ({ ExpressionAttributeValues: values }) => Object.values(objectOf(values)),
-  judge: ({ ExpressionAttributeValues: values }) => refusePlaceholders(objectOf(values)),
+  validate: ({ ExpressionAttributeValues: values }) => validatePlaceholders(objectOf(values)),
 };
 
 /** A legacy parameter: a map from attribute names to conditions or updates. */
-function byAttribute(member: string): Place {
+function byAttribute(member: string): ValueLocation {
   const values = (request: Request): readonly Json[] => Object.values(objectOf(request[member])).flatMap((each) => {
     const { Value, AttributeValueList } = objectOf(each);
     return [...(Value === undefined || Value === null ? [] : [Value]), ...listOf(AttributeValueList)];
   });
-  return { values, judge: (request) => values(request).forEach((value) => refuseValue(value)) };
+  return { values, validate: (request) => values(request).forEach((value) => validateValue(value)) };
 }
 
 /** The start key. Errors in numbers and sets get the same messages as anywhere else. */
-const startKey: Place = {
+const startKey: ValueLocation = {
   ...attributes("ExclusiveStartKey"),
-  judge({ ExclusiveStartKey: key }) {
+  validate({ ExclusiveStartKey: key }) {
     try {
-      refuseValues(objectOf(key));
+      validateValues(objectOf(key));
     } catch (error) {
       if (!(error instanceof MalformedValueException)) throw error;
       throw validationException(`The provided starting key is invalid: ${error.message}`);
@@ -63,19 +63,21 @@ const startKey: Place = {
   },
 };
 
-const returnedImage: Place = {
+const returnedImage: ValueLocation = {
   values: () => [],
-  judge({ ReturnValues: choice }) {
+  validate({ ReturnValues: choice }) {
     if (typeof choice !== "string" || choice === "ALL_OLD" || choice === "NONE") return;
     throw validationException("ReturnValues can only be ALL_OLD or NONE");
   },
 };
 
 /** The parts of a batch or transaction. Each is validated completely before the next. */
-function inParts(partsOf: (request: Request) => readonly Request[], ...places: readonly Place[]): Place {
+function inParts(
+  partsOf: (request: Request) => readonly Request[], ...locations: readonly ValueLocation[]
+): ValueLocation {
   return {
-    values: (request) => partsOf(request).flatMap((part) => places.flatMap((place) => place.values(part))),
-    judge: (request) => partsOf(request).forEach((part) => places.forEach((place) => place.judge(part))),
+    values: (request) => partsOf(request).flatMap((part) => locations.flatMap((location) => location.values(part))),
+    validate: (request) => partsOf(request).forEach((part) => locations.forEach((location) => location.validate(part))),
   };
 }
 
@@ -88,41 +90,41 @@ const actions = ({ TransactItems }: Request): readonly Request[] =>
   listOf(TransactItems).flatMap((item) => Object.values(objectOf(item))).map(objectOf);
 
 /** The expressions of an action. They are validated before its item or key; the newer validator does the reverse. */
-const expressions = (...kinds: Parameters<typeof parseActionExpressions>[1]): Place => ({
+const expressions = (...kinds: Parameters<typeof parseActionExpressions>[1]): ValueLocation => ({
   values: () => [],
-  judge: (action) => void parseActionExpressions(action as ExpressionParameters, kinds),
+  validate: (action) => void parseActionExpressions(action as ExpressionParameters, kinds),
 });
 
 const olderRules: Readonly<Record<string, OlderRules>> = {
   PutItem: {
     members: "PutItem",
-    places: [returnedImage, attributes("Item"), placeholders, byAttribute("Expected")],
+    locations: [returnedImage, attributes("Item"), placeholders, byAttribute("Expected")],
   },
   DeleteItem: {
     members: "DeleteItem",
-    places: [returnedImage, attributes("Key"), placeholders, byAttribute("Expected")],
+    locations: [returnedImage, attributes("Key"), placeholders, byAttribute("Expected")],
   },
   UpdateItem: {
     members: "UpdateItem",
-    places: [attributes("Key"), placeholders, byAttribute("AttributeUpdates"), byAttribute("Expected")],
+    locations: [attributes("Key"), placeholders, byAttribute("AttributeUpdates"), byAttribute("Expected")],
   },
-  GetItem: { places: [attributes("Key")] },
+  GetItem: { locations: [attributes("Key")] },
   Query: {
     members: "Query",
-    places: [startKey, placeholders, byAttribute("KeyConditions"), byAttribute("QueryFilter")],
+    locations: [startKey, placeholders, byAttribute("KeyConditions"), byAttribute("QueryFilter")],
   },
-  Scan: { members: "Scan", places: [startKey, placeholders, byAttribute("ScanFilter")] },
-  BatchGetItem: { places: [inParts(keysOfTables, attributes("Key"))] },
-  BatchWriteItem: { places: [inParts(entries, attributes("Item"), attributes("Key"))] },
-  TransactGetItems: { places: [inParts(actions, expressions("ProjectionExpression"), attributes("Key"))] },
+  Scan: { members: "Scan", locations: [startKey, placeholders, byAttribute("ScanFilter")] },
+  BatchGetItem: { locations: [inParts(keysOfTables, attributes("Key"))] },
+  BatchWriteItem: { locations: [inParts(entries, attributes("Item"), attributes("Key"))] },
+  TransactGetItems: { locations: [inParts(actions, expressions("ProjectionExpression"), attributes("Key"))] },
   TransactWriteItems: {
-    places: [inParts(actions, placeholders, expressions("UpdateExpression", "ConditionExpression"),
+    locations: [inParts(actions, placeholders, expressions("UpdateExpression", "ConditionExpression"),
       attributes("Item"), attributes("Key"))],
   },
 };
 
 /** Wraps an operation so that the older validator's errors are returned for the requests that it handles. */
-export function answeringInLayers(operation: RouterOperation): RouterOperation {
+export function withOlderValidator(operation: RouterOperation): RouterOperation {
   const rules = olderRules[operation.name];
   if (rules === undefined) return operation;
   return {
@@ -132,7 +134,7 @@ export function answeringInLayers(operation: RouterOperation): RouterOperation {
         return operation.parse(input, context);
       } catch (error) {
         if (error instanceof DynamoDbException && error.type === "ValidationException") {
-          judgeUnread(input as Request, rules, error, context);
+          validateIfUnparsable(input as Request, rules, error, context);
         }
         throw error;
       }
@@ -141,13 +143,13 @@ export function answeringInLayers(operation: RouterOperation): RouterOperation {
 }
 
 /** `found` is the newer validator's error. If it is about members, it stands unless the older one rejects a member. */
-function judgeUnread(
-  request: Request, { members, places }: OlderRules, found: DynamoDbException, context: ParseContext,
+function validateIfUnparsable(
+  request: Request, { members, locations }: OlderRules, found: DynamoDbException, context: ParseContext,
 ): void {
-  if (!places.some((place) => place.values(request).some((value) => isUnread(value)))) return;
+  if (!locations.some((location) => location.values(request).some((value) => isUnparsable(value)))) return;
   if (members !== undefined) checkMembersAsOlder(members, request, context);
   if (/satisfy constraint: |Can not use both/.test(found.message)) return;
-  for (const place of places) place.judge(request);
+  for (const location of locations) location.validate(request);
 }
 
 function objectOf(json: Json): JsonObject {

@@ -1,13 +1,13 @@
-// Tests that of several faults in one request the answer tells the one that comes first in complaint-order.ts and
-// other-complaint-order.ts. They are written by hand, so that a change of the router's tables of rules shows here.
+// Tests that of several faults in one request the answer tells the one that comes first in error-order.ts and
+// other-error-order.ts. They are written by hand, so that a change of the router's tables of rules shows here.
 import { test } from "node:test";
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { routerOperations, streamOperations } from "@azimuth/operations/registry.ts";
-import { complaintOrder, type Fault, type Order } from "./complaint-order.ts";
+import { complaintOrder, type Fault, type Order } from "./error-order.ts";
 import { LocalTables } from "./local-table.ts";
-import { otherComplaintOrder } from "./other-complaint-order.ts";
+import { otherComplaintOrder } from "./other-error-order.ts";
 
 const { context } = new LocalTables();
 const operations = new Map([...routerOperations, ...streamOperations]);

@@ -11,7 +11,7 @@ import type { PlainSettings } from "./table-settings.ts";
 
 export type TableChanges = CapacitySettings & EncryptionSettings & IndexUpdateRequest & PlainSettings & StreamSettings;
 
-type Concern = keyof TableChanges;
+type Setting = keyof TableChanges;
 
 const warmUnits = "WarmThroughput must have at least one of ReadUnitsPerSecond or WriteUnitsPerSecond specified";
 
@@ -28,26 +28,26 @@ const alone = [
 ] as const;
 
 /** Throws unless the request changes something, and no two settings that must be changed in separate requests. */
-export function checkConcerns(request: TableChanges): void {
+export function checkCombination(request: TableChanges): void {
   for (const { Update } of (request.GlobalSecondaryIndexUpdates ?? []).map((update) => update ?? {})) {
     if (Update?.WarmThroughput === undefined || warmUnitsOf(Update) !== undefined) continue;
     throw invalidParameter(`${warmUnits} for index: ${Update.IndexName}`);
   }
-  const given = concernsOf(request);
+  const given = changedSettings(request);
   if (given.size === 0) {
     throw request.WarmThroughput === undefined ? validationException(nothingToChange) : invalidParameter(warmUnits);
   }
   for (const name of ["GlobalSecondaryIndexUpdates", "VectorIndexUpdates"] as const) {
     if (request[name]?.length === 0) throw invalidParameter(`List of ${name} is empty`);
   }
-  const problem = given.size === 1 ? undefined : problemTogether(request, given);
+  const problem = given.size === 1 ? undefined : combinationError(request, given);
   if (problem !== undefined) throw invalidParameter(problem);
 }
 
 /** Returns the settings that the request changes. An empty structure counts as absent. */
-function concernsOf(request: TableChanges): ReadonlySet<Concern> {
+function changedSettings(request: TableChanges): ReadonlySet<Setting> {
   const { AttributeDefinitions: _declared, GlobalSecondaryIndexUpdates: updates, ...rest } = request;
-  const given = new Set(Object.keys(rest).filter((name) => name !== "TableName") as Concern[]);
+  const given = new Set(Object.keys(rest).filter((name) => name !== "TableName") as Setting[]);
   if (updates !== undefined && updates.length > 0) given.add("GlobalSecondaryIndexUpdates");
   if (onDemandMaximumOf(request) === undefined) given.delete("OnDemandThroughput");
   if (warmUnitsOf(request) === undefined) given.delete("WarmThroughput");
@@ -55,14 +55,14 @@ function concernsOf(request: TableChanges): ReadonlySet<Concern> {
 }
 
 /** Returns the first reason, in DynamoDB's order, why the given settings cannot change together. */
-function problemTogether(request: TableChanges, given: ReadonlySet<Concern>): string | undefined {
+function combinationError(request: TableChanges, given: ReadonlySet<Setting>): string | undefined {
   const hasUnits = given.has("ProvisionedThroughput");
   const hasStream = given.has("StreamSpecification");
   if (hasStream && (hasUnits || request.BillingMode === "PROVISIONED")) {
     return "You cannot modify stream status while updating table IOPS";
   }
-  for (const [concern, name] of alone) {
-    if (given.has(concern)) return `${name} modification must be the only operation in the request`;
+  for (const [setting, name] of alone) {
+    if (given.has(setting)) return `${name} modification must be the only operation in the request`;
   }
   const hasWarm = given.has("WarmThroughput");
   if (given.has("OnDemandThroughput") && (hasStream || hasWarm)) {

@@ -5,7 +5,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 /** Attributes besides the keys, as JSON of the API. */
 export type Attributes = Readonly<Record<string, { readonly S: string } | { readonly N: string }>>;
 
-export interface KeptItems {
+export interface StateTable {
   /** Replaces the item `of`, `at`. `condition` has ConditionExpression and what belongs to it. */
   put(of: string, at: string, attributes: Attributes, condition?: object): Promise<void>;
   delete(of: string, at: string): Promise<void>;
@@ -14,7 +14,7 @@ export interface KeptItems {
 }
 
 /** Whether the condition of the write held; throws what else keeps it from being done. */
-export async function hasHeld(write: Promise<unknown>): Promise<boolean> {
+export async function conditionPassed(write: Promise<unknown>): Promise<boolean> {
   try {
     await write;
     return true;

@@ -6,7 +6,7 @@ export type KeyValue = string | readonly string[] | undefined;
 /** Looks a context key up by its name in lower case. Keys are computed only when a policy asks for them. */
 export type ContextKeys = (name: string) => KeyValue;
 
-export interface Question {
+export interface AccessRequest {
   /** As `dynamodb:GetItem`. */
   readonly action: string;
   /** An ARN, or `*` for an action that is not done to one resource. */

@@ -1,16 +1,16 @@
 // IAM's operations that make, read, change and delete users, groups and roles, and that put users into groups.
-import type { Holder, User } from "../account/records.ts";
+import type { IamIdentity, User } from "../account/records.ts";
 import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
 import {
-  checkAttachable, checkedPolicy, checkNameFree, describe, namedHolder, namedOrCallingUser, newEntity, noSuch, sizeOf,
+  checkAttachable, checkedPolicy, checkNameFree, describe, namedIdentity, namedOrCallingUser, newEntity, noSuch, sizeOf,
   titles, underPath,
 } from "./entities.ts";
 
-export const holderOperations: Operations = {
-  CreateUser: (call) => stored(call, { ...newHolder(call, "user"), groups: [], keys: [] }),
-  CreateGroup: (call) => stored(call, newHolder(call, "group")),
+export const identityOperations: Operations = {
+  CreateUser: (call) => stored(call, { ...newIdentity(call, "user"), groups: [], keys: [] }),
+  CreateGroup: (call) => stored(call, newIdentity(call, "group")),
   CreateRole: (call) => stored(call, {
-    ...newHolder(call, "role"), trust: trustIn(call, "AssumeRolePolicyDocument"),
+    ...newIdentity(call, "role"), trust: trustIn(call, "AssumeRolePolicyDocument"),
     sessionSecondsMax: sessionSecondsIn(call) ?? 3600,
   }),
   GetUser(call) {
@@ -18,9 +18,9 @@ export const holderOperations: Operations = {
     if (!isRoot || call.input.has("UserName")) return { User: describe(call, namedOrCallingUser(call)) };
     return { User: { UserId: userId, Arn: arn, CreateDate: new Date(0) } };
   },
-  GetRole: (call) => ({ Role: describe(call, namedHolder(call, "role")) }),
+  GetRole: (call) => ({ Role: describe(call, namedIdentity(call, "role")) }),
   GetGroup(call) {
-    const group = namedHolder(call, "group");
+    const group = namedIdentity(call, "group");
     return { Group: describe(call, group), ...listed(call, "user", membersOf(call, group)) };
   },
   ListUsers: (call) => list(call, "user"),
@@ -29,21 +29,22 @@ export const holderOperations: Operations = {
   UpdateUser: (call) => rename(call, "user"),
   UpdateGroup: (call) => rename(call, "group"),
   UpdateRole(call) {
-    const role = namedHolder(call, "role");
+    const role = namedIdentity(call, "role");
     return stored(call, {
       ...role, description: call.input.maybeText("Description") ?? role.description,
       sessionSecondsMax: sessionSecondsIn(call) ?? role.sessionSecondsMax,
     });
   },
   UpdateRoleDescription: (call) =>
-    stored(call, { ...namedHolder(call, "role"), description: call.input.text("Description") }),
-  UpdateAssumeRolePolicy: (call) => call.put({ ...namedHolder(call, "role"), trust: trustIn(call, "PolicyDocument") }),
-  DeleteUser: (call) => remove(call, namedHolder(call, "user")),
-  DeleteGroup: (call) => remove(call, namedHolder(call, "group")),
-  DeleteRole: (call) => remove(call, namedHolder(call, "role")),
+    stored(call, { ...namedIdentity(call, "role"), description: call.input.text("Description") }),
+  UpdateAssumeRolePolicy: (call) =>
+    call.put({ ...namedIdentity(call, "role"), trust: trustIn(call, "PolicyDocument") }),
+  DeleteUser: (call) => remove(call, namedIdentity(call, "user")),
+  DeleteGroup: (call) => remove(call, namedIdentity(call, "group")),
+  DeleteRole: (call) => remove(call, namedIdentity(call, "role")),
   AddUserToGroup: (call) => setMembership(call, true),
   RemoveUserFromGroup: (call) => setMembership(call, false),
-  ListGroupsForUser: (call) => listed(call, "group", call.account.groupsOf(namedHolder(call, "user"))),
+  ListGroupsForUser: (call) => listed(call, "group", call.account.groupsOf(namedIdentity(call, "user"))),
   // Infrastructure tools look for these before they delete a role or a user. A cluster has none of them.
   ListInstanceProfilesForRole: noneOf("role", "InstanceProfiles"),
   ListMFADevices: noneOf("user", "MFADevices"),
@@ -55,14 +56,14 @@ export const holderOperations: Operations = {
   DeleteLoginProfile: noLoginProfile,
 };
 
-function newHolder<Kind extends Holder["kind"]>(call: Call, kind: Kind) {
+function newIdentity<Kind extends IamIdentity["kind"]>(call: Call, kind: Kind) {
   const boundary = kind === "group" ? undefined : call.input.maybeText("PermissionsBoundary");
   const entity = newEntity(call, kind, boundary);
   if (boundary !== undefined) checkAttachable(call, boundary);
   return { ...entity, boundary, inline: [], attached: [] };
 }
 
-function stored(call: Call, holder: Holder): object {
+function stored(call: Call, holder: IamIdentity): object {
   call.put(holder);
   return { [titles[holder.kind]]: describe(call, holder) };
 }
@@ -78,19 +79,19 @@ function sessionSecondsIn({ input }: Call): number | undefined {
   return input.integer("MaxSessionDuration", 3600, 43_200);
 }
 
-function list(call: Call, kind: Holder["kind"]): object {
+function list(call: Call, kind: IamIdentity["kind"]): object {
   call.authorize(call.account.arnOf({ kind, path: call.input.maybeText("PathPrefix") ?? "/", name: "" }));
   return listed(call, kind, underPath(call, call.account.all(kind)));
 }
 
-function listed(call: Call, kind: Holder["kind"], holders: readonly Holder[]): object {
-  const show = (holder: Holder): object => describe(call, { ...holder, tags: {}, boundary: undefined });
+function listed(call: Call, kind: IamIdentity["kind"], holders: readonly IamIdentity[]): object {
+  const show = (holder: IamIdentity): object => describe(call, { ...holder, tags: {}, boundary: undefined });
   return call.input.page(`${titles[kind]}s`, holders, show);
 }
 
 /** Needs the permission for both names. */
 function rename(call: Call, kind: "user" | "group"): void {
-  const holder = namedHolder(call, kind);
+  const holder = namedIdentity(call, kind);
   const name = call.input.maybeText(`New${titles[kind]}Name`) ?? holder.name;
   const renamed = { ...holder, name, path: call.input.maybeText("NewPath") ?? holder.path };
   call.authorize(call.account.arnOf(renamed));
@@ -99,7 +100,7 @@ function rename(call: Call, kind: "user" | "group"): void {
   call.put(renamed);
 }
 
-function remove(call: Call, holder: Holder): void {
+function remove(call: Call, holder: IamIdentity): void {
   const leftovers = {
     "remove users from group": holder.kind === "user" ? holder.groups : membersOf(call, holder),
     "detach all policies": holder.attached,
@@ -113,7 +114,7 @@ function remove(call: Call, holder: Holder): void {
 }
 
 function setMembership(call: Call, isMember: boolean): void {
-  const { id } = namedHolder(call, "group");
+  const { id } = namedIdentity(call, "group");
   const name = call.input.text("UserName");
   const user = call.account.find("user", name) ?? noSuch("user", name);
   const groups = [...user.groups.filter((other) => other !== id), ...(isMember ? [id] : [])];
@@ -121,14 +122,14 @@ function setMembership(call: Call, isMember: boolean): void {
   call.put({ ...user, groups });
 }
 
-function membersOf({ account }: Call, { id }: Holder): readonly User[] {
+function membersOf({ account }: Call, { id }: IamIdentity): readonly User[] {
   return account.all("user").filter(({ groups }) => groups.includes(id));
 }
 
-function noneOf(kind: Holder["kind"] | undefined, member: string): Operations[string] {
+function noneOf(kind: IamIdentity["kind"] | undefined, member: string): Operations[string] {
   return (call) => {
     if (kind === undefined) call.authorize("*");
-    else namedHolder(call, kind);
+    else namedIdentity(call, kind);
     return { [member]: [], IsTruncated: false };
   };
 }

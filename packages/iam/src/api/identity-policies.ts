@@ -1,17 +1,17 @@
 // IAM's operations that give policies to users, groups and roles: inline ones, attached ones, and boundaries. They are
 // the same for each kind but for their names.
-import type { Holder } from "../account/records.ts";
-import { keysOf } from "../policy/question.ts";
+import type { IamIdentity } from "../account/records.ts";
+import { keysOf } from "../policy/access-request.ts";
 import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
-import { checkAttachable, checkedPolicy, namedHolder, noSuch, sizeOf, titles, underPath } from "./entities.ts";
+import { checkAttachable, checkedPolicy, namedIdentity, noSuch, sizeOf, titles, underPath } from "./entities.ts";
 
 /** Of all inline policies of one holder together. */
 const inlineSizeMax = { user: 2048, group: 5120, role: 10_240 };
 
-export function inlineOperations(kind: Holder["kind"]): Operations {
+export function inlineOperations(kind: IamIdentity["kind"]): Operations {
   const title = titles[kind];
   const named = (call: Call) => {
-    const holder = namedHolder(call, kind);
+    const holder = namedIdentity(call, kind);
     const name = call.input.text("PolicyName");
     const found = holder.inline.find((each) => each.name.toLowerCase() === name.toLowerCase());
     return { holder, name, found, others: holder.inline.filter((each) => each !== found) };
@@ -39,15 +39,15 @@ export function inlineOperations(kind: Holder["kind"]): Operations {
       call.put({ ...holder, inline: others });
     },
     [`List${title}Policies`]: (call) =>
-      call.input.page("PolicyNames", namedHolder(call, kind).inline, ({ name }) => name),
+      call.input.page("PolicyNames", namedIdentity(call, kind).inline, ({ name }) => name),
   };
 }
 
-export function attachmentOperations(kind: Holder["kind"]): Operations {
+export function attachmentOperations(kind: IamIdentity["kind"]): Operations {
   const title = titles[kind];
   const named = (call: Call) => {
     const arn = call.input.text("PolicyArn");
-    const holder = namedHolder(call, kind, { keys: keysOf([["iam:PolicyARN", arn]]) });
+    const holder = namedIdentity(call, kind, { keys: keysOf([["iam:PolicyARN", arn]]) });
     return { holder, arn, others: holder.attached.filter((each) => each !== arn) };
   };
   return {
@@ -63,7 +63,7 @@ export function attachmentOperations(kind: Holder["kind"]): Operations {
       call.put({ ...holder, attached: others });
     },
     [`ListAttached${title}Policies`](call) {
-      const policies = namedHolder(call, kind).attached.flatMap((arn) => call.account.policyAt(arn) ?? []);
+      const policies = namedIdentity(call, kind).attached.flatMap((arn) => call.account.policyAt(arn) ?? []);
       return call.input.page("AttachedPolicies", underPath(call, policies), (policy) =>
         ({ PolicyName: policy.name, PolicyArn: call.account.arnOf(policy) }));
     },
@@ -74,11 +74,11 @@ export function boundaryOperations(kind: "user" | "role"): Operations {
   return {
     [`Put${titles[kind]}PermissionsBoundary`](call) {
       const boundary = call.input.text("PermissionsBoundary");
-      const holder = namedHolder(call, kind, { keys: keysOf([["iam:PermissionsBoundary", boundary]]) });
+      const holder = namedIdentity(call, kind, { keys: keysOf([["iam:PermissionsBoundary", boundary]]) });
       checkAttachable(call, boundary);
       call.put({ ...holder, boundary });
     },
     [`Delete${titles[kind]}PermissionsBoundary`]: (call) =>
-      call.put({ ...namedHolder(call, kind), boundary: undefined }),
+      call.put({ ...namedIdentity(call, kind), boundary: undefined }),
   };
 }

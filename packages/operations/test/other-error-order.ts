@@ -1,6 +1,6 @@
-// As complaint-order.ts, for the operations that are not on items. Few pairs of their faults were recorded on the service:
+// As error-order.ts, for the operations that are not on items. Few pairs of their faults were recorded on the service:
 // that a table's name is told alone, then the declared constraints together, then the rest.
-import { fault, one, type Fault, type Order } from "./complaint-order.ts";
+import { fault, one, type Fault, type Order } from "./error-order.ts";
 
 /** A broken constraint of a member, which may lie in structures. */
 function at(member: string, value?: unknown): Fault {

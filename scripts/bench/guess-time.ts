@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { signedHeaders } from "@azimuth/auth/sign-request.ts";
 import { SigningKeys } from "@azimuth/auth/signing-keys.ts";
 import { verifyRequest } from "@azimuth/auth/verify-request.ts";
-import { bringsLogin, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
+import { hasValidLogin, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { openSession, sealSession } from "@azimuth/iam/account/sessions.ts";
 import { medianInterval } from "./record-cost.ts";
 import { median } from "./report.ts";
@@ -29,7 +29,7 @@ measure("signature", signature, (guess) => {
     .kind === "ok";
 });
 measure("session token", token.slice(0, 42), (guess) => openSession(seal, guess + token.slice(42)) !== undefined);
-measure("login", login.text, (guess) => bringsLogin(`Basic ${btoa(guess)}`, login));
+measure("login", login.text, (guess) => hasValidLogin(`Basic ${btoa(guess)}`, login));
 measure("a comparison that leaks", signature, (guess) => [...guess].every((letter, at) => letter === signature[at]));
 
 function measure(name: string, secret: string, accepts: (guess: string) => boolean): void {

@@ -19,7 +19,7 @@ function response(status: string, body: object = {}, by = { replica: 0, leads: f
   return { kind: "response", status, body: encodeBody(body), ...by };
 }
 
-test("a cached leader whose node was removed is not tried again", () => {
+test("a cached leader whose node was removed is forgotten", () => {
   const clock = new ManualClock();
   const sent: string[] = [];
   let leader = 2;

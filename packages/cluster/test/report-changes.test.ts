@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
-import { ReportCompleter, ReportThinner } from "@azimuth/cluster/control/report-changes.ts";
+import { ReportDeltaDecoder, ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
 
 const group = (id: number, applied = 1): GroupReport => ({
   group: id, replica: 1, role: "leader", leader: 1, term: 2, applied, lastIndex: applied, initialised: true,
@@ -14,10 +14,10 @@ const report = (sequence: number, ...groups: readonly GroupReport[]): NodeReport
 const idle = [1, 2, 3, 4, 5, 6, 7].map((id) => group(id));
 
 test("only the changes since the last full report are sent, and the receiver restores the rest", () => {
-  const thinner = new ReportThinner();
+  const thinner = new ReportDeltaEncoder();
   const first = thinner.thin(report(1, ...idle, group(8)));
   assert.equal(first.groups.length, 8);
-  const completer = new ReportCompleter();
+  const completer = new ReportDeltaDecoder();
   assert.equal(completer.complete(first), first);
   for (const applied of [5, 6]) {
     const whole = report(applied, ...idle, group(8, applied));
@@ -32,7 +32,7 @@ test("only the changes since the last full report are sent, and the receiver res
 
 test("a full report is sent when a replica is added, removed or moved, after many changes, and periodically", () => {
   const isWhole = (...groups: readonly GroupReport[]): boolean => {
-    const thinner = new ReportThinner();
+    const thinner = new ReportDeltaEncoder();
     thinner.thin(report(1, ...idle));
     return thinner.thin(report(2, ...groups)).since === undefined;
   };
@@ -41,17 +41,17 @@ test("a full report is sent when a replica is added, removed or moved, after man
   assert.equal(isWhole(...idle.slice(1)), true);
   assert.equal(isWhole(...idle.slice(1), group(8)), true);
   assert.equal(isWhole(...idle.slice(3), group(1, 2), group(2, 2), group(3, 2)), true);
-  const thinner = new ReportThinner();
+  const thinner = new ReportDeltaEncoder();
   const told = Array.from({ length: 43 }, (_, sequence) => thinner.thin(report(sequence, ...idle)));
   assert.deepEqual(told.flatMap(({ since, sequence }) => (since === undefined ? [sequence] : [])), [0, 21, 42]);
 });
 
 test("a delta report without its base is unusable", () => {
-  const thinner = new ReportThinner();
+  const thinner = new ReportDeltaEncoder();
   const first = thinner.thin(report(1, ...idle));
   const changes = thinner.thin(report(2, ...idle));
   for (const other of [{ ...first, node: 2 }, { ...first, sequence: 0 }, { ...first, session: "second" }]) {
-    const completer = new ReportCompleter();
+    const completer = new ReportDeltaDecoder();
     completer.complete(other);
     assert.equal(completer.complete(changes), undefined);
     completer.complete(first);

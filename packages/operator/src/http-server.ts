@@ -7,7 +7,7 @@ import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createServer } from "@azimuth/foundation/real-http.ts";
 import { needsCertificate } from "@azimuth/foundation/tls/plain-routes.ts";
 import type { Certificates } from "@azimuth/foundation/tls/real-certificates.ts";
-import { bringsLogin, type Login } from "@azimuth/foundation/tls/real-login.ts";
+import { hasValidLogin, type Login } from "@azimuth/foundation/tls/real-login.ts";
 import { acceptHttps, acceptMembers, lacksCertificate } from "@azimuth/foundation/tls/real-ports.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import { failure, rejectCrossSite, type HttpHandler, type HttpReply } from "./http.ts";
@@ -82,7 +82,7 @@ async function handle(options: HttpServerOptions, request: IncomingMessage): Pro
   const rejection = rejectCrossSite(port, { method, headers }, { asksLogin });
   if (rejection !== undefined) return rejection;
   if (lacksCertificate(request, options.tls)) return failure(403, needsCertificate);
-  if (asksLogin && !bringsLogin(headers["authorization"], login)) {
+  if (asksLogin && !hasValidLogin(headers["authorization"], login)) {
     const challenge = { "www-authenticate": 'Basic realm="Azimuth", charset="UTF-8"' };
     const message = `This ${port} asks for a name and a password: put NAME:PASSWORD@ before the host in its address.`;
     return { ...failure(401, message), headers: challenge };

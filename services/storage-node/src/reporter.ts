@@ -6,7 +6,7 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { groupReportOf, type GroupReport, type NodeReport } from "@azimuth/cluster/control/node-report.ts";
-import { ReportThinner } from "@azimuth/cluster/control/report-changes.ts";
+import { ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
 import type { NodeReplicationHost } from "@azimuth/replication/replication-host.ts";
 import type { Identity } from "./identity.ts";
 import type { Replicas } from "./replicas/replicas.ts";
@@ -40,7 +40,7 @@ export interface Reporter {
 export function createReporter(deps: ReporterDeps): Reporter {
   const { clock, host } = deps;
   const session = toHex(deps.random.bytes(sessionBytes));
-  const thinner = new ReportThinner();
+  const thinner = new ReportDeltaEncoder();
   let sequence = 0;
   let scheduled = false;
 

@@ -33,7 +33,7 @@ import { executeInstruction, instructionTopic } from "@azimuth/cluster/control/i
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { createNodeNames, type NodeNames } from "@azimuth/cluster/map/node-names.ts";
 import { nodeReportTopic, type NodeReport } from "@azimuth/cluster/control/node-report.ts";
-import { ReportCompleter, reportAllTopic } from "@azimuth/cluster/control/report-changes.ts";
+import { ReportDeltaDecoder, reportAllTopic } from "@azimuth/cluster/control/report-changes.ts";
 import { mapTopic } from "@azimuth/cluster/map/watch.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
@@ -182,7 +182,7 @@ class NodeProcess implements StorageNode {
   readonly #past: PastStates;
   readonly #expired = new ExpiredCounts();
   readonly #heat: HeatHistory;
-  readonly #reports = new ReportCompleter();
+  readonly #reports = new ReportDeltaDecoder();
   readonly #archives: TableArchives | undefined;
   #identity: Identity;
   #opened: Opened | undefined;

@@ -30,6 +30,7 @@ export interface SetNodeStateCommand {
 export const nodeActions = ["drain", "use", "remove"] as const;
 export type NodeAction = (typeof nodeActions)[number];
 
+/** An operator's action on a node. Its tag and member names are stored in the log of group 0, so they cannot change. */
 export interface NodeActionCommand {
   readonly operation: "NodeWish";
   readonly name: string;

@@ -12,7 +12,7 @@ const changesMax = 20;
 const changedShareMax = 0.25;
 
 /** Turns full reports into delta reports, on the sender. */
-export class ReportThinner {
+export class ReportDeltaEncoder {
   #whole: NodeReport | undefined;
   #groupsById = new Map<number, GroupReport>();
   #deltaCount = 0;
@@ -50,7 +50,7 @@ export class ReportThinner {
 }
 
 /** Turns delta reports back into full reports, on a receiver. */
-export class ReportCompleter {
+export class ReportDeltaDecoder {
   /** The last full report of each node. */
   readonly #wholeByNode = new Map<number, NodeReport>();
 

@@ -31,7 +31,7 @@ export function makeLogin(folder: string | undefined): string {
 }
 
 /** Checks an Authorization header. It compares hashes, so that timing reveals neither the password nor its length. */
-export function bringsLogin(authorization: string | undefined, { text }: Login): boolean {
+export function hasValidLogin(authorization: string | undefined, { text }: Login): boolean {
   const given = Buffer.from(/^Basic +(\S+)$/i.exec(authorization ?? "")?.[1] ?? "", "base64");
   return timingSafeEqual(createHash("sha256").update(given).digest(), createHash("sha256").update(text).digest());
 }

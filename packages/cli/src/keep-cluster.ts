@@ -94,7 +94,7 @@ async function watch(started: StartedCluster, options: VerdictOptions): Promise<
 async function finishVerdict(): Promise<unknown> {
   const traffic = await watched;
   watched = undefined;
-  return traffic?.judge();
+  return traffic?.verdict();
 }
 
 async function start({ directory: given, ...values }: Readonly<Record<string, unknown>>): Promise<unknown> {

@@ -39,14 +39,14 @@ test("a table that was first used half an hour ago is extrapolated from that tim
 
 test("the text has both tables with their sums, and names the price list", () => {
   const tables = [orders, { ...orders, index: "ByDate", sinceStart: { ...noUsage(), writeUnits: 100 } }];
-  const text = costText(costReport({ tables, problems: ["router-2 does not answer."] }, [], now));
+  const text = costText(costReport({ tables, problems: ["router-2 does not respond."] }, [], now));
   const rows = text.split("\n").map((line) => line.split(/ {2,}/));
   assert.deepEqual([rows[0], rows[3], rows[4], rows[5]], [
     ["US dollars on DynamoDB in us-east-1, at the prices of 2026-09-11"],
     ["Orders", "1.75", "1.95", "2.18", "2.41"], ["Orders/ByDate", "0.000063", "1.95", "0.000078", "2.41"],
     ["all", "1.75", "3.90", "2.18", "4.82"],
   ]);
-  assert.match(text, /router-2 does not answer\.\n$/);
+  assert.match(text, /router-2 does not respond\.\n$/);
   assert.equal(costText({ ...costReport({ tables: [], problems: [] }, [], now) }),
     "No table has been used yet.\n");
 });

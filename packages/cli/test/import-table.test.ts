@@ -10,7 +10,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { ImportSource } from "@azimuth/aws-services/transfers/import-source.ts";
 import { parseCommandLine } from "../src/command-line.ts";
 import { importTable } from "../src/transfer/import-table.ts";
-import { Refusal, type TableClient } from "../src/transfer/table-client.ts";
+import { RequestError, type TableClient } from "../src/transfer/table-client.ts";
 import type { ImportCommand } from "../src/transfer/transfer-input.ts";
 
 interface Writes {
@@ -33,7 +33,7 @@ class FakeService {
       this.items.push(...puts.map(({ PutRequest }) => ({ ...PutRequest.Item })));
     }
     if (operation !== "DescribeTable") return {};
-    if (this.table === undefined) throw new Refusal("ResourceNotFoundException", "There is none");
+    if (this.table === undefined) throw new RequestError("ResourceNotFoundException", "There is none");
     return { Table: { ...this.table, TableStatus: "ACTIVE" } };
   }
 }

@@ -28,7 +28,7 @@ const status: ClusterStatus = {
     term: 3, commit: 9, items: 40, bytes: 5000, splitting: null, quorum: false, voters: 3,
     replicas: [{ node: "node-1", role: "follower", term: 3, commit: 9, applied: 8, firstIndex: 1, lastIndex: 9,
       quiet: false, initialised: true }] }],
-  problems: ["The agent at host:1 does not answer: ECONNREFUSED."],
+  problems: ["The agent at host:1 does not respond: ECONNREFUSED."],
 };
 
 test("the table shows zones in order, unhealthy states in words, and problems with agents", () => {
@@ -48,7 +48,7 @@ test("the table shows zones in order, unhealthy states in words, and problems wi
     "GROUP  TABLE  TOKENS     ITEMS  SIZE   LEADER  TERM  COMMIT  QUORUM  APPLIED",
     "1      music  0000…7fff  40     5 KiB  none    3     9       NO      node-1:8",
     "",
-    "The agent at host:1 does not answer: ECONNREFUSED.",
+    "The agent at host:1 does not respond: ECONNREFUSED.",
     "",
   ].join("\n"));
 });
@@ -89,6 +89,6 @@ test("partitioned processes are listed with the other side, whole zones once, an
   assert.match(text, /^az-2 +node-2 +cut off /m);
   assert.ok(text.endsWith([
     "", "", "az-2 is cut off from az-1, az-3.", "router-1 is cut off from node-1.", "console ended by itself (code 2): no port",
-    "", "The agent at host:1 does not answer: ECONNREFUSED.", "",
+    "", "The agent at host:1 does not respond: ECONNREFUSED.", "",
   ].join("\n")));
 });

@@ -10,7 +10,7 @@ import { CommandError } from "../command-error.ts";
 import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
 import { dataDirectory, type Invocation } from "../invocation.ts";
 import { textTable } from "../text-table.ts";
-import { Refusal, TableClient } from "../transfer/table-client.ts";
+import { RequestError, TableClient } from "../transfer/table-client.ts";
 import type { CommandContext } from "../context.ts";
 import { printable } from "../terminal/style.ts";
 import { consoleOf, type Where } from "../where.ts";
@@ -45,7 +45,7 @@ export async function runAccessCommand(context: CommandContext, command: AccessC
       : await query(client, request);
     context.print(`${json ? JSON.stringify(found, undefined, 2) : text}\n`);
   } catch (error) {
-    if (error instanceof Refusal) throw new CommandError(error.message || error.type);
+    if (error instanceof RequestError) throw new CommandError(error.message || error.type);
     throw directory === undefined ? error : explainFileError(error, directory);
   }
 }

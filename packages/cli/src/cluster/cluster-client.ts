@@ -106,7 +106,7 @@ function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, 
     listFaults: () => whenRunning(() => listFaults({ fetchJson }, sources)),
     healAll: () => whenRunning(() => endFaults({ fetchJson }, actionSources)),
     nodes: {
-      request: (name, action) => whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, wish: action })),
+      request: (name, action) => whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, action })),
       listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
     },
   };

@@ -22,7 +22,7 @@ export interface WatchedTraffic {
   /** Adds the verdict's seed to a fault that selects requests randomly. */
   seeded(fault: FaultSpec): FaultSpec;
   /** Heals all faults and returns the verdict. */
-  judge(): Promise<Verdict>;
+  verdict(): Promise<Verdict>;
 }
 
 const drill: Drill = {
@@ -50,7 +50,7 @@ export async function watchTraffic(
   });
   return {
     seeded: (fault) => withSeed(fault, running.seed, faults++),
-    async judge() {
+    async verdict() {
       finished.resolve();
       return summaryOf(await running.verdict);
     },

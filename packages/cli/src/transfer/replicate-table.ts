@@ -6,7 +6,7 @@ import type { Service } from "@azimuth/operator/signed-client.ts";
 import { findService } from "../find-service.ts";
 import { CommandError } from "../command-error.ts";
 import { counted, Progress } from "./progress.ts";
-import { Refusal, TableClient } from "./table-client.ts";
+import { RequestError, TableClient } from "./table-client.ts";
 import type { CommandContext } from "../context.ts";
 import type { Where } from "../where.ts";
 
@@ -48,7 +48,7 @@ export async function replicateTable(context: CommandContext, command: Replicate
     }
   } catch (error) {
     if (error instanceof ReplicationError) throw new CommandError(error.message);
-    throw error instanceof Refusal ? new CommandError(`${error.type}: ${error.message}`) : error;
+    throw error instanceof RequestError ? new CommandError(`${error.type}: ${error.message}`) : error;
   } finally {
     progress.end();
   }

@@ -22,7 +22,7 @@ export interface Routers extends Service {
 type Attempted<Reply> = { readonly reply: Reply } | string;
 
 /** The service refuses the request, and would again. */
-export class Refusal extends Error {
+export class RequestError extends Error {
   readonly type: string;
 
   constructor(type: string, message: string) {
@@ -41,7 +41,7 @@ export class TableClient {
     this.#isStopped = isStopped;
   }
 
-  /** Throws a Refusal, or a CommandError when there is no answer for too long. */
+  /** Throws a RequestError, or a CommandError when there is no answer for too long. */
   async call<Reply>(operation: string, input: object): Promise<Reply> {
     const began = performance.now();
     for (let attempt = 0; ; attempt++) {
@@ -66,7 +66,7 @@ export class TableClient {
         timeoutMs: attemptMs,
       });
       if (result.kind === "ok") return { reply: result.body as Reply };
-      if (result.kind === "error" && !isRetryable(result)) throw new Refusal(result.type, result.message);
+      if (result.kind === "error" && !isRetryable(result)) throw new RequestError(result.type, result.message);
       if (result.kind === "error") return `${result.type}: ${result.message}`;
       if (result.reason !== "ECONNREFUSED") return result.reason;
     }

@@ -3,7 +3,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
 import { CommandError } from "../command-error.ts";
-import { Refusal, type TableClient } from "./table-client.ts";
+import { RequestError, type TableClient } from "./table-client.ts";
 import type { KeyAttributeSpec } from "./transfer-input.ts";
 
 interface Description {
@@ -29,7 +29,7 @@ export async function keyOfTable(client: TableClient, table: string): Promise<Ta
   try {
     description = await client.call<Description>("DescribeTable", { TableName: table });
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof RequestError)) throw error;
     if (error.type === "ResourceNotFoundException") return undefined;
     throw new CommandError(`${table}: ${error.message}`);
   }
@@ -64,7 +64,7 @@ export async function createTable(client: TableClient, table: string, { partitio
     });
   } catch (error) {
     // An earlier attempt whose response was lost may have created the table.
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof RequestError)) throw error;
     if (error.type !== "ResourceInUseException") throw new CommandError(`${table} cannot be created: ${error.message}`);
   }
   for (;;) {

@@ -2,7 +2,7 @@
 // were written in sequence: a row waits while its key is in flight. Unprocessed items are retried. A batch that is
 // rejected is resent item by item, to find the invalid one.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
-import { pause, Refusal, type TableClient } from "./table-client.ts";
+import { pause, RequestError, type TableClient } from "./table-client.ts";
 
 export interface Row {
   readonly place: string;
@@ -85,7 +85,7 @@ export class BatchWriter {
         requests = left;
       }
     } catch (error) {
-      if (!(error instanceof Refusal) || error.type !== "ValidationException") throw error;
+      if (!(error instanceof RequestError) || error.type !== "ValidationException") throw error;
       for (const row of batch) await this.#writeOne(row);
     }
   }
@@ -95,7 +95,7 @@ export class BatchWriter {
       await this.#client.call("PutItem", { TableName: this.#table, Item: row.item });
       this.written++;
     } catch (error) {
-      if (!(error instanceof Refusal) || error.type !== "ValidationException") throw error;
+      if (!(error instanceof RequestError) || error.type !== "ValidationException") throw error;
       this.#onRejected(row, error.message);
     }
   }

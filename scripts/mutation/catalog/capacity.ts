@@ -1,5 +1,4 @@
-// Mutations of everything about capacity: meters, limits, their shares among routers, and auto scaling (mutations.ts
-// says what the list is for).
+// Mutations of capacity: metering, limits, the routers' shares, and auto scaling. See mutations.ts.
 import type { Mutation } from "../mutation.ts";
 
 const capacity = "packages/capacity/src";
@@ -9,19 +8,19 @@ const control = "packages/control-plane/src";
 
 export const mutationsOfCapacity: readonly Mutation[] = [
   {
-    name: "refuse a retry for want of capacity",
+    name: "throttle a retry",
     file: `${partition}/admission.ts`,
     from: "    if (isOver && mayRefuse) {",
     to: "    if (isOver) {",
   },
   {
-    name: "let what was only counted cost the next requests their turn",
+    name: "charge later requests for excess that was only metered",
     file: `${capacity}/partition-meter.ts`,
     from: "    if (!isOver) this.#left =",
     to: "    this.#left =",
   },
   {
-    name: "save up capacity of a partition without an end",
+    name: "accumulate a partition's burst capacity without a limit",
     file: `${capacity}/partition-meter.ts`,
     from: "    this.#left = Math.min(savedMax, this.#left + (now - this.#filledAt) / 1000);",
     to: "    this.#left += (now - this.#filledAt) / 1000;",
@@ -39,7 +38,7 @@ export const mutationsOfCapacity: readonly Mutation[] = [
     to: "    return at;",
   },
   {
-    name: "grant capacity without taking it from the table",
+    name: "lease capacity without deducting it from the table",
     file: `${capacity}/token-buckets.ts`,
     from: "    bucket.level -= granted;",
     to: "",
@@ -51,13 +50,13 @@ export const mutationsOfCapacity: readonly Mutation[] = [
     to: "      ?? { level: unitsPerSecond * savedSeconds,",
   },
   {
-    name: "keep what is left beside what is granted anew",
+    name: "keep unused capacity in addition to a new lease",
     file: `${capacity}/table-budgets.ts`,
     from: "      budget.left += budget.granted - draw.left - budget.borrowed;",
     to: "      budget.left += budget.granted;",
   },
   {
-    name: "spend what was saved up again and again while the keeper is silent",
+    name: "reuse burst capacity while the control plane is unreachable",
     file: `${capacity}/table-budgets.ts`,
     from: "        const part = Math.min(budget.granted, budget.income);",
     to: "        const part = budget.granted;",
@@ -75,13 +74,13 @@ export const mutationsOfCapacity: readonly Mutation[] = [
     to: "0",
   },
   {
-    name: "scale down a table that nobody uses",
+    name: "scale down an idle table",
     file: `${control}/scaling/target-tracking.ts`,
     from: "last.every((used) => used !== undefined && holds(used))",
     to: "last.every((used) => holds(used ?? 0))",
   },
   {
-    name: "scale by a figure that somebody has changed since",
+    name: "scale from a capacity value that has since changed",
     file: `${control}/decide/scaling.ts`,
     from: "  const isOvertaken = owner.throughput[member] !== from || units === from;",
     to: "  const isOvertaken = units === from;",

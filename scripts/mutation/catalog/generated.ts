@@ -1,5 +1,5 @@
-// Wrong changes that were once drawn by chance (mutation/draw.ts) and that no test noticed then: each stands for a kind
-// of promise that had been kept without anybody looking.
+// Randomly generated mutations (../generate.ts) that once survived all tests. Each represents a class of behaviour
+// that was untested.
 import type { Mutation } from "../mutation.ts";
 
 const raft = "packages/raft/src";
@@ -7,14 +7,14 @@ const replication = "packages/replication/src";
 
 export const mutationsOnceDrawn: readonly Mutation[] = [
   {
-    name: "take a short write for a whole one",
+    name: "treat a short write as complete",
     file: "packages/storage/src/real-files.ts",
     from: "    if (written === total) return done(undefined);",
     to: "    if (written > 0) return done(undefined);",
-    outOfSight: "the simulator has its disks in memory",
+    outOfSight: "the simulator's disks are in memory",
   },
   {
-    name: "take a refusal to go quiet for the confirmation of a read",
+    name: "treat a rejection of quiescence as the confirmation of a read",
     file: `${replication}/turn.ts`,
     from: `      readPosition: 0,
       response: true,`,
@@ -22,25 +22,25 @@ export const mutationsOnceDrawn: readonly Mutation[] = [
       response: true,`,
   },
   {
-    name: "hand over to the follower that has the least",
+    name: "transfer leadership to the follower that is furthest behind",
     file: `${replication}/replication-host.ts`,
     from: "candidate.match > best.match",
     to: "candidate.match < best.match",
   },
   {
-    name: "begin another snapshot while one is installed",
+    name: "start another snapshot while one is being installed",
     file: `${replication}/snapshot-receiver.ts`,
     from: "      if (earlier.installing || group.resetting) return",
     to: "      if (group.resetting) return",
   },
   {
-    name: "give a snapshot up that has come whole",
+    name: "abandon a snapshot that has arrived completely",
     file: `${replication}/snapshot-receiver.ts`,
     from: "      if (receiving.installing || receiving.group.resetting) continue;",
     to: "      if (receiving.group.resetting) continue;",
   },
   {
-    name: "keep counting reads that were answered",
+    name: "keep counting reads that have completed",
     file: `${replication}/pending-reads.ts`,
     from: "    this.#size -= waiting.length;",
     to: "",
@@ -52,22 +52,22 @@ export const mutationsOnceDrawn: readonly Mutation[] = [
     to: "",
   },
   {
-    name: "keep the last acknowledged append among those under way",
+    name: "keep the last acknowledged append in flight",
     file: `${raft}/replication/inflights.ts`,
     from: "?? Infinity) <= index)",
     to: "?? Infinity) < index)",
   },
   {
-    name: "make a missing replica up in a zone that has one",
+    name: "replace a missing replica in a zone that already has one",
     file: "packages/control-plane/src/autoadmin/plan-replicas.ts",
     from: "replacementCandidates(view.state, ring, record, { remove: 0, replicas })",
     to: "replacementCandidates(view.state, ring, record, { remove: 1, replicas })",
   },
   {
-    name: "read on with a token of a table that had another key",
+    name: "accept a pagination token from a table that had another key schema",
     file: "packages/operations/src/partiql/pages.ts",
     from: "  if (lastKey.size !== attributes.length || attributes.some(",
     to: "  if (lastKey.size > attributes.length && attributes.some(",
-    outOfSight: "no simulated table is made anew with another key",
+    outOfSight: "no simulated table is recreated with another key schema",
   },
 ];

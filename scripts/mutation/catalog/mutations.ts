@@ -1,6 +1,6 @@
-// The list of mutations: small wrong changes that the tests must notice, each a mistake that an edit could make
-// tomorrow. A change replaces one text, which must occur exactly once, by another. The list grows with the code. If
-// you change a line that is quoted here, change the quote too; `npm run check` reports quotes that it does not find.
+// The catalog of mutations: small, plausible bugs that the tests must detect. A mutation replaces a text that must
+// occur exactly once in its file. If you change a line that is quoted here, update the quote; `npm run check` reports
+// quotes that it cannot find.
 import { mutationsOnceDrawn } from "./generated.ts";
 import { mutationsOfArchives } from "./archives.ts";
 import { mutationsOfCapacity } from "./capacity.ts";
@@ -37,7 +37,7 @@ export const mutations: readonly Mutation[] = [
     to: "    || core.leader === noReplica",
   },
   {
-    name: "answer a vote before it is synced",
+    name: "respond to a vote request before the vote is synced",
     file: `${raft}/election/election.ts`,
     from: "    core.sendWhenDurable({ ...blankMessage, type, from: core.id, to: message.from, term: message.term });",
     to: "    core.send({ ...blankMessage, type, from: core.id, to: message.from, term: message.term });",
@@ -121,7 +121,7 @@ export const mutations: readonly Mutation[] = [
     to: "    if (core.role === \"leader\") registerRead(core, id);",
   },
   {
-    name: "change the membership while a change is under way",
+    name: "change the membership while another change is in progress",
     file: `${raft}/propose.ts`,
     from: "    if (core.pendingConfigIndex > core.log.applied || !core.hasCommittedInTerm) {",
     to: "    if (!core.hasCommittedInTerm && core.log.applied === 0) {",
@@ -161,7 +161,7 @@ export const mutations: readonly Mutation[] = [
     to: "        this.#sendChunk(stream, pairs.slice(1), false);",
   },
   {
-    name: "install a snapshot over what was there",
+    name: "install a snapshot without clearing the old data",
     file: `${replication}/snapshot-receiver.ts`,
     from: `        engine.write(ranges.map((range): WriteOperation => ({ kind: "delete-range", ...range })), () => {
           if (`,
@@ -169,7 +169,7 @@ export const mutations: readonly Mutation[] = [
           if (`,
   },
   {
-    name: "report the fate of a lost proposal as certain",
+    name: "report the outcome of a lost proposal as certain",
     file: `${replication}/proposal-waiters.ts`,
     from: `      this.#byIndex.delete(index);
       waiting.done({ kind: "unknown" });
@@ -185,13 +185,13 @@ export const mutations: readonly Mutation[] = [
   /** Gives`,
   },
   {
-    name: "take the fate of another leader's entry for one's own",
+    name: "attribute the outcome of another leader's entry to a local proposal",
     file: `${replication}/proposal-waiters.ts`,
     from: `    if (waiting.term === term) done({ kind: "applied", index, value });`,
     to: `    if (waiting.term <= term) done({ kind: "applied", index, value });`,
   },
   {
-    name: "cut the log beyond what the engine has made durable",
+    name: "truncate the log beyond what the engine has made durable",
     file: `${replication}/compaction.ts`,
     from: "  const durable = Math.min(group.durableApplied, log.lastIndex(), pinned);",
     to: "  const durable = Math.min(group.applied.index, log.lastIndex(), pinned);",
@@ -209,21 +209,21 @@ export const mutations: readonly Mutation[] = [
     to: "",
   },
   {
-    name: "take RocksDB's state from its own log, which may have a hole",
+    name: "recover RocksDB from its write-ahead log, which may have a gap",
     file: `${storage}/rocksdb-engine.ts`,
     from: "  removeOwnLog(path);\n",
     to: "",
     outOfSight: "the simulated engine is not RocksDB",
   },
   {
-    name: "end a node without vouching for its log",
+    name: "shut a node down without the log's clean-close marker",
     file: "services/storage-node/src/main.ts",
     from: "          logStore.close();\n",
     to: "",
-    outOfSight: "its nodes are never stopped politely",
+    outOfSight: "simulated nodes never shut down gracefully",
   },
   {
-    name: "recover the log before anything says that no other process has it",
+    name: "recover the log before locking the data directory",
     file: "services/storage-node/src/main.ts",
     from: `  openNodeData(opening, ({ database, databasePath, protect }) => {`,
     to: `  createLogStore({ files: createRealFiles({ directory: join(data, "log"), onFatal }), log, onFatal });
@@ -231,20 +231,20 @@ export const mutations: readonly Mutation[] = [
     outOfSight: "a simulated disk is opened by one process at a time",
   },
   {
-    name: "rely on a record that only the system's memory may hold",
+    name: "rely on a record that may exist only in the page cache",
     file: `${storage}/log-recovery.ts`,
     from: "  rewriteLastAppend(files, scanned.at(-1));\n",
     to: "",
-    outOfSight: "a process that ends takes its machine with it",
+    outOfSight: "a simulated process crash also crashes its machine",
   },
   {
-    name: "refuse a snapshot whose entries are there without saying so",
+    name: "silently reject a snapshot whose entries are already in the log",
     file: `${replication}/snapshot-receiver.ts`,
     from: "    if (message.term < raft.term) return this.#reply(message, \"refused\");",
     to: "    if (message.term < raft.term || meta.index <= raft.committed) return this.#reply(message, \"refused\");",
   },
   {
-    name: "take a torn header for damage to every group",
+    name: "treat a torn header as damage to every group",
     file: `${storage}/log-recovery.ts`,
     from: "  const isFirst = last.header === undefined && last",
     to: "  const isFirst = last.header === tail && last",
@@ -292,13 +292,13 @@ export const mutations: readonly Mutation[] = [
     to: "    this.#quiet = undefined;",
   },
   {
-    name: "answer a refusal before what it saw has committed",
+    name: "report a rejection before the entries that it saw are committed",
     file: `${partition}/writes/write-path.ts`,
     from: "    if (seenIndex <= this.#applied()) met();\n    else {",
     to: "    met();\n    if (seenIndex < 0) {",
   },
   {
-    name: "take the commit of what a refusal saw for leadership",
+    name: "treat the commit of the entries that a rejection saw as proof of leadership",
     file: `${partition}/writes/write-path.ts`,
     from: "      if (result.kind === \"confirmed\") met();\n      else failed(nodeOfReplica(result.leader));",
     to: "      void result;\n    });\n    met();\n    void ((): void => {",
@@ -338,7 +338,7 @@ export const mutations: readonly Mutation[] = [
     to: `    if (command.consistent && command.operation !== "GetItem") return submitStrong`,
   },
   {
-    name: "answer eventual reads while a restarted replica replays its log",
+    name: "serve eventual reads while a restarted replica replays its log",
     file: `${partition}/read-path.ts`,
     from: "status?.initialised === true && !status.replaying;",
     to: "status?.initialised === true;",
@@ -362,31 +362,31 @@ export const mutations: readonly Mutation[] = [
     to: "    const bootstraps = partition.bootstrap.length > 0;",
   },
   {
-    name: "destroy replicas by an old map",
+    name: "destroy replicas according to a stale map",
     file: "packages/cluster/src/map/replica-fate.ts",
     from: "return held.group < map.nextPartition && !isBeingMade(map, held.group);",
     to: "return held.group > 0;",
   },
   {
-    name: "answer a command before it is committed",
+    name: "respond to a command before it is committed",
     file: `${control}/control-plane.ts`,
     from: "      this.#finish(decided, this.#failureOf(result)));",
     to: "      this.#finish(decided, void result));",
   },
   {
-    name: "carry a table command out again when it comes again",
+    name: "execute a retried table command again",
     file: `${control}/decide/once.ts`,
     from: "  if (earlier !== undefined && (attempt > 0 || earlier.fromRetry)) {",
     to: "  if (earlier !== undefined && attempt < 0) {",
   },
   {
-    name: "remove a replica before its successor has come",
+    name: "remove a replica before its replacement is added",
     file: `${control}/autoadmin/plan-replicas.ts`,
     from: "  if (add === 0) return change(leader, [{ kind: \"remove\", replica: remove }]);",
     to: "  if (add !== remove) return change(leader, [{ kind: \"remove\", replica: remove }]);",
   },
   {
-    name: "send a lost write again as if for the first time",
+    name: "retry a lost write as a first attempt",
     file: "packages/cluster/src/delivery/dispatch.ts",
     from: "      attempt: firstAttempt + this.#attempts,",
     to: "      attempt: firstAttempt,",
@@ -398,19 +398,19 @@ export const mutations: readonly Mutation[] = [
     to: `  if (typeof invocation !== "string" || invocation !== "")`,
   },
   {
-    name: "write a batch again when one of its tables was made anew",
+    name: "retry a batch after one of its tables was recreated",
     file: `${router}/pipeline.ts`,
     from: "trace, deadline, requestToken, firstAttempt, answeredBy",
     to: "trace, deadline, requestToken, firstAttempt: attempt, answeredBy",
   },
   {
-    name: "deny a table that nobody could be asked about",
+    name: "report a table as missing while the control plane is unreachable",
     file: "packages/cluster/src/client/table-catalog.ts",
     from: "    if (isNeeded || find(name) === undefined) {",
     to: `    if (name === "") {`,
   },
   {
-    name: "take damage at the end of the log for a torn write",
+    name: "treat damage at the end of the log as a torn write",
     file: `${storage}/log-recovery.ts`,
     from: "tail.sequence > Math.max(seen, syncedByClose)",
     to: "tail.sequence > 0",
@@ -440,13 +440,13 @@ export const mutations: readonly Mutation[] = [
     to: `    if (delta.revision === this.#revision) return "old";`,
   },
   {
-    name: "follow the map over a gap",
+    name: "apply map changes across a gap in revisions",
     file: "packages/cluster/src/map/map-follower.ts",
     from: `    if (delta.since > this.#revision) return "gap";`,
     to: "",
   },
   {
-    name: "make a voter of a learner that has not caught up",
+    name: "promote a learner that has not caught up",
     file: `${control}/autoadmin/plan-replicas.ts`,
     from: "  if (!hasCaughtUp(view, leader, add)) return undefined;",
     to: "",
@@ -458,19 +458,19 @@ export const mutations: readonly Mutation[] = [
     to: "",
   },
   {
-    name: "say that nothing was done when an attempt may have been",
+    name: "report a write as not executed although an attempt may have been",
     file: "packages/cluster/src/delivery/dispatch.ts",
     from: `    if (this.#payload.method === "write") this.#mayHaveHappened = true;`,
     to: "",
   },
   {
-    name: "make a replica again that has forgotten its votes",
+    name: "recreate a replica that has forgotten its votes",
     file: "services/storage-node/src/replicas/replicas.ts",
     from: "        if (wasThere) this.#lost.keepAway({ ...descriptor, range }, replica);",
     to: "        if (wasThere && replica < 0) this.#lost.keepAway({ ...descriptor, range }, replica);",
   },
   {
-    name: "place a new partition without the zone that is away",
+    name: "place a new partition without the unavailable zone",
     file: `${control}/decide/placer.ts`,
     from: `node.state === "up" || up.every(({ zone }) => zone !== node.zone));`,
     to: `node.state === "up" || up.length === 0);`,
@@ -482,13 +482,13 @@ export const mutations: readonly Mutation[] = [
     to: "  if (mayServe && memberships.length > 1000) return false;",
   },
   {
-    name: "let replacements that hang keep others from theirs",
+    name: "let stalled replacements block others",
     file: `${control}/autoadmin/plan-replicas.ts`,
     from: "replaced.filter((record) => view.group(record.partition).leader !== undefined).length;",
     to: "replaced.length;",
   },
   {
-    name: "go on with a replacement that the leader has carried out",
+    name: "continue a replacement that the leader has completed",
     file: `${control}/autoadmin/plan-replicas.ts`,
     from: "  if (leader.voters.includes(add)) return undefined;\n",
     to: "",
@@ -500,19 +500,19 @@ export const mutations: readonly Mutation[] = [
     to: "  if (knowing.length === 0) return undefined;",
   },
   {
-    name: "tell of a membership that a crash may take back",
+    name: "report a membership that a crash can undo",
     file: `${replication}/group.ts`,
     from: "    return this.#changedAt <= this.storedCommit ? this.applied.config : this.#configBefore;",
     to: "    return this.#changedAt >= 0 ? this.applied.config : this.#configBefore;",
   },
   {
-    name: "offer no snapshot to a replica that gave up what it had acknowledged",
+    name: "offer no snapshot to a replica that discarded acknowledged entries",
     file: `${raft}/replication/responses.ts`,
     from: "  if (message.index === progress.match && message.hintIndex === 0) {",
     to: "  if (message.index === 0) {",
   },
   {
-    name: "tell that nobody is active at the moment of a quorum check",
+    name: "report all followers as inactive right at a quorum check",
     file: `${raft}/replication/progress.ts`,
     from: "    return this.active || this.#wasActive;",
     to: "    return this.active;",

@@ -1,18 +1,17 @@
-// Mutations of how nodes come and go: what an operator may wish for them, and that a removed one stays away. See
-// mutations.ts.
+// Mutations of node membership: draining and removing nodes, and keeping a removed node out. See mutations.ts.
 import type { Mutation } from "../mutation.ts";
 
 const control = "packages/control-plane/src";
 
 export const mutationsOfNodes: readonly Mutation[] = [
   {
-    name: "remove a node that still holds copies",
+    name: "remove a node that still holds replicas",
     file: `${control}/decide/node-action.ts`,
     from: "  if (copies > 0) {",
     to: "  if (copies > 1000) {",
   },
   {
-    name: "remove an empty node that may get copies at any moment",
+    name: "remove an empty node that can still be assigned replicas",
     file: `${control}/decide/node-action.ts`,
     from: `  if (node.state === "up") return refused(`,
     to: `  if (node.state === "up" && copies > 0) return refused(`,
@@ -24,7 +23,7 @@ export const mutationsOfNodes: readonly Mutation[] = [
     to: "  if (others.length > 0) return undefined;",
   },
   {
-    name: "take a removed node back",
+    name: "readmit a removed node",
     file: `${control}/decide/node.ts`,
     from: "  if (command.founder !== undefined && !isFounder) {",
     to: "  if (command.founder !== undefined && !isFounder && state.nodes.size === 0) {",
@@ -36,7 +35,7 @@ export const mutationsOfNodes: readonly Mutation[] = [
     to: `  const state = "up";`,
   },
   {
-    name: "move copies onto a node that is being drained",
+    name: "move replicas onto a node that is being drained",
     file: `${control}/autoadmin/observations.ts`,
     from: `    (node) => node.state === "up" && !node.retired && isHeard(node.number));`,
     to: `    (node) => node.state !== "down" && !node.retired && isHeard(node.number));`,

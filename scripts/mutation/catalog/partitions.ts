@@ -1,5 +1,5 @@
-// The mutations of what a partition does beyond single writes: transactions, index entries, time to live, and the
-// records that make retries harmless. See mutations.ts.
+// Mutations of a partition's work beyond single writes: transactions, index entries, time to live and idempotency
+// records. See mutations.ts.
 import type { Mutation } from "../mutation.ts";
 
 const partition = "packages/partition/src";
@@ -7,7 +7,7 @@ const operations = "packages/operations/src";
 
 const ofTransactions: readonly Mutation[] = [
   {
-    name: "answer a transactional read without its verification",
+    name: "complete a transactional read without its verification",
     file: `${partition}/transactions/transaction-reader.ts`,
     from: "    if (!changed.includes(true)) return",
     to: "    if (changed.length > 0) return",
@@ -43,13 +43,13 @@ const ofTransactions: readonly Mutation[] = [
     to: "    if (lock.run === \"\") {",
   },
   {
-    name: "take a prepared item over from another transaction",
+    name: "take over an item that another transaction has prepared",
     file: `${partition}/transactions/transaction-writes.ts`,
     from: "  if (held !== undefined) {",
     to: "  if (held !== undefined && isOf(decodeLock(held), command)) {",
   },
   {
-    name: "end the lock of another run",
+    name: "release the lock of another run",
     file: `${partition}/transactions/transaction-writes.ts`,
     from: "  if (held === undefined || !isOf(decodeLock(held), command)) return nothingToDo",
     to: "  if (held === undefined) return nothingToDo",
@@ -61,13 +61,13 @@ const ofTransactions: readonly Mutation[] = [
     to: "",
   },
   {
-    name: "read what was before a committed transaction",
+    name: "read the value from before a committed transaction",
     file: `${partition}/transactions/transaction-reads.ts`,
     from: `          if (fate === "committed") return afterCommit(lock, itemKey, found);`,
     to: `          if (fate === "committed") return fetch(itemKey, found);`,
   },
   {
-    name: "look at an item that a transaction holds",
+    name: "transactionally read an item that a transaction holds",
     file: `${partition}/transactions/transaction-reads.ts`,
     from: "(lock === undefined ? fetch(itemKey, found) : locked()));",
     to: "(lock === undefined || lock.run.length > 0 ? fetch(itemKey, found) : locked()));",
@@ -79,13 +79,13 @@ const ofTransactions: readonly Mutation[] = [
     to: "    indexQueueRange",
   },
   {
-    name: "tell of an abort that is not recorded",
+    name: "report an abort that is not recorded",
     file: `${operations}/transactions/transaction-ledger.ts`,
     from: `{ next: { ...record, state: "aborted", since: now, participants: [] }, answer: { state: "over" } };`,
     to: `{ answer: { state: "over" } };`,
   },
   {
-    name: "abort a transaction that others only ask about",
+    name: "abort a transaction on a mere status query",
     file: `${operations}/transactions/transaction-ledger.ts`,
     from: `      if (!event.force) return { answer: { state: "pending" } };`,
     to: "",
@@ -97,13 +97,13 @@ const ofTransactions: readonly Mutation[] = [
     to: "  if (participants.length < record.participants.length) return",
   },
   {
-    name: "begin again what a copy of the same request aborted",
+    name: "restart a transaction that a duplicate of the request aborted",
     file: `${operations}/transactions/transaction-ledger.ts`,
     from: `    if (record.run === run) return { answer: { state: "over" } };`,
     to: "",
   },
   {
-    name: "ask about the same locks again and again",
+    name: "query the ledger for the same locks repeatedly",
     file: `${partition}/transactions/transaction-recovery.ts`,
     from: "    due.sort((one, other) => lastAsked(one.held) - lastAsked(other.held));",
     to: "    due.sort((one, other) => 0 * (lastAsked(one.held) - lastAsked(other.held)));",
@@ -112,19 +112,19 @@ const ofTransactions: readonly Mutation[] = [
 
 const ofIndexes: readonly Mutation[] = [
   {
-    name: "take index changes without writing the mark",
+    name: "apply index changes without writing the mark",
     file: `${partition}/indexes/index-writes.ts`,
     from: `      effects.push({ kind: "put", key: markKey, value: encodeIndexMark(last.change) });`,
     to: "",
   },
   {
-    name: "take queued index changes out before they are acknowledged",
+    name: "dequeue index changes before they are acknowledged",
     file: `${partition}/indexes/index-queue.ts`,
     from: "        if (!taken) failed.push(...records);",
     to: "        if (!taken) failed.push();",
   },
   {
-    name: "take a new index that an old map does not know for one that is no more",
+    name: "treat a new index that a stale map lacks as deleted",
     file: `${partition}/indexes/index-queue.ts`,
     from: "      if (!live.has(indexId) && !isOld) continue;",
     to: "      if (!live.has(indexId)) continue;",
@@ -136,19 +136,19 @@ const ofIndexes: readonly Mutation[] = [
     to: "  if (old !== undefined && next === undefined) changes",
   },
   {
-    name: "call an index built while its queue is not through",
+    name: "mark an index as built before its queue is drained",
     file: `${partition}/indexes/index-builds.ts`,
     from: "    if (!this.#queue.isThrough(through)) {",
     to: "    if (through < 0) {",
   },
   {
-    name: "fill an index from items as they were when the sweep saw them",
+    name: "backfill an index without rereading the scanned items",
     file: `${partition}/indexes/index-builds.ts`,
     from: "      const item = look(key);",
     to: "      const item = look(key) && found;",
   },
   {
-    name: "decide by a map that does not know the newest index",
+    name: "decide with a map that lacks the newest index",
     file: `${partition}/writes/write-path.ts`,
     from: "    if ((table.indexVersion ?? 0) < statistics.indexVersion) {",
     to: "    if ((table.indexVersion ?? 0) < 0) {",
@@ -169,7 +169,7 @@ const ofIndexes: readonly Mutation[] = [
 
 const ofExpiry: readonly Mutation[] = [
   {
-    name: "delete an expired item without looking at it again",
+    name: "delete an expired item without rereading it",
     file: `${partition}/time-to-live.ts`,
     from: "      if (!hasExpired(current, item, this.#deps.clock.wallNow())) {",
     to: "      if (current.tableId < 0) {",
@@ -184,7 +184,7 @@ const ofExpiry: readonly Mutation[] = [
 
 const ofRetries: readonly Mutation[] = [
   {
-    name: "forget idempotency records while retries may come",
+    name: "drop idempotency records while retries can still arrive",
     file: `${partition}/writes/record-generations.ts`,
     from: "    const latest = this.#clock.now() - recordsKeptMs;",
     to: "    const latest = this.#clock.now() - 0 * recordsKeptMs;",
@@ -196,19 +196,19 @@ const ofRetries: readonly Mutation[] = [
     to: "    const live = new Set([generation]);",
   },
   {
-    name: "trust that a snapshot hides no retries",
+    name: "assume that no retries were applied before a snapshot",
     file: `${partition}/writes/retried-requests.ts`,
     from: "    this.#unknownThrough = generations.at(-1) ?? 0;",
     to: "    this.#unknownThrough = 0;",
   },
   {
-    name: "keep a parent's retries from its child",
+    name: "withhold a parent's retry tokens from its child",
     file: `${partition}/writes/retried-requests.ts`,
     from: "    copy.#generationByToken = new Map(this.#generationByToken);",
     to: "",
   },
   {
-    name: "let a child trust what its parent could not know",
+    name: "let a child assume that its parent's retry tokens are complete",
     file: `${partition}/writes/retried-requests.ts`,
     from: "    copy.#unknownThrough = this.#unknownThrough;",
     to: "",

@@ -1,5 +1,4 @@
-// The mutations of change streams: what would lose a record, double it, or show it at the wrong place. See
-// mutations.ts.
+// Mutations of change streams that lose, duplicate or misplace a record. See mutations.ts.
 import type { Mutation } from "../mutation.ts";
 
 const streams = "packages/partition/src/streams";
@@ -8,7 +7,7 @@ const consumers = "packages/consumers/src";
 
 const some: readonly Mutation[] = [
   {
-    name: "tell a stream of a write that changed nothing",
+    name: "write a stream record for a write that changed nothing",
     file: `${streams}/item-change.ts`,
     from: `  if (isSame(before, effect.kind === "put" ? effect.value : undefined)) return undefined;`,
     to: "  void isSame;",
@@ -24,13 +23,13 @@ const some: readonly Mutation[] = [
   const begun`,
   },
   {
-    name: "begin the second half of a split without the stream",
+    name: "start a split's child without the stream",
     file: `${streams}/stream-state.ts`,
     from: "    child: { ...noStreams, newest, shards: [begun(child, 0)] },",
     to: "    child: { ...noStreams, newest },",
   },
   {
-    name: "give the last record of a page once more with the next",
+    name: "repeat the last record of a page on the next page",
     file: `${streams}/stream-reads.ts`,
     from: "      const next = last === undefined ? position : last.index + 1;",
     to: "      const next = last === undefined ? position : last.index;",
@@ -42,7 +41,7 @@ const some: readonly Mutation[] = [
     to: "      const isReadOut = shard.closed !== undefined;",
   },
   {
-    name: "record no whole changes for Kinesis while clients have a smaller stream",
+    name: "omit full images for Kinesis when the table's stream has a smaller view type",
     file: `${streams}/stream-manager.ts`,
     from: `open.view !== view && view === "NEW_AND_OLD_IMAGES";`,
     to: "false;",
@@ -54,13 +53,13 @@ const some: readonly Mutation[] = [
     to: "condition: undefined",
   },
   {
-    name: "send records to a shard of Kinesis that has ended",
+    name: "send records to a closed Kinesis shard",
     file: `${kinesis}/shard-writer.ts`,
     from: "      if (last.isEnd) return { number: last.number, isOurs: false };",
     to: "",
   },
   {
-    name: "remove the last batch of a shard of Kinesis, so that numbers begin anew",
+    name: "delete the last batch of a Kinesis shard, so that numbering restarts",
     file: `${kinesis}/sweeper.ts`,
     from: "(arrivedAt <= since && !isLast)",
     to: "arrivedAt <= since",
@@ -78,25 +77,25 @@ const some: readonly Mutation[] = [
     to: `    ConditionExpression: "(#owner = :owner OR #owner <> :owner) AND moves <= :moves",`,
   },
   {
-    name: "hand over more before the checkpoint is kept",
+    name: "deliver the next batch before the checkpoint is stored",
     file: `${consumers}/shard-reader.ts`,
     from: "    await this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
     to: "    void this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
   },
   {
-    name: "skip what a function did not take",
+    name: "skip records that a function failed to process",
     file: `${consumers}/functions/function-shard.ts`,
     from: "    const done = first < 0 ? this.#covered : first;",
     to: "    const done = this.#covered;",
   },
   {
-    name: "take all records for handled of which a function reported one",
+    name: "treat a whole batch as processed although the function reported a failure",
     file: `${consumers}/functions/batch-failures.ts`,
     from: "    Math.min(first, placeByNumber.get(",
     to: "    Math.max(first, placeByNumber.get(",
   },
 ];
 
-const outOfSight = "seeds do not draw the workloads `streams` and `functions`; they are run by name";
+const outOfSight = "seeds never select the workloads `streams` and `functions`; they are run by name";
 
 export const mutationsOfStreams: readonly Mutation[] = some.map((mutation) => ({ ...mutation, outOfSight }));

@@ -1,4 +1,4 @@
-// The mutations of exports and imports: what would lose items, or keep quiet about it. See mutations.ts.
+// Mutations of exports and imports that lose items or hide errors. See mutations.ts.
 import type { Mutation } from "../mutation.ts";
 
 const transfers = "packages/aws-services/src/transfers";
@@ -12,35 +12,35 @@ const some: readonly Mutation[] = [
     judgedBy: "test/simulation/exports.test.ts",
   },
   {
-    name: "begin an export before the archive has its moment",
+    name: "start an export before the archive covers its point in time",
     file: `${transfers}/run-export.ts`,
     from: "if (moment?.isArchived === true) return table;",
     to: "return table;",
     judgedBy: "test/simulation/exports.test.ts",
   },
   {
-    name: "pass over the key condition of an export",
+    name: "ignore the key condition of an export",
     file: `${transfers}/export-lines.ts`,
     from: "if (isInRange(item)) reader",
     to: "reader",
     judgedBy: "test/simulation/exports.test.ts",
   },
   {
-    name: "let nobody go on with an import whose router died",
+    name: "never resume an import whose router crashed",
     file: `${transfers}/job-runner.ts`,
     from: "now - seen.at >= abandonedMs",
     to: "false",
     judgedBy: "test/simulation/imports.test.ts",
   },
   {
-    name: "call an import with wrong items completed",
+    name: "mark an import with invalid items as completed",
     file: `${transfers}/run-import.ts`,
     from: "if (run.state.errors > 0) failure = someFailed;",
     to: "",
     judgedBy: "test/simulation/imports.test.ts",
   },
   {
-    name: "end the router when the error log of an import fails",
+    name: "crash the router when the error log of an import fails",
     file: `${transfers}/run-import.ts`,
     from: "logged.catch(() => undefined);",
     to: "",

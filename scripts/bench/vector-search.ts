@@ -14,7 +14,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { exactVectorsMax } from "@azimuth/partition/limits.ts";
-import { topicalVectors } from "../../packages/partition/test/drawn-vectors.ts";
+import { topicalVectors } from "../../packages/partition/test/random-vectors.ts";
 import { startTestCluster } from "../../test/cluster/test-cluster.ts";
 
 const { values } = parseArgs({

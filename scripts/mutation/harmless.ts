@@ -103,8 +103,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/partition/src/transactions/transaction-recovery.ts",
-    from: "if (answer.state === \"over\") probe(\"a lock was ended whose transaction nobody had committed\");",
-    to: "if (answer.state !== \"over\") probe(\"a lock was ended whose transaction nobody had committed\");",
+    from: "if (response.state === \"over\") probe(\"a lock was ended whose transaction nobody had committed\");",
+    to: "if (response.state !== \"over\") probe(\"a lock was ended whose transaction nobody had committed\");",
     reason: "Only the simulator's statistics tell it.",
   },
   {
@@ -135,8 +135,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/storage/src/simulated-files.ts",
-    from: "if (fate === 1) return new Uint8Array(0);",
-    to: "if (fate === 2) return new Uint8Array(0);",
+    from: "if (outcome === 1) return new Uint8Array(0);",
+    to: "if (outcome === 2) return new Uint8Array(0);",
     reason: "The disk in memory is for tests and for the simulator: it leaves the same remains, some more often.",
   },
   {
@@ -579,8 +579,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/control-plane/src/state/map-view.ts",
-    from: "if (since < this.#floor) return undefined;",
-    to: "if (since <= this.#floor) return undefined;",
+    from: "if (since < this.#compactedThrough) return undefined;",
+    to: "if (since <= this.#compactedThrough) return undefined;",
     reason: "Whoever knows exactly as much as is forgotten is sent the whole map, which says the same.",
   },
   {
@@ -614,9 +614,9 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "A sum does not depend on which number comes first.",
   },
   {
-    file: "packages/control-plane/src/decide/once.ts",
-    from: "const value: AnswerRecord = { token, number: newest + 1, fromRetry: attempt > 0, outcome };",
-    to: "const value: AnswerRecord = { token, number: newest + 2, fromRetry: attempt > 0, outcome };",
+    file: "packages/control-plane/src/decide/idempotency.ts",
+    from: "const value: ResponseRecord = { token, number: newest + 1, fromRetry: attempt > 0, outcome };",
+    to: "const value: ResponseRecord = { token, number: newest + 2, fromRetry: attempt > 0, outcome };",
     reason: "Only the order of the answers' numbers counts.",
   },
   {

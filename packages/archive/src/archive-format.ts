@@ -30,7 +30,7 @@ const [ofChanges, ofItems] = [1, 2];
 const headBytes = 6;
 const crcBytes = 4;
 /** The spare capacity of a writer of changes, beyond the expected size. */
-const writtenAtOnce = 64 << 10;
+const spareBytes = 64 << 10;
 
 /** Encodes changes one by one and copies them, so that their source buffers need not be kept. */
 export class ChangesWriter {
@@ -38,7 +38,7 @@ export class ChangesWriter {
   count = 0;
 
   constructor(expectedBytes = 0) {
-    this.#writer = begin(ofChanges, expectedBytes + writtenAtOnce);
+    this.#writer = begin(ofChanges, expectedBytes + spareBytes);
   }
 
   get bytes(): number {
@@ -85,8 +85,8 @@ export function decodeItems(name: string, object: Uint8Array): readonly Archived
   return items;
 }
 
-function begin(kind: number, room: number): ByteWriter {
-  return new ByteWriter(room).raw(magic).uint8(version).uint8(kind);
+function begin(kind: number, capacity: number): ByteWriter {
+  return new ByteWriter(capacity).raw(magic).uint8(version).uint8(kind);
 }
 
 function end(writer: ByteWriter): Uint8Array {

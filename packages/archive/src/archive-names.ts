@@ -48,8 +48,8 @@ export interface WholeItems extends ItemsObject {
 
 const [numberDigits, partitionDigits, pieceDigits] = [16, 10, 6];
 const range = /(\d+)-([0-9a-f]{16})-([0-9a-f]{16})/.source;
-const changesForm = new RegExp(`^[^/]+/(\\d+)/changes/(\\d+)-(\\d+)-(\\d+)-${range}$`);
-const itemsForm = new RegExp(`^([^/]+/(\\d+)/items/(\\d+)-(\\d+)-${range})/(?:(\\d+)-([0-9a-f]{16})|whole-(\\d+))$`);
+const changesPattern = new RegExp(`^[^/]+/(\\d+)/changes/(\\d+)-(\\d+)-(\\d+)-${range}$`);
+const itemsPattern = new RegExp(`^([^/]+/(\\d+)/items/(\\d+)-(\\d+)-${range})/(?:(\\d+)-([0-9a-f]{16})|whole-(\\d+))$`);
 
 /** Returns the UUID of the table that an object belongs to; undefined for any other object in the store. */
 export function tableOfKey(key: string): string | undefined {
@@ -96,7 +96,7 @@ export function readNames(objects: readonly { readonly key: string; readonly byt
   const changes: TableArchive["changes"][number][] = [];
   const folders = new Map<string, WholeItems & { pieces: { key: string; token: string }[]; expected: number }>();
   for (const { key, bytes } of objects) {
-    const changed = changesForm.exec(key);
+    const changed = changesPattern.exec(key);
     if (changed !== null) {
       const [, partition, after, through, settled, epoch, firstToken, lastToken] = changed as unknown as string[];
       changes.push({
@@ -105,7 +105,7 @@ export function readNames(objects: readonly { readonly key: string; readonly byt
       });
       continue;
     }
-    const parts = itemsForm.exec(key);
+    const parts = itemsPattern.exec(key);
     if (parts === null) continue;
     const [, name, partition, index, time, epoch, firstToken, lastToken, , token, whole] = parts as unknown as string[];
     const folder = folders.get(name!) ?? {

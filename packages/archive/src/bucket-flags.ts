@@ -30,7 +30,7 @@ export interface S3Settings {
   readonly credentials: Credentials & { readonly sessionToken?: string };
 }
 
-const nameForm = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
+const namePattern = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 
 /** Reads the settings from flags; throws a FlagError if they are invalid. */
 export function bucketSettingsIn(flags: FlagValues<typeof bucketFlags>): BucketSettings {
@@ -59,7 +59,7 @@ export function foldersIn(entries: readonly string[]): ReadonlyMap<string, strin
   const folders = new Map<string, string>();
   for (const entry of entries) {
     const [, name = "", folder = ""] = /^([^=]*)=(.+)$/s.exec(entry) ?? [];
-    if (!nameForm.test(name)) {
+    if (!namePattern.test(name)) {
       throw new FlagError(`--bucket is NAME=DIR, where NAME has 3 to 63 small letters, digits, dots and hyphens, ` +
         `not "${entry}"`);
     }

@@ -43,8 +43,8 @@ export class StoreProblem extends Error {
   override readonly name = "StoreProblem";
   readonly code: StoreProblemCode;
 
-  constructor(code: StoreProblemCode, sentence: string) {
-    super(sentence);
+  constructor(code: StoreProblemCode, message: string) {
+    super(message);
     this.code = code;
   }
 }

@@ -30,7 +30,7 @@ export function planTableAt(archive: TableArchive, time: number): readonly Range
     const next = bounds[position + 1];
     const lastToken = next === undefined ? last : previousToken(next) as string;
     const items = newest(bases.filter((base) => base.firstToken <= firstToken && base.lastToken >= lastToken));
-    if (items === undefined) throw missing(`no items from before the moment at ${firstToken}`);
+    if (items === undefined) throw missing(`no items from before the restore point at ${firstToken}`);
     const before = ranges.at(-1);
     if (before?.items === items) before.lastToken = lastToken;
     else ranges.push({ firstToken, lastToken, items });

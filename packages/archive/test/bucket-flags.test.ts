@@ -1,4 +1,4 @@
-// Tests of the flags by which processes are told their buckets.
+// Tests the flags that configure a process's buckets.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
@@ -15,7 +15,7 @@ test("each bucket is a folder with a name, by flags or by a variable", () => {
   assert.deepEqual(settings([]), { folders: new Map() });
 });
 
-test("what is no bucket is refused in one sentence", () => {
+test("an invalid bucket is rejected with one sentence", () => {
   for (const entry of ["exports", "=/srv", "exports=", "Exports=/srv", "ab=/srv", "a_b=/srv"]) {
     assert.throws(() => settings(["--bucket", entry]), { message: `--bucket is NAME=DIR, where NAME has 3 to 63 small ` +
       `letters, digits, dots and hyphens, not "${entry}"` });

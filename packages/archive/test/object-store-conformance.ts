@@ -1,4 +1,4 @@
-// What every store of objects must do, run against each of them.
+// The conformance suite that every object store must pass.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";

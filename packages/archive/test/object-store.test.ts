@@ -1,4 +1,4 @@
-// Runs the conformance suite over the stores of objects, and tests what only one of them has.
+// Runs the conformance suite on each object store, and tests the behaviour specific to one.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -36,7 +36,7 @@ for (const failEvery of [0, 3]) {
   });
 }
 
-test("what an S3 endpoint refuses is told in its words", async () => {
+test("an S3 endpoint's error is reported with its own message", async () => {
   const s3 = await startSmallS3("exports");
   const region = "us-east-1";
   const credentials = { accessKeyId: "KEY", secretAccessKey: "wrong" };
@@ -65,7 +65,7 @@ test("a folder that is not there is a missing bucket, and is not made", async ()
   await assert.rejects(keysOf(store), isMissing);
 });
 
-test("what a crash left half written is no object, and goes a day later", async () => {
+test("a partial file left by a crash is not an object, and is deleted a day later", async () => {
   const folder = newFolder();
   try {
     const unfinished = join(folder, ".azimuth-unfinished");

@@ -44,30 +44,30 @@ test("RequestTimeout, and an error inside the 200 of CompleteMultipartUpload, ar
     [({ key }) => key === "short", refusal(400, "RequestTimeout")],
     [({ method, query }) => method === "POST" && query.has("uploadId"), { ...refusal(500, "InternalError"), status: 200 }],
   ]);
-  s3.intercept = (call, carryOut) => {
+  s3.intercept = (call, execute) => {
     for (const [applies, answer] of faults) if (applies(call) && faults.delete(applies)) return answer;
-    return carryOut();
+    return execute();
   };
   await Promise.all([store.put("short", utf8("x")), store.put("long", inParts)]);
   assert.deepEqual([faults.size, await keysOf(store)], [0, ["long", "short"]]);
 });
 
-test("a download that breaks off goes on where it was, and never mixes two versions", async (t) => {
+test("an interrupted download resumes where it was, and never mixes two versions", async (t) => {
   const { s3, store } = await open(t);
   await store.put("a", utf8("0123456789"));
-  s3.intercept = (_call, carryOut) => ({ ...carryOut(), breaksAfter: 4 });
+  s3.intercept = (_call, execute) => ({ ...execute(), breaksAfter: 4 });
   assert.equal(fromUtf8((await readWhole(store, "a"))!), "0123456789");
-  s3.intercept = (_call, carryOut) => ({ ...carryOut(), breaksAfter: 0 });
+  s3.intercept = (_call, execute) => ({ ...execute(), breaksAfter: 0 });
   await assert.rejects(readWhole(store, "a"), { code: "Unavailable", message: /a broke off after 0 bytes/ });
-  s3.intercept = ({ headers }, carryOut) => (headers.range === undefined
-    ? { ...carryOut(), breaksAfter: 4 } : { status: 200, body: "another version", headers: { etag: '"other"' } });
+  s3.intercept = ({ headers }, execute) => (headers.range === undefined
+    ? { ...execute(), breaksAfter: 4 } : { status: 200, body: "another version", headers: { etag: '"other"' } });
   await assert.rejects(readWhole(store, "a"), { code: "Unavailable", message: /does not send the rest/ });
 });
 
-test("a list that breaks off is requested again", async (t) => {
+test("an interrupted list is requested again", async (t) => {
   const { s3, store } = await open(t);
   await store.put("a", utf8("x"));
-  s3.intercept = (_call, carryOut) => ({ ...carryOut(), ...(s3.calls.length === 2 ? { breaksAfter: 30 } : {}) });
+  s3.intercept = (_call, execute) => ({ ...execute(), ...(s3.calls.length === 2 ? { breaksAfter: 30 } : {}) });
   assert.deepEqual(await keysOf(store), ["a"]);
 });
 
@@ -99,8 +99,8 @@ test("requests carry the session token and the requested encryption", async (t) 
 
 test("an object that the server did not encrypt as requested is an error, and is deleted", async (t) => {
   const { s3, store } = await open(t);
-  s3.intercept = (_call, carryOut) => {
-    const { headers: { "x-amz-server-side-encryption": _ignored, ...headers } = {}, ...rest } = carryOut();
+  s3.intercept = (_call, execute) => {
+    const { headers: { "x-amz-server-side-encryption": _ignored, ...headers } = {}, ...rest } = execute();
     return { ...rest, headers };
   };
   for (const content of [utf8("x"), inParts]) {

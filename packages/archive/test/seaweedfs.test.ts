@@ -28,7 +28,7 @@ else {
     return { store: createRealS3Store(settings, name), reopen: () => createRealS3Store(settings, name), cleanUp() {} };
   });
 
-  test("SeaweedFS lists more than one page, and its refusals keep their codes", async () => {
+  test("SeaweedFS lists more than one page, and its errors keep their codes", async () => {
     const name = await makeBucket(settings);
     const store = createRealS3Store(settings, name);
     const keys = Array.from({ length: 1010 }, (_, at) => `many/${String(at).padStart(4, "0")} +%`);

@@ -1,6 +1,6 @@
 // A small S3 endpoint in this process, for tests: objects and uploads in parts, in one bucket. It checks that each
-// request is signed for what it asks, with code that does not come from the product, and answers every so many-th
-// request with a passing error. A test can change or break any response.
+// request is signed for what it asks, with code that does not come from the product, and fails every n-th request with
+// a transient error. A test can change or break any response.
 import { createHash, createHmac } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -9,11 +9,11 @@ import { compareKeys } from "../src/object-store.ts";
 export interface SmallS3 {
   readonly endpoint: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
-  /** Numbers of uploads that were neither finished nor given up. */
+  /** The numbers of uploads that were neither completed nor aborted. */
   readonly openUploads: ReadonlySet<string>;
   readonly calls: readonly Call[];
-  /** Replaces the response to a request; `carryOut` executes the request and gives the right response. */
-  intercept: ((call: Call, carryOut: () => Answer) => Answer) | undefined;
+  /** Replaces the response to a request; `execute` executes the request and gives the right response. */
+  intercept: ((call: Call, execute: () => Answer) => Answer) | undefined;
   close(): Promise<void>;
 }
 

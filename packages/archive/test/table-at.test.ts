@@ -1,5 +1,5 @@
-// Archives a table that is written to, split and archived at random, and reads it back as of many moments, also after
-// everything that no kept moment needs was deleted. The judge is the list of all writes.
+// Archives a table that is written to, split and archived at random, and reads it back at many points in time, also
+// after all obsolete objects were deleted. The oracle is the list of all writes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytesName, fromHex } from "@azimuth/foundation/bytes.ts";
@@ -10,7 +10,7 @@ import { changesKey, itemsKey, listArchive, wholeItemsKey } from "../src/archive
 import { createMemoryObjectStore } from "../src/memory-object-store.ts";
 import { StoreProblem, type ObjectStore } from "../src/object-store.ts";
 import { openTableAt } from "../src/table-at.ts";
-import { unneededIn } from "../src/unneeded.ts";
+import { obsoleteObjectsIn } from "../src/obsolete-objects.ts";
 
 interface Partition {
   readonly partition: number;
@@ -83,7 +83,7 @@ class Model {
     const at = hex(this.#random.pick(keys));
     if (at <= partition.firstToken || at > partition.lastToken) return;
     partition.index++;
-    // What was written under the old range is archived under that, and says nothing of the moment.
+    // Changes under the old range are archived under that range, without advancing the settled time.
     await this.archive(partition, false, partition.settled);
     const epoch = partition.epoch + 1;
     const child = {
@@ -123,7 +123,7 @@ class Model {
   }
 }
 
-test("a table is read back as it was at any moment, through splits, retries and deletions", async () => {
+test("a table is read back as it was at any point in time, through splits, retries and deletions", async () => {
   for (let seed = 1; seed <= 25; seed++) {
     const random = createSeededRandom(seed);
     const model = new Model(random);
@@ -135,14 +135,14 @@ test("a table is read back as it was at any moment, through splits, retries and 
     for (const moment of moments) await model.check(moment);
     const since = random.between(1000, model.now - 1);
     const kept = moments.slice(0, 2);
-    for (const key of unneededIn(await listArchive(model.store, "t"), { since, moments: kept })) {
+    for (const key of obsoleteObjectsIn(await listArchive(model.store, "t"), { since, moments: kept })) {
       await model.store.delete(key);
     }
     for (const moment of [...kept, ...moments.filter((each) => each >= since), since]) await model.check(moment);
   }
 });
 
-test("an archive that lacks something says so instead of giving what it has", async () => {
+test("an incomplete archive gives an error instead of partial data", async () => {
   const model = new Model(createSeededRandom("gap"));
   await model.store.put(wholeItemsKey("t", { ...model.partitions[0]!, index: 5, time: 1000 }, 0), new Uint8Array(0));
   for (let flush = 0; flush < 3; flush++) {

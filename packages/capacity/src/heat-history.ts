@@ -79,7 +79,7 @@ export class HeatHistory {
   }
 
   /** Called with all ranges of the cluster map whenever it has changed. */
-  rangesAre(ranges: Iterable<HeatRange>): void {
+  setRanges(ranges: Iterable<HeatRange>): void {
     const now = this.#clock.wallNow();
     const gone = new Set(this.#spans.keys());
     for (const { partition, tableId, firstToken, lastToken, epoch } of ranges) {
@@ -97,7 +97,7 @@ export class HeatHistory {
     this.#isBegun = true;
   }
 
-  hear({ node, session, sequence, groups }: ServedReport): void {
+  record({ node, session, sequence, groups }: ServedReport): void {
     const now = this.#clock.now();
     const before = this.#reporters.get(node);
     const isSame = before?.session === session;

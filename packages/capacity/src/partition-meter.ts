@@ -13,9 +13,9 @@ export type Direction = "read" | "write";
 export const partitionCeiling: Throughput = { readUnits: 3000, writeUnits: 1000 };
 
 /** The bucket's size, in seconds of full load. */
-const savedMax = 1;
+const burstMax = 1;
 /** The largest deficit, in seconds of full load: one request blocks others for at most this long. */
-const owedMax = 5;
+const deficitMax = 5;
 
 export interface Metered extends Throughput {
   /** Requests that exceeded the capacity, whether throttled or not. */
@@ -32,7 +32,7 @@ export class PartitionMeter {
   readonly #ceiling: Throughput;
   readonly #heat: KeyHeat;
   readonly #metered = { ...nothingMetered };
-  #left = savedMax;
+  #left = burstMax;
   #filledAt: number;
 
   constructor(deps: HeatDeps, ceiling: Throughput) {
@@ -50,7 +50,7 @@ export class PartitionMeter {
   /** Whether the partition may serve one more request now. */
   admits(direction: Direction): boolean {
     const now = this.#deps.clock.now();
-    this.#left = Math.min(savedMax, this.#left + (now - this.#filledAt) / 1000);
+    this.#left = Math.min(burstMax, this.#left + (now - this.#filledAt) / 1000);
     this.#filledAt = now;
     if (this.#left > 0) return true;
     if (direction === "read") this.#metered.readsOver++;
@@ -68,7 +68,7 @@ export class PartitionMeter {
     const load = units / (direction === "read" ? readUnits : writeUnits);
     if (direction === "read") this.#metered.readUnits += units;
     else this.#metered.writeUnits += units;
-    if (!isOver) this.#left = Math.max(-owedMax, this.#left - load);
+    if (!isOver) this.#left = Math.max(-deficitMax, this.#left - load);
     this.#heat.note(token, load);
   }
 

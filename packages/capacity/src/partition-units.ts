@@ -12,5 +12,5 @@ export function partitionUnitsIn(text: string): Throughput | undefined {
   const [readUnits = 0, writeUnits = 0, ...rest] = text.split(",").map(Number);
   const isUnits = (units: number): boolean => Number.isInteger(units) && units >= 1 && units <= unitsMax;
   if (isUnits(readUnits) && isUnits(writeUnits) && rest.length === 0) return { readUnits, writeUnits };
-  throw new RangeError(`--partition-units is read units and write units a second, as 3000,1000, not ${text}`);
+  throw new RangeError(`--partition-units is read units and write units per second, as 3000,1000, not ${text}`);
 }

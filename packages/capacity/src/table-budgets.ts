@@ -2,7 +2,7 @@
 // (token-buckets.ts). Each lease returns the unused units and takes a new share. Requests continue while it is in
 // flight. While the control plane does not respond, the router keeps using its last grant per period, but never above
 // the table's own rate: a table's burst capacity is spent only once.
-import { drawPeriodMs, type Draw, type Grants } from "./draw.ts";
+import { leasePeriodMs, type LeaseRequest, type Grants } from "./lease.ts";
 import type { Direction } from "./partition-meter.ts";
 
 /** Identifies the read or write capacity of a table, or of one of its global indexes. */
@@ -25,11 +25,11 @@ interface Budget extends BucketKey {
   wanted: number;
   /** The units of the last request, as an estimate for throttled requests, whose cost is unknown. */
   lastUnits: number;
-  idleDraws: number;
+  idlePeriods: number;
 }
 
 /** A budget that is unused for this many lease periods is dropped, with its remaining units. */
-const idleDrawsMax = 20;
+const idlePeriodsMax = 20;
 
 export class TableBudgets {
   readonly #budgets = new Map<number, Budget>();
@@ -37,7 +37,7 @@ export class TableBudgets {
   /** Returns whether the budget is used up. `unitsPerSecond` is the limit of all routers together. */
   isSpent(bucketKey: BucketKey, unitsPerSecond: number): boolean {
     const budget = this.#budgetOf(bucketKey, unitsPerSecond);
-    budget.income = (unitsPerSecond * drawPeriodMs) / 1000;
+    budget.income = (unitsPerSecond * leasePeriodMs) / 1000;
     return budget.left <= 0;
   }
 
@@ -55,24 +55,24 @@ export class TableBudgets {
     budget.wanted += budget.lastUnits;
   }
 
-  /** Returns the lease requests to send. Call `answered` with the same requests before calling this again. */
-  draws(): readonly Draw[] {
-    const draws: Draw[] = [];
+  /** Returns the lease requests to send. Call `applyGrants` with the same requests before calling this again. */
+  leaseRequests(): readonly LeaseRequest[] {
+    const leaseRequests: LeaseRequest[] = [];
     for (const [name, budget] of this.#budgets) {
       const { tableId, owner, direction, left, borrowed, used, wanted } = budget;
-      budget.idleDraws = wanted > 0 ? 0 : budget.idleDraws + 1;
+      budget.idlePeriods = wanted > 0 ? 0 : budget.idlePeriods + 1;
       budget.used = 0;
       budget.wanted = 0;
-      if (budget.idleDraws > idleDrawsMax) this.#budgets.delete(name);
-      draws.push({ tableId, owner, direction, left: left - borrowed, used, wanted });
+      if (budget.idlePeriods > idlePeriodsMax) this.#budgets.delete(name);
+      leaseRequests.push({ tableId, owner, direction, left: left - borrowed, used, wanted });
     }
-    return draws;
+    return leaseRequests;
   }
 
   /** Applies the response to the lease requests; `grants` is undefined if there was none. */
-  answered(draws: readonly Draw[], grants: Grants | undefined): void {
-    draws.forEach((draw, position) => {
-      const budget = this.#budgets.get(nameOf(draw));
+  applyGrants(leaseRequests: readonly LeaseRequest[], grants: Grants | undefined): void {
+    leaseRequests.forEach((lease, position) => {
+      const budget = this.#budgets.get(nameOf(lease));
       if (budget === undefined) return;
       if (grants === undefined) {
         const part = Math.min(budget.granted, budget.income);
@@ -82,7 +82,7 @@ export class TableBudgets {
         return;
       }
       budget.granted = grants[position] ?? 0;
-      budget.left += budget.granted - draw.left - budget.borrowed;
+      budget.left += budget.granted - lease.left - budget.borrowed;
       budget.borrowed = 0;
     });
   }
@@ -91,9 +91,9 @@ export class TableBudgets {
     const name = nameOf(bucketKey);
     let budget = this.#budgets.get(name);
     if (budget === undefined) {
-      const income = (unitsPerSecond * drawPeriodMs) / 1000;
+      const income = (unitsPerSecond * leasePeriodMs) / 1000;
       const first = { income, left: income, borrowed: income, granted: income };
-      budget = { ...bucketKey, ...first, used: 0, wanted: 0, lastUnits: 1, idleDraws: 0 };
+      budget = { ...bucketKey, ...first, used: 0, wanted: 0, lastUnits: 1, idlePeriods: 0 };
       this.#budgets.set(name, budget);
     }
     return budget;

@@ -4,7 +4,7 @@
 //
 // Nothing is stored. A new leader begins with empty buckets, so a table loses its burst capacity but never exceeds its
 // limit. A router's lease is lost when it dies, which is at most half a second's share.
-import { drawPeriodMs, type Draw, type Grants } from "./draw.ts";
+import { leasePeriodMs, type LeaseRequest, type Grants } from "./lease.ts";
 import type { Direction } from "./partition-meter.ts";
 import type { TableLimit } from "./table-limit.ts";
 
@@ -20,7 +20,7 @@ interface Bucket {
 /** The factor by which traffic may grow from one lease to the next without throttling, while there is capacity. */
 const headroom = 4;
 /** A router that has not leased for this long has no share of the capacity. */
-const silentAfterMs = 3 * drawPeriodMs;
+const silentAfterMs = 3 * leasePeriodMs;
 const minuteMs = 60_000;
 const minutesKept = 15;
 /** A bucket without a lease for this long is dropped; its table may be deleted. */
@@ -30,13 +30,14 @@ export class TokenBuckets {
   readonly #buckets = new Map<string, Bucket>();
 
   /** Grants a router's lease requests. `limitOf` returns undefined for a deleted table. */
-  draw(
-    router: string, draws: readonly Draw[], limitOf: (draw: Draw) => TableLimit | undefined, now: number,
+  lease(
+    router: string, leaseRequests: readonly LeaseRequest[],
+    limitOf: (lease: LeaseRequest) => TableLimit | undefined, now: number,
   ): Grants {
     this.#forget(now);
-    return draws.map((draw) => {
-      const limit = limitOf(draw);
-      return limit === undefined ? 0 : this.#grant(router, draw, limit, now);
+    return leaseRequests.map((lease) => {
+      const limit = limitOf(lease);
+      return limit === undefined ? 0 : this.#grant(router, lease, limit, now);
     });
   }
 
@@ -59,13 +60,14 @@ export class TokenBuckets {
   }
 
   #grant(
-    router: string, { owner, direction, left, used, wanted }: Draw, { unitsPerSecond, savedSeconds }: TableLimit,
+    router: string, { owner, direction, left, used, wanted }: LeaseRequest,
+    { unitsPerSecond, savedSeconds }: TableLimit,
     now: number,
   ): number {
     const name = `${owner}/${direction}`;
     const known = this.#buckets.get(name);
     const bucket: Bucket = known
-      ?? { level: 0, filledAt: now - drawPeriodMs, madeAt: now, wantedByRouter: new Map(), usedByMinute: new Map() };
+      ?? { level: 0, filledAt: now - leasePeriodMs, madeAt: now, wantedByRouter: new Map(), usedByMinute: new Map() };
     this.#buckets.set(name, bucket);
     const filled = bucket.level + (unitsPerSecond * (now - bucket.filledAt)) / 1000;
     // A router's deficit from before this bucket existed is forgiven.
@@ -82,10 +84,10 @@ export class TokenBuckets {
     }
     const part = wantedByAll === 0 ? 1 / bucket.wantedByRouter.size : wanted / wantedByAll;
     // An equal share of the next period's refill is available for unexpected requests.
-    const equal = (unitsPerSecond * drawPeriodMs) / 1000 / bucket.wantedByRouter.size;
+    const equal = (unitsPerSecond * leasePeriodMs) / 1000 / bucket.wantedByRouter.size;
     const share = Math.max(bucket.level * part, equal / 10);
     // The first router to lease from a new bucket seems to be alone and gets all of it. The others get an advance.
-    const advance = now - bucket.madeAt < drawPeriodMs ? Math.min(equal, Math.max(headroom * wanted, equal / 10)) : 0;
+    const advance = now - bucket.madeAt < leasePeriodMs ? Math.min(equal, Math.max(headroom * wanted, equal / 10)) : 0;
     const granted = Math.max(advance, Math.min(bucket.level, Math.max(headroom * wanted, equal), share));
     bucket.level -= granted;
     return granted;

@@ -10,44 +10,44 @@ const halves: readonly HeatRange[] =
 
 function historyBench() {
   const clock = new ManualClock();
-  // To the beginning of a minute.
+  // Advance to the beginning of a minute.
   clock.advance(60_000 - (clock.wallNow() % 60_000));
   const begun = clock.wallNow();
   const history = new HeatHistory(clock);
-  history.rangesAre([whole]);
+  history.setRanges([whole]);
   let sequence = 0;
-  /** What a node has written by now, and the requests that were too many. */
-  const hear = (writes: Readonly<Record<number, number>>, tooMany = 0, session = "a"): void => {
+  /** Reports a node's write units so far, and its requests over capacity. */
+  const record = (writes: Readonly<Record<number, number>>, tooMany = 0, session = "a"): void => {
     const groups = Object.entries(writes).map(([group, units]) =>
       ({ group: Number(group), served: [0, units, tooMany, 0] satisfies Served }));
-    history.hear({ node: 1, session, sequence: ++sequence, groups });
+    history.record({ node: 1, session, sequence: ++sequence, groups });
   };
   /** Seconds since the beginning, length and units written of each cell, by partition and epoch. */
   const cells = () => Object.fromEntries(history.of(5).map(({ partition, epoch, cells: all }) =>
     [`${partition}/${epoch}`, all.map(([from, ms, , written]) => [(from - begun) / 1000, ms / 1000, written])]));
-  return { clock, history, hear, cells, restart: () => (sequence = 0) };
+  return { clock, history, record, cells, restart: () => (sequence = 0) };
 }
 
 test("what was served is the difference of two reports, in the ten seconds of the later one", () => {
-  const { clock, hear, cells } = historyBench();
-  hear({ 1: 5 });
+  const { clock, record, cells } = historyBench();
+  record({ 1: 5 });
   clock.advance(4000);
-  hear({ 1: 12 });
+  record({ 1: 12 });
   clock.advance(4000);
-  hear({ 1: 12 });
+  record({ 1: 12 });
   clock.advance(4000);
-  hear({ 1: 20 });
+  record({ 1: 20 });
   assert.deepEqual(cells(), { "1/1": [[0, 10, 12], [10, 10, 8]] });
 });
 
-test("a split ends the range of before and begins both halves, and nothing served is lost", () => {
-  const { clock, history, hear, cells } = historyBench();
-  hear({ 1: 5 });
+test("a split ends the old span and begins one for each half, and no traffic is lost", () => {
+  const { clock, history, record, cells } = historyBench();
+  record({ 1: 5 });
   clock.advance(2000);
-  hear({ 1: 6, 2: 3 });
+  record({ 1: 6, 2: 3 });
   clock.advance(1000);
-  history.rangesAre(halves);
-  hear({ 1: 8, 2: 7 });
+  history.setRanges(halves);
+  record({ 1: 8, 2: 7 });
   assert.deepEqual(cells(), { "1/1": [[0, 10, 6]], "1/2": [[0, 10, 2]], "2/2": [[0, 10, 7]] });
   const [before, parent, child] = history.of(5);
   assert.equal(before?.since, null);
@@ -55,26 +55,26 @@ test("a split ends the range of before and begins both halves, and nothing serve
   assert.deepEqual([parent?.since, child?.since, parent?.until], [clock.wallNow(), clock.wallNow(), null]);
 });
 
-test("a process counts from nothing after its start, and what came in a long silence is left out", () => {
-  const { clock, hear, cells, restart } = historyBench();
-  hear({ 1: 100 });
+test("a restarted process counts from zero, and traffic during a long gap in reports is left out", () => {
+  const { clock, record, cells, restart } = historyBench();
+  record({ 1: 100 });
   clock.advance(60_000);
-  hear({ 1: 5000 });
+  record({ 1: 5000 });
   assert.deepEqual(cells(), { "1/1": [[0, 10, 100]] });
   clock.advance(1000);
-  hear({ 1: 5001 });
+  record({ 1: 5001 });
   restart();
   clock.advance(60_000);
-  hear({ 1: 7 }, 0, "b");
+  record({ 1: 7 }, 0, "b");
   assert.deepEqual(cells(), { "1/1": [[0, 10, 100], [60, 10, 1], [120, 10, 7]] });
 });
 
 test("old steps become minutes, and after three hours they are forgotten", () => {
-  const { clock, hear, cells } = historyBench();
+  const { clock, record, cells } = historyBench();
   for (let count = 1; count <= 12; count++) {
-    hear({ 1: count });
+    record({ 1: count });
     clock.advance(5000);
-    hear({});
+    record({});
     clock.advance(5000);
   }
   assert.equal(cells()["1/1"]?.length, 12);
@@ -84,13 +84,13 @@ test("old steps become minutes, and after three hours they are forgotten", () =>
   assert.deepEqual(cells()["1/1"], []);
 });
 
-test("the table with the most requests too many comes first, and a deleted one is forgotten", () => {
-  const { history, hear } = historyBench();
-  history.rangesAre([whole, { ...whole, partition: 9, tableId: 6 }]);
-  hear({ 1: 50 });
-  hear({ 1: 50, 9: 2 }, 1);
-  hear({ 9: 3 }, 4);
+test("the table with the most requests over capacity comes first, and a deleted one is forgotten", () => {
+  const { history, record } = historyBench();
+  history.setRanges([whole, { ...whole, partition: 9, tableId: 6 }]);
+  record({ 1: 50 });
+  record({ 1: 50, 9: 2 }, 1);
+  record({ 9: 3 }, 4);
   assert.deepEqual(history.used(), [6, 5]);
-  history.rangesAre([whole]);
+  history.setRanges([whole]);
   assert.deepEqual(history.used(), [5]);
 });

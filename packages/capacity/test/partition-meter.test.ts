@@ -1,4 +1,4 @@
-// Tests how much one partition may serve, and where it is split when it has too much to do.
+// Tests how much one partition may serve, and where it is split when it is hot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -9,7 +9,7 @@ import { partitionCeiling, PartitionMeter, type Direction } from "../src/partiti
 function meterBench() {
   const clock = new ManualClock();
   const meter = new PartitionMeter({ clock, random: createSeededRandom("meter"), heatWindowMs: 10_000 }, partitionCeiling);
-  /** Requests of one unit at a steady rate; the result is how many were let in. */
+  /** Sends requests of one unit at a steady rate, and returns how many were admitted. */
   const run = (direction: Direction, perSecond: number, seconds: number, tokenOf = (_count: number) => "5"): number => {
     let admitted = 0;
     for (let count = 0; count < perSecond * seconds; count++) {
@@ -23,7 +23,7 @@ function meterBench() {
   return { clock, meter, run };
 }
 
-test("a partition serves 1,000 write units a second, or 3,000 read units, or a mix", () => {
+test("a partition serves 1,000 write units per second, or 3,000 read units, or a mix", () => {
   const { meter, run } = meterBench();
   run("write", 4000, 1);
   assert.equal(run("write", 4000, 10), 10_000);
@@ -34,7 +34,7 @@ test("a partition serves 1,000 write units a second, or 3,000 read units, or a m
   assert.equal(run("write", 500, 5), 2500, "half of it is always let in");
 });
 
-test("one large request is let in, and those after it pay for it", () => {
+test("one large request is admitted, and later ones wait for the deficit", () => {
   const { clock, meter } = meterBench();
   meter.consumed("write", 3000, "5");
   assert.equal(meter.admits("write"), false);
@@ -47,7 +47,7 @@ test("one large request is let in, and those after it pay for it", () => {
   assert.equal(meter.admits("write"), true, "five seconds at most");
 });
 
-test("what is let in though nothing was left does not cost the next ones their turn", () => {
+test("a request admitted over capacity is not charged to later ones", () => {
   const { clock, meter } = meterBench();
   meter.consumed("write", 1000, "5");
   assert.equal(meter.admits("write"), false);

@@ -1,9 +1,9 @@
-// Tests that all routers together let through what a table may use, whatever each of them is asked for.
+// Tests that all routers together admit a table's capacity, however the requests are spread over them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { drawPeriodMs } from "../src/draw.ts";
+import { leasePeriodMs } from "../src/lease.ts";
 import { TableBudgets, type BucketKey } from "../src/table-budgets.ts";
 import { tableLimit, type TableLimit } from "../src/table-limit.ts";
 import { TokenBuckets } from "../src/token-buckets.ts";
@@ -16,18 +16,18 @@ interface Asked {
   readonly units: number;
 }
 
-/** Routers that are asked at steady rates and draw in turn; the result is how many units they let through. */
+/** Routers that get requests at steady rates and lease in turn; the result is how many units they admit. */
 function routersBench(limit: TableLimit) {
-  const keeper = new TokenBuckets();
+  const buckets = new TokenBuckets();
   const random = createSeededRandom("routers");
   let now = 0;
   const run = (routers: readonly Asked[], seconds: number, answers = true): number => {
     let admitted = 0;
     for (const end = now + seconds * 1000; now < end; now++) {
       routers.forEach(({ budgets, perSecond, units }, number) => {
-        if ((now + number * 170) % drawPeriodMs === 0) {
-          const draws = budgets.draws();
-          budgets.answered(draws, answers ? keeper.draw(`router-${number}`, draws, () => limit, now) : undefined);
+        if ((now + number * 170) % leasePeriodMs === 0) {
+          const leaseRequests = budgets.leaseRequests();
+          budgets.applyGrants(leaseRequests, answers ? buckets.lease(`router-${number}`, leaseRequests, () => limit, now) : undefined);
         }
         for (let due = perSecond / 1000; due > 0; due--) {
           if (due < 1 && !random.chance(due)) continue;
@@ -51,7 +51,7 @@ function assertWithin(value: number, expected: number, share: number): void {
   assert.ok(Math.abs(value - expected) <= expected * share, `${value} is not within ${share * 100}% of ${expected}`);
 }
 
-test("two routers together let through what the table has, however unequally they are asked", () => {
+test("two routers together admit the table's capacity, however unequal their load", () => {
   for (const routers of [[asked(200), asked(200)], [asked(400), asked(60)], [asked(150, 7), asked(30, 2)]]) {
     const { run } = routersBench(limit);
     run(routers, 5);
@@ -66,33 +66,33 @@ test("traffic that suddenly grows to the limit is let through", () => {
   assertWithin(run([{ budgets, perSecond: 95, units: 1 }], 1), 95, 0.25);
 });
 
-test("routers that draw at the same moment refuse nothing far below the limit, on a new table or under a new keeper", () => {
+test("routers that lease simultaneously throttle nothing far below the limit, on a new table or under a new leader", () => {
   for (const [count, unitsPerSecond, requests] of [[3, 40_000, 1], [16, 40_000, 1], [3, 100, 5], [3, 15, 1]] as const) {
-    const keeper = new TokenBuckets();
+    const buckets = new TokenBuckets();
     const routers = Array.from({ length: count }, () => new TableBudgets());
     for (let period = 0; period < 12; period++) {
-      if (period === 6) keeper.clear();
+      if (period === 6) buckets.clear();
       routers.forEach((budgets, number) => {
         for (let request = 0; request < requests; request++) {
           assert.ok(!budgets.isSpent(bucketKey, unitsPerSecond), `router ${number} of ${count}, period ${period}, limit ${unitsPerSecond}`);
           budgets.used(bucketKey, 1, false);
         }
-        const draws = budgets.draws();
+        const leaseRequests = budgets.leaseRequests();
         const limitOf = (): TableLimit => ({ kind: "AccountLimit", unitsPerSecond, savedSeconds: 1 });
-        budgets.answered(draws, keeper.draw(`router-${number}`, draws, limitOf, period * drawPeriodMs));
+        budgets.applyGrants(leaseRequests, buckets.lease(`router-${number}`, leaseRequests, limitOf, period * leasePeriodMs));
       });
     }
   }
 });
 
-test("when one router dies the other soon has all of it", () => {
+test("when one router dies the other soon gets the whole capacity", () => {
   const { run } = routersBench(limit);
   const [first, second] = [asked(200), asked(200)] as const;
   run([first, second], 20);
   assertWithin(run([first], 60), 6000, 0.05);
 });
 
-test("traffic below the limit is never refused, and what is not used is saved for five minutes", () => {
+test("traffic below the limit is never throttled, and unused capacity is kept for five minutes", () => {
   const { run } = routersBench(limit);
   const routers = [asked(40), asked(40)];
   run(routers, 5);
@@ -102,7 +102,7 @@ test("traffic below the limit is never refused, and what is not used is saved fo
   assertWithin(burst, 34_000, 0.05);
 });
 
-test("while the keeper does not answer, routers go on as they were", () => {
+test("while the control plane does not respond, routers continue at their last rate", () => {
   const { run } = routersBench(limit);
   const routers = [asked(200), asked(200)];
   run(routers, 20);
@@ -111,7 +111,7 @@ test("while the keeper does not answer, routers go on as they were", () => {
   assertWithin(alone + run(routers, 60), 12_000, 0.05);
 });
 
-test("what was saved up is spent once, also while the keeper does not answer", () => {
+test("burst capacity is spent only once, also while the control plane does not respond", () => {
   const { run } = routersBench(limit);
   run([asked(1)], 300);
   const routers = [asked(1000)];

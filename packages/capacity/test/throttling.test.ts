@@ -21,7 +21,7 @@ test("each limit has a reason for reads and writes of tables and indexes", () =>
   ]) assert.ok(reasons.includes(reason), reason);
 });
 
-test("the exception depends on the billing mode, and the resource is the one that ran short", () => {
+test("the exception depends on the billing mode, and names the resource whose limit was exceeded", () => {
   const provisioned = throttled(table("PROVISIONED"), 8, "write", "ProvisionedThroughput");
   assert.equal(provisioned.type, "ProvisionedThroughputExceededException");
   assert.match(provisioned.message, /for one or more global secondary indexes of the table was exceeded/);

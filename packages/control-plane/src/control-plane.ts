@@ -10,7 +10,7 @@
 //
 // A batch without effects (reads, rejections) gets its responses once ReadIndex has confirmed that this replica still
 // leads; a rejection in a batch with effects, once those have committed.
-import type { Grants } from "@azimuth/capacity/draw.ts";
+import type { Grants } from "@azimuth/capacity/lease.ts";
 import { tableLimit } from "@azimuth/capacity/table-limit.ts";
 import { TokenBuckets } from "@azimuth/capacity/token-buckets.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -33,7 +33,7 @@ import { encodeEffects, type ControlEffect } from "./state/control-records.ts";
 import { checkInvariants, type ControlState } from "./state/control-state.ts";
 import { internalError } from "@azimuth/model/exceptions.ts";
 import { decide } from "./decide/decide.ts";
-import { decideOnce, type CommandIdentity } from "./decide/once.ts";
+import { decideOnce, type CommandIdentity } from "./decide/idempotency.ts";
 import { refused, type ControlDecision, type DecisionContext, type DecisionOptions } from "./decide/decision.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import { keptArchives, type KeptArchive } from "./state/kept-archives.ts";
@@ -63,7 +63,7 @@ export interface ControlPlaneConfig extends DecisionOptions {
 
 export interface ControlPlane extends StateMachine, MapSource {
   /** Handles a command; `done` runs exactly once. With an identity, a repeated command is executed only once. */
-  handle(command: ControlRequest, done: (answer: ControlAnswer) => void, identity?: CommandIdentity): void;
+  handle(command: ControlRequest, done: (response: ControlAnswer) => void, identity?: CommandIdentity): void;
   /** Records a node's report; only the leader uses it. */
   report(report: NodeReport): void;
   map(): ClusterMap;
@@ -86,7 +86,7 @@ const batchMax = 64;
 
 interface Waiting extends WaitingCommand {
   readonly identity: CommandIdentity | undefined;
-  readonly done: (answer: ControlAnswer) => void;
+  readonly done: (response: ControlAnswer) => void;
 }
 
 interface Decided {
@@ -184,10 +184,10 @@ class GroupZero implements ControlPlane {
     });
   }
 
-  handle(command: ControlRequest, done: (answer: ControlAnswer) => void, identity?: CommandIdentity): void {
+  handle(command: ControlRequest, done: (response: ControlAnswer) => void, identity?: CommandIdentity): void {
     if (this.#closed) return done({ status: "unavailable", reason: "shutting down" });
     if (!this.#leading) return done(this.#notLeader());
-    if (command.operation === "DrawCapacity") return done({ status: "ok", outcome: { grants: this.#draw(command) } });
+    if (command.operation === "DrawCapacity") return done({ status: "ok", outcome: { grants: this.#lease(command) } });
     if (this.#queue.length + this.#waitQueue.size >= queueMax) {
       return done({ status: "unavailable", reason: "too many commands wait" });
     }
@@ -198,9 +198,9 @@ class GroupZero implements ControlPlane {
   }
 
   /** Leases capacity without confirming leadership: a deposed leader grants at most half a second's worth too much. */
-  #draw({ router, draws }: DrawCapacityCommand): Grants {
+  #lease({ router, draws }: DrawCapacityCommand): Grants {
     const { state } = this.#machine;
-    return this.#tokens.draw(router, draws, ({ tableId, owner, direction }) => {
+    return this.#tokens.lease(router, draws, ({ tableId, owner, direction }) => {
       const table = state.tables.get(tableId);
       return table && tableLimit(table, owner, direction);
     }, this.#deps.clock.now());
@@ -292,9 +292,9 @@ class GroupZero implements ControlPlane {
     while (batch.length < batchMax) {
       const next = this.#queue.shift();
       if (next === undefined) break;
-      const answerNow = (): ControlOutcome =>
+      const outcomeNow = (): ControlOutcome =>
         this.#decideFor(next, () => decide(state, next.command, this.#decisionContext())).outcome;
-      if (!this.#waitQueue.takes(next, state, answerNow)) batch.push(next);
+      if (!this.#waitQueue.takes(next, state, outcomeNow)) batch.push(next);
     }
     return batch;
   }
@@ -363,7 +363,7 @@ class GroupZero implements ControlPlane {
       case "dropped":
         return { status: "unavailable", reason: result.reason };
       case "unknown":
-        return { status: "unavailable", reason: "leadership changed while the command was under way" };
+        return { status: "unavailable", reason: "leadership changed while the command was in flight" };
     }
   }
 

@@ -19,15 +19,16 @@ export interface WaitingCommand {
 }
 
 export function waitTimeoutOf(command: ControlCommand): number {
-  const patienceMs = "patienceMs" in command ? command.patienceMs ?? 0 : 0;
-  return Math.min(patienceMs, waitTimeoutMsMax);
+  // `patienceMs` is the wait timeout's name in the wire format.
+  const requestedMs = "patienceMs" in command ? command.patienceMs ?? 0 : 0;
+  return Math.min(requestedMs, waitTimeoutMsMax);
 }
 
 /** Returns whether the outcome a little later will probably differ from `outcomeNow`. */
-function isUntimely(state: ControlState, command: ControlCommand, answerNow: () => ControlOutcome): boolean {
+function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: () => ControlOutcome): boolean {
   switch (command.operation) {
     case "DescribeTable":
-      return isOnItsWay(state.tableByName(command.name));
+      return isChanging(state.tableByName(command.name));
     case "DescribeRecovery":
     case "ArchiveMoment":
     case "RestoreTable": {
@@ -47,15 +48,15 @@ function isUntimely(state: ControlState, command: ControlCommand, answerNow: () 
       // DynamoDB takes minutes to add an index, and clients must be ready for its errors meanwhile.
       const concernsIndexes = command.operation === "DeleteTable" || "indexUpdate" in command;
       if (concernsIndexes && addedIndex(table) !== undefined) return false;
-      const mayChange = table?.status !== "DELETING" && isOnItsWay(table);
-      return mayChange && answerNow().refused?.type === "ResourceInUseException";
+      const mayChange = table?.status !== "DELETING" && isChanging(table);
+      return mayChange && outcomeNow().refused?.type === "ResourceInUseException";
     }
     default:
       return false;
   }
 }
 
-function isOnItsWay(table: TableDefinition | undefined): boolean {
+function isChanging(table: TableDefinition | undefined): boolean {
   if (table === undefined || table.filling !== undefined || addedIndex(table)?.vector !== undefined) return false;
   const { status, indexes = [] } = table;
   return status !== "ACTIVE" || indexes.some((index) => index.kind === "global" && index.status !== "ACTIVE");
@@ -84,9 +85,9 @@ export class WaitQueue<Command extends WaitingCommand> {
   }
 
   /** Takes the command if it should wait; otherwise it is to be decided now. */
-  takes(command: Command, state: ControlState, answerNow: () => ControlOutcome): boolean {
+  takes(command: Command, state: ControlState, outcomeNow: () => ControlOutcome): boolean {
     const leftMs = command.waitUntil - this.#clock.now();
-    if (leftMs < worthWaitingMs || !isUntimely(state, command.command, answerNow)) return false;
+    if (leftMs < worthWaitingMs || !shouldWait(state, command.command, outcomeNow)) return false;
     this.#waiting.set(command, this.#clock.after(leftMs, () => {
       this.#waiting.delete(command);
       this.#timedOut(command);

@@ -26,12 +26,12 @@ class Plane extends FoundedPlane {
     return this.state.tableByName(name) as TableDefinition;
   }
 
-  /** Carries out what is planned when the leaders of the partitions, in their order, report this of their archives. */
+  /** Executes the plan for these archive reports, one for each partition's leader in order. */
   plan(...archives: readonly ArchiveReported[]): readonly string[] {
     const told = [...this.state.partitions.keys()].map((_, place) => ({
       items: 3, bytes: 50, ...(archives[place] === undefined ? {} : { archived: archives[place] }),
     }));
-    return this.carryOut((view) => [...planTables(view), ...planArchives(view)], told);
+    return this.execute((view) => [...planTables(view), ...planArchives(view)], told);
   }
 }
 
@@ -58,7 +58,7 @@ test("recovery begins when every partition has all its items archived, and begin
   assert.deepEqual(keptArchives(plane.state, start), []);
 });
 
-test("a backup is of a moment that all partitions have, and the table is archived only until it is made", () => {
+test("a backup has a point in time that all partitions can restore, and the table is archived only until it is made", () => {
   const plane = new Plane();
   const { backup } = plane.run({ operation: "CreateBackup", name: "orders", backupName: "one" });
   const { id } = backup!;
@@ -123,7 +123,7 @@ test("without a place for archives there are no backups", () => {
   ] as const) assert.equal(plane.run(command).refused?.type, "ContinuousBackupsUnavailableException");
 });
 
-test("a longer period of recovery does not offer moments that the shorter one has let go", () => {
+test("a longer recovery period does not offer times that the shorter one has expired", () => {
   const plane = new Plane();
   plane.run({ operation: "SetRecovery", name: "orders", isEnabled: true, days: 1 });
   plane.plan(open(start, start), open(start, start));

@@ -1,7 +1,7 @@
-// Tests that the control plane scales the capacity of tables by the traffic that their routers tell of.
+// Tests that the control plane scales the capacity of tables by the traffic that their routers report.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Draw } from "@azimuth/capacity/draw.ts";
+import type { LeaseRequest } from "@azimuth/capacity/lease.ts";
 import type { ScalableTarget } from "@azimuth/model/scaling.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import { decideScale } from "../src/decide/scaling.ts";
@@ -28,7 +28,7 @@ test("a table's write capacity follows what is written, within the bounds, and i
   cluster.outcome({ operation: "SetScaling", name: "orders", whose, target });
   cluster.run(11_000);
   assert.deepEqual(now().throughput, { readUnits: 9, writeUnits: 5 }, "the least");
-  const draw: Draw = { tableId, owner: tableId, direction: "write", left: 0, used: 40, wanted: 40 };
+  const draw: LeaseRequest = { tableId, owner: tableId, direction: "write", left: 0, used: 40, wanted: 40 };
   for (let second = 0; second < 200; second += 2) {
     cluster.outcome({ operation: "DrawCapacity", router: "router-1", draws: [draw] });
     cluster.run(2000);
@@ -38,7 +38,7 @@ test("a table's write capacity follows what is written, within the bounds, and i
   assert.equal(now().scaling, undefined);
 });
 
-test("a change by a figure that is no longer true does nothing", () => {
+test("a scaling command based on stale units does nothing", () => {
   const state = new ControlState();
   const table = {
     tableId: 7, name: "orders", status: "ACTIVE", billingMode: "PROVISIONED", throughput: { readUnits: 1, writeUnits: 20 },

@@ -1,4 +1,4 @@
-// Tests what the autoadmin makes of nodes' reports that arrive late or more than once.
+// Tests how the autoadmin handles node reports that arrive late or more than once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";

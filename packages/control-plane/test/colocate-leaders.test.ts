@@ -48,7 +48,7 @@ test("a pause of the load moves nothing, and after its end the leaders spread ag
   cluster.runUntil(() => zonesOf(busy) === 3, 120_000, "spread");
 });
 
-test("when the zone of the leaders is lost, their successors gather in another", () => {
+test("when the zone of the leaders is lost, their successors are co-located in another", () => {
   const { cluster, busy, leaderOf, zonesOf } = loaded(200);
   cluster.run(60_000);
   const lost = leaderOf(busy[0]!);

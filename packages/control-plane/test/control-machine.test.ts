@@ -26,7 +26,7 @@ function slowEngine(batch: readonly WriteOperation[]) {
   return { waiting, engine: { iterate } as unknown as Engine };
 }
 
-test("who asks for the map while it is read again is never told that what is not read yet is gone", () => {
+test("a reader of the map never sees records as deleted while the state is being reloaded", () => {
   const partitions = [1, 2, 3].map((partition) => putPartition({
     partition, tableId: 1, firstToken, lastToken, epoch: 1, configEpoch: 0,
     voters: [1, 2, 3], learners: [], bootstrap: [1, 2, 3], replacing: undefined,

@@ -1,5 +1,4 @@
-// Tests of the control plane's command queue: which replica decides, and how commands are answered when
-// leadership is lost.
+// Tests the control plane's command queue: which replica decides, and what commands get when leadership is lost.
 import { test } from "node:test";
 import assert from "node:assert/strict";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
@@ -23,7 +22,7 @@ test("a follower of group 0 names the leader's node instead of deciding", () => 
   assert.deepEqual(answer, { status: "not-leader", leader: cluster.control.leader });
 });
 
-test("a command under way when leadership is lost is answered unavailable, and is carried out or not", () => {
+test("a command in flight when leadership is lost gets unavailable, and may or may not be executed", () => {
   const seen = new Set<number>();
   for (let seed = 0; seed < 20; seed++) {
     const cluster = new FakeCluster({ seed, zones: three });
@@ -39,7 +38,7 @@ test("a command under way when leadership is lost is answered unavailable, and i
   assert.deepEqual([...seen].sort(), [0, 1]);
 });
 
-test("a refusal is not answered by a leader that has lost its leadership meanwhile", () => {
+test("a leader that has lost its leadership meanwhile does not return a rejection", () => {
   const cluster = new FakeCluster({ seed: 2, zones: three });
   cluster.createTable("orders");
   let answer: ControlAnswer | undefined;
@@ -50,7 +49,7 @@ test("a refusal is not answered by a leader that has lost its leadership meanwhi
   assert.deepEqual(answer, { status: "not-leader", leader: 3 });
 });
 
-test("commands that wait when leadership is lost are answered with the new leader", () => {
+test("commands that wait when leadership is lost are redirected to the new leader", () => {
   const cluster = new FakeCluster({ seed: 3, zones: three });
   const answers: ControlAnswer[] = [];
   cluster.plane.handle({ operation: "ListTables", limit: 1 }, (given) => answers.push(given));
@@ -116,7 +115,7 @@ test("before the bootstrap has committed nothing else is decided", () => {
   plane.close();
 });
 
-test("changes from too long ago are told as a whole map", () => {
+test("a follower that is too far behind gets the whole map", () => {
   const history = new ChangeHistory();
   history.reset(10);
   for (let revision = 11; revision <= 25_000; revision++) history.add(revision, [{ kind: "delete", record: "node", id: "1" }]);

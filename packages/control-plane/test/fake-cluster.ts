@@ -1,8 +1,8 @@
 // A cluster around the control plane, without disks, network or Raft: nodes follow the map, hold replicas as
-// `reconcile` says, report, and carry out instructions. Data groups elect, replicate and change their
-// membership at once whenever a majority of their voters is there, and never otherwise.
+// `reconcile` says, report, and execute instructions. Data groups elect, replicate and change their membership
+// immediately whenever a majority of their voters is there, and never otherwise.
 //
-// It also watches: no node may destroy a replica that its group still counts on.
+// It also checks an invariant: no node may destroy a replica that its group still counts on.
 import assert from "node:assert/strict";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
@@ -58,11 +58,11 @@ export class FakeCluster {
   readonly clock = new ManualClock();
   readonly random: Random;
   readonly nodes: FakeNode[] = [];
-  /** What every partition reports to have filled. */
+  /** The backfilled indexes that every partition reports. */
   builtIndexes: readonly number[] = [];
   /** What every partition reports of local indexes. */
   localIndexes: NonNullable<GroupReport["localIndexes"]> = [];
-  /** Write units a second by partition. */
+  /** Write units per second, by partition. */
   readonly traffic = new Map<number, number>();
   readonly groups = new Map<number, FakeGroup>();
   readonly control: FakeControlGroup;
@@ -137,7 +137,7 @@ export class FakeCluster {
     for (const { plane } of this.planes.values()) plane.checkInvariants();
   }
 
-  /** Runs the clock until the answer is there. */
+  /** Sends a command and runs the clock until the response arrives. */
   ask(command: ControlRequest): ControlAnswer {
     let answer: ControlAnswer | undefined;
     this.plane.handle(command, (given) => (answer = given));
@@ -196,7 +196,7 @@ export class FakeCluster {
     return this.map.nodes.find((node) => node.number === number)?.zone ?? "?";
   }
 
-  /** Nothing is under way, and the map says of every group what the group itself says. */
+  /** Nothing is in progress, and the map says of every group what the group itself says. */
   isSettled(): boolean {
     const { control, partitions } = this.map;
     if (control === undefined || control.replacing !== undefined) return false;
@@ -285,7 +285,7 @@ export class FakeCluster {
     node.held.delete(group);
   }
 
-  /** The node that holds this replica in good health now. */
+  /** Returns the node that holds this replica now, if the replica is healthy. */
   #holder(group: number, replica: number): FakeNode | undefined {
     return this.nodes.find((node) => {
       const held = node.held.get(group);

@@ -1,6 +1,6 @@
-// Group 0 without Raft: one shared log, applied at once by its leader and sooner or later by the others; a
-// proposal commits a moment later unless leadership changes first, and then nobody knows (the seed decides
-// whether it had been committed).
+// Group 0 without Raft: one shared log, applied immediately by its leader and sooner or later by the others; a proposal
+// commits shortly afterwards unless leadership changes first, and then its outcome is unknown (the seed decides whether
+// it had been committed).
 import assert from "node:assert/strict";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { emptyConfig } from "@azimuth/raft/membership/configuration.ts";
@@ -52,12 +52,12 @@ export class FakeControlGroup {
     this.#catchUp(member);
   }
 
-  /** Voters that are there to lead. */
+  /** Returns the voters that are available to lead. */
   candidates(): readonly number[] {
     return this.voters.filter((voter) => this.#members.has(voter));
   }
 
-  /** Its disk is gone. */
+  /** Simulates the loss of a replica's disk. */
   lose(replica: number): void {
     this.#members.delete(replica);
     if (this.leader === replica) this.elect(this.candidates()[0] as number);
@@ -80,7 +80,7 @@ export class FakeControlGroup {
     if (!voters.includes(this.leader)) this.elect(this.candidates()[0] as number);
   }
 
-  /** Makes another member the leader, or none (0). What was under way becomes unknown. */
+  /** Makes another member the leader, or none (0). What was in progress becomes unknown. */
   elect(replica: number): void {
     const orphans = this.#pending;
     this.#pending = [];
@@ -141,7 +141,7 @@ export class FakeControlGroup {
     first.waiter({ kind: "applied", index, value: undefined });
   }
 
-  /** Some of those that lag apply what they lack. */
+  /** Lets some of the lagging replicas catch up. */
   step(): void {
     for (const member of this.#members.values()) if (this.#random.chance(0.3)) this.#catchUp(member);
   }

@@ -1,5 +1,5 @@
 // The replicated state of a cluster with one node in each of three zones, and commands that are decided on it and
-// applied at once, with its invariants checked after each.
+// applied immediately, with its invariants checked after each.
 import assert from "node:assert/strict";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
@@ -35,10 +35,10 @@ export class FoundedPlane {
   }
 
   /**
-   * Carries out what is planned when every partition has a leader, and these report `told` besides, in the order of the
-   * partitions. Gives the events, and the operations that are none.
+   * Executes the plan for a cluster in which every partition has a leader, with the extra report fields `told` in
+   * partition order. Returns the names of the events, or of the operations for other commands.
    */
-  carryOut(
+  execute(
     plan: (view: ClusterView) => readonly Action[], told: readonly (Partial<GroupReport> | undefined)[],
   ): readonly string[] {
     const groups = [...this.state.partitions.values()].map(({ partition: group, voters }, place): GroupReport => ({

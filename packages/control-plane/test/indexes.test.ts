@@ -81,7 +81,7 @@ test("a deleted index goes with its partitions and the attribute that only it us
   assert.equal(update(cluster, { kind: "delete", name: "far" }).refused?.type, "ResourceNotFoundException");
 });
 
-test("an index that is being filled can be given up", () => {
+test("an index can be deleted during its backfill", () => {
   const cluster = new FakeCluster({ seed: 4, zones: three, partitionsPerTable: 1 });
   cluster.createTable("orders");
   update(cluster, create("far"));
@@ -118,7 +118,7 @@ test("time to live is switched on for one attribute and off again", () => {
   assert.equal(change("expires", false).table?.timeToLive, undefined);
 });
 
-test("a cluster that was told so refuses to change the time to live of a table again too soon", () => {
+test("a cluster with a TTL update interval rejects a second change that comes too soon", () => {
   const cluster = new FakeCluster({ seed: 6, zones: three, partitionsPerTable: 1, timeToLiveIntervalMs: 10_000 });
   for (const name of ["orders", "others"]) cluster.createTable(name);
   const change = (name: string, enabled: boolean) =>

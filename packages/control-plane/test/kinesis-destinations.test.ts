@@ -18,12 +18,12 @@ class Plane extends FoundedPlane {
     this.run({ operation: "TableEvent", tableId: this.table.tableId, event: "partitions-ready", stream: streamView && 1 });
   }
 
-  /** Undefined: it is done. */
+  /** Returns the error message, or undefined on success. */
   change(change: SetKinesisDestinationCommand["change"]): string | undefined {
     return this.run({ operation: "SetKinesisDestination", name: "orders", change }).refused?.message;
   }
 
-  /** As routers do it, for the destination that is waiting. */
+  /** Settles the waiting destination, as routers do. */
   settle(status: "ACTIVE" | "DISABLED" | "ENABLE_FAILED"): void {
     const { number, changedAt } = this.table.kinesis!.at(-1)!;
     this.change({ kind: "settle", number, changedAt, status });
@@ -73,7 +73,7 @@ test("a destination goes through its states, and each request fits only some of 
   assert.deepEqual(plane.table.kinesis?.map(({ number }) => number), [2, 3]);
 });
 
-test("a late word of a router changes nothing", () => {
+test("a router's late confirmation changes nothing", () => {
   const plane = new Plane();
   plane.change({ kind: "enable", streamArn: orders });
   const { number, changedAt } = plane.table.kinesis![0]!;

@@ -1,4 +1,4 @@
-// Tests how busy a partition counts as by the reports of its leader.
+// Tests how a partition's load is computed from its leader's reports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";

@@ -27,7 +27,7 @@ test("a report that is newer than the record is followed, one that is not change
   assert.deepEqual(recorded(4, 7, [9, 1, 2]), [1, 2, 3], "what the group was before");
 });
 
-test("of a deleted table the memberships are kept that its partitions may have", () => {
+test("a deleted table keeps a record of the memberships that its partitions may have", () => {
   const state = new ControlState();
   const partition = (number: number, replacing: PartitionRecord["replacing"]): PartitionRecord => ({
     partition: number, tableId: 1, firstToken, lastToken, epoch: 1, configEpoch: 4,

@@ -18,23 +18,23 @@ const fresh = 4096 + 4;
 
 interface Situation {
   readonly record?: Partial<PartitionRecord>;
-  /** The membership that the leader reports; the record's voters and no learners unless told. */
+  /** The membership that the leader reports; by default the record's voters and no learners. */
   readonly group?: { readonly voters?: readonly number[]; readonly learners?: readonly number[]; readonly joint?: boolean };
-  /** Replicas that have not heard of the end of the change. */
+  /** Replicas that have not applied the end of the change. */
   readonly behind?: readonly number[];
-  /** Replicas that do not know for good yet that anything has changed. */
+  /** Replicas that have not durably applied any change yet. */
   readonly outdated?: readonly number[];
   readonly leader?: number;
   readonly leaderless?: boolean;
   readonly silent?: readonly number[];
-  /** Of nodes that are elsewhere than usual. */
+  /** Zones that differ from the default, by node. */
   readonly zones?: Readonly<Record<number, string>>;
   readonly states?: Readonly<Record<number, NodeState>>;
   readonly corrupted?: readonly number[];
   readonly lag?: number;
   readonly learnerInitialised?: boolean;
   readonly applied?: number;
-  /** So many other partitions have lost their leaders while a replica was being replaced. */
+  /** The number of other partitions that have lost their leaders while a replica was being replaced. */
   readonly hanging?: number;
 }
 
@@ -123,7 +123,7 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
     [{ operation: "RecordMembership", partition: 1, configEpoch: 1, configIndex: 1000, voters: [1, 2, fresh] }]],
   ["the group has done it, and only its leader knows",
     { record: underWay, group: { voters: [1, 2, fresh] }, behind: [2, fresh] }, []],
-  ["the group has done it, and the report that was seen first does not know it for good",
+  ["the group has done it, and the report that was seen first does not know it durably",
     { record: underWay, group: { voters: [1, 2, fresh] }, leader: 2, outdated: [1] }, []],
   ["the group has done it, and one of its members does not know",
     { record: underWay, group: { voters: [1, 2, fresh] }, behind: [2] },

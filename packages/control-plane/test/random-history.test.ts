@@ -1,6 +1,6 @@
-// Random histories: tables come and go, nodes die, return, lose disks and drain, group 0 changes its leader.
-// After every step the state's invariants hold (FakeCluster.step) and no node destroys a voter; when the
-// trouble ends, everything is whole again.
+// Random histories: tables come and go, nodes die, return, lose disks and drain, group 0 changes its leader. After
+// every step the state's invariants hold (FakeCluster.step) and no node destroys a voter; when the faults end, the
+// cluster converges.
 import { test } from "node:test";
 import assert from "node:assert/strict";
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
@@ -26,7 +26,7 @@ function randomCommand(cluster: FakeCluster): ControlCommand {
   ]);
 }
 
-function disturb(cluster: FakeCluster): void {
+function injectFault(cluster: FakeCluster): void {
   const { random } = cluster;
   const node = random.pick(cluster.nodes);
   const away = cluster.nodes.filter((other) => !other.alive);
@@ -39,7 +39,8 @@ function disturb(cluster: FakeCluster): void {
       for (const other of away) cluster.restart(other.name);
       return;
     case 3:
-      // One lost disk at a time, and only once everything is whole: two of three would be data lost for good.
+      // One lost disk at a time, and only once the cluster has converged: losing two of three would lose data
+      // permanently.
       if (away.length === 0 && cluster.isSettled()) {
         cluster.kill(node.name);
         cluster.loseDisk(node.name);
@@ -62,7 +63,7 @@ function history(seed: string): void {
         if (answer.status === "ok" && answer.outcome.credential) names.add(answer.outcome.credential.accessKeyId);
       });
     }
-    if (cluster.random.chance(0.4)) disturb(cluster);
+    if (cluster.random.chance(0.4)) injectFault(cluster);
     cluster.run(cluster.random.pick([100, 500, 2000]));
   }
   heal(cluster);
@@ -105,7 +106,7 @@ function sortedText(map: object): string {
 
 // 225: a learner that came too late was recorded as if it were wanted, and then never removed.
 for (const seed of [225, ...Array.from({ length: histories }, (_, i) => i)]) {
-  test(`a random history keeps the invariants and ends whole (seed history-${seed})`, () => history(`history-${seed}`));
+  test(`a random history keeps the invariants and converges (seed history-${seed})`, () => history(`history-${seed}`));
 }
 
 test("the invariants notice a gap, an overlap and two replicas on one node", () => {

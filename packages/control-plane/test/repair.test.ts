@@ -35,7 +35,7 @@ test("the replicas of a dead node are replaced in the same zone, and the node re
   assert.equal(cluster.map.nodes.find((node) => node.name === "node-b2")?.state, "up");
 });
 
-test("so many replicas are replaced at a time as may be, and no more", () => {
+test("concurrent replacements reach their limit and do not exceed it", () => {
   const cluster = new FakeCluster({ seed: 1, zones: three, autoadmin: { ...quick, replicaImbalanceMin: 0, replacementsMax: 2 } });
   for (const name of ["one", "two", "three"]) cluster.createTable(name);
   cluster.kill("node-b2");
@@ -61,7 +61,7 @@ test("a replica stays in its zone when it is replaced, though another zone has n
   assert.deepEqual(zones(), before);
 });
 
-test("a node that is only away for a moment keeps its replicas", () => {
+test("a node that is down only briefly keeps its replicas", () => {
   const cluster = new FakeCluster({ seed: 2, zones: three, autoadmin: quick });
   cluster.createTable("one");
   const before = cluster.map.partitions;
@@ -148,7 +148,7 @@ test("a replica that its node does not have is replaced like a damaged one", () 
     20_000, "replaced");
 });
 
-test("a replacement whose new node dies is given up and started elsewhere", () => {
+test("a replacement whose new node dies is cancelled and started elsewhere", () => {
   const cluster = new FakeCluster({ seed: 8, zones: { a: 1, b: 1, c: 3 }, autoadmin: quick });
   cluster.createTable("one");
   const victim = cluster.nodes.find((node) => node.zone === "c" && node.held.size > 0);
@@ -263,7 +263,7 @@ test("two busy partitions are led by two nodes, and stay where they are when nob
   assert.equal(cluster.instructed.length, transfers, "steady traffic moves nothing any more");
 });
 
-test("a repair goes on whatever happens to the leader of group 0 in between", () => {
+test("a repair continues whatever happens to the leader of group 0 in between", () => {
   for (let seed = 0; seed < 25; seed++) {
     const cluster = new FakeCluster({ seed: `leaders-${seed}`, zones: three, autoadmin: quick });
     cluster.createTable("one");

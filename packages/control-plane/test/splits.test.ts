@@ -103,7 +103,7 @@ test("a partition of two tokens can be split at the second, and one of a single 
   assert.equal(answerOf(first, first), "partition 1 has a single token and cannot be split");
 });
 
-test("a split is refused where it cannot be, and while a replica is being replaced", () => {
+test("a split is rejected where it cannot be, and while a replica is being replaced", () => {
   const plane = new Plane();
   const { partition, voters, configEpoch } = plane.only;
   const refusal = (outcome: ControlOutcome): string | undefined => outcome.refused?.type;
@@ -255,7 +255,7 @@ test("a table whose limits are enforced gets the partitions that its capacity st
   assert.deepEqual(plane.records.map(({ firstToken }) => firstToken[0]).toSorted(), ["0", "4", "8", "c"]);
 });
 
-test("tables that grow for their limits keep to the number of splits that may be under way", () => {
+test("tables that grow for their limits keep to the number of splits that may be in progress", () => {
   const plane = new Plane();
   const names = Array.from({ length: defaultAutoadminOptions.splitsMax + 2 }, (_, number) => `table-${number}`);
   for (const [place, name] of names.entries()) {

@@ -1,4 +1,4 @@
-// Tests how the control plane keeps the streams of tables: states and refusals of UpdateTable, what it waits for, and
+// Tests how the control plane keeps the streams of tables: states and rejections of UpdateTable, what it waits for, and
 // what a deleted table leaves for a day.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -24,9 +24,9 @@ class Plane extends FoundedPlane {
     return this.state.tableByName("orders") as TableDefinition;
   }
 
-  /** Carries out what is planned when the leaders of the partitions, in their order, report these streams. */
+  /** Executes the plan for these stream reports, one for each partition's leader in order. */
   plan(...streams: readonly GroupReport["stream"][]): readonly string[] {
-    return this.carryOut(planTables, streams.map((stream) => (stream === undefined ? {} : { stream })));
+    return this.execute(planTables, streams.map((stream) => (stream === undefined ? {} : { stream })));
   }
 }
 

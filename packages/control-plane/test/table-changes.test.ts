@@ -46,7 +46,7 @@ class OneTable {
     return this.cluster.outcome({ operation: "UpdateTable", name: "orders", change, ...more });
   }
 
-  /** The update, once it is no longer under way. */
+  /** The update, once it is no longer in progress. */
   settle(change: UpdateTableCommand["change"], indexUpdate?: IndexUpdate): ControlOutcome {
     const outcome = this.update(change, indexUpdate);
     this.cluster.run(1000);
@@ -80,7 +80,7 @@ test("the times of the last rise and fall of units are kept, of a table and of i
   assert.deepEqual(table.describe().unitChanges, { raisedAt: writesOnly, loweredAt: both, timesLowered: 2 });
 });
 
-test("units are lowered four times a day at once, then once an hour, and the next day anew", () => {
+test("units may be lowered four times a day, then once an hour, and the count restarts the next day", () => {
   const midnight = Date.UTC(2026, 9, 8);
   let table: Provisioned = units(9);
   const lower = (readUnits: number, now: number): string | undefined => {
@@ -105,7 +105,7 @@ test("units are lowered four times a day at once, then once an hour, and the nex
   assert.equal(table.unitChanges?.timesLowered, 1);
 });
 
-test("a fifth lowering is refused whole, and an index counts for itself", () => {
+test("a fifth lowering is rejected whole, and an index counts for itself", () => {
   const table = new OneTable();
   for (const lower of [8, 7, 6, 5]) assert.equal(table.settle(units(lower)).refused, undefined);
   assert.equal(table.settle(units(4), changeIndex(units(8))).refused?.type, "LimitExceededException");
@@ -113,13 +113,13 @@ test("a fifth lowering is refused whole, and an index counts for itself", () => 
   assert.equal(table.settle({}, changeIndex(units(8))).refused, undefined);
 });
 
-test("what was lowered on an earlier day is not told any more", () => {
+test("decreases on an earlier day are no longer reported", () => {
   const lowered = { ...units(1), unitChanges: { loweredAt: Date.UTC(2026, 9, 8, 23), timesLowered: 3 } };
   assert.deepEqual(countedToday(lowered, Date.UTC(2026, 9, 8, 23, 59)), lowered);
   assert.equal(countedToday(lowered, Date.UTC(2026, 9, 9)).unitChanges.timesLowered, 0);
 });
 
-test("a table that leaves PAY_PER_REQUEST still tells since when it was", () => {
+test("a table that leaves PAY_PER_REQUEST still reports when it switched to it", () => {
   const table = new OneTable();
   assert.equal(table.describe().payPerRequestAt, undefined);
   const payPerRequestAt = table.now;
@@ -130,7 +130,7 @@ test("a table that leaves PAY_PER_REQUEST still tells since when it was", () => 
   assert.deepEqual([table.describe().payPerRequestAt, table.describe().unitChanges], [payPerRequestAt, undefined]);
 });
 
-test("a maximum of -1 is none, and the last to go takes the setting away", () => {
+test("a maximum of -1 is removed, and removing the last one drops the setting", () => {
   const table = new OneTable({
     billingMode: "PAY_PER_REQUEST", ...units(0), onDemandMaximum: { readUnits: 5, writeUnits: 6 }, newIndexes: [],
     attributes: [{ name: "id", type: "S" }],
@@ -256,7 +256,7 @@ test("while an index is being filled, the table's units can be changed, and that
   assert.deepEqual(indexes?.map((index) => [index.status, index.backfilling]), [["ACTIVE", false], ["CREATING", true]]);
 });
 
-test("a key is set, exchanged and taken away; what is the case already is refused", () => {
+test("a key is set, replaced and removed; a change to the current state is rejected", () => {
   const table = new OneTable();
   const [one, other] = ["arn:aws:kms:us-east-1:123456789012:key/1", "arn:aws:kms:us-east-1:123456789012:key/2"];
   const refusal = (encryption: object) => table.update({ encryption }).refused?.message;

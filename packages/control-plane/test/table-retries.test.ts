@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ControlAnswer, ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
-import { answersKept, type CommandIdentity } from "../src/decide/once.ts";
+import { responsesKept, type CommandIdentity } from "../src/decide/idempotency.ts";
 import { FakeCluster, newTable } from "./fake-cluster.ts";
 
 const three = { a: 1, b: 1, c: 1 };
@@ -24,7 +24,7 @@ function outcome(cluster: FakeCluster, command: ControlCommand, identity?: Comma
   return answer() ?? assert.fail(`no answer to ${command.operation}`);
 }
 
-test("a command whose leader was lost is carried out once, and its retry is answered as the first attempt was", () => {
+test("a command whose leader was lost is executed once, and its retry gets the first attempt's response", () => {
   const commands: readonly ControlCommand[] = [
     create,
     { operation: "UpdateTable", name: "orders", change: { tableClass: "STANDARD_INFREQUENT_ACCESS" } },
@@ -50,7 +50,7 @@ test("a command whose leader was lost is carried out once, and its retry is answ
   }
 });
 
-test("a retry after the table is gone again hears that it was made, or deleted", () => {
+test("a retry gets the original response even after the table is gone", () => {
   const cluster = new FakeCluster({ seed: 1, zones: three });
   outcome(cluster, create, attempt(0, "create"));
   cluster.run(1000);
@@ -62,7 +62,7 @@ test("a retry after the table is gone again hears that it was made, or deleted",
   assert.deepEqual(cluster.map.tables, []);
 });
 
-test("behind the refusal of a retry its first attempt is not carried out", () => {
+test("a first attempt is not executed after its retry was rejected", () => {
   const cluster = new FakeCluster({ seed: 1, zones: three });
   cluster.createTable("orders");
   assert.equal(outcome(cluster, create, attempt(1)).refused?.type, "ResourceInUseException");
@@ -72,7 +72,7 @@ test("behind the refusal of a retry its first attempt is not carried out", () =>
   assert.deepEqual(cluster.map.tables, []);
 });
 
-test("a client that sends one invocation id with every request is not answered from the past", () => {
+test("a client that sends one invocation id with every request does not get old responses", () => {
   const cluster = new FakeCluster({ seed: 1, zones: three });
   for (let life = 1; life <= 2; life++) {
     assert.equal(outcome(cluster, create, attempt(0)).refused, undefined);
@@ -83,7 +83,7 @@ test("a client that sends one invocation id with every request is not answered f
   }
 });
 
-test("the answers to the last commands are kept, over restarts, and no more", () => {
+test("the responses to the last commands are kept across restarts, and no more", () => {
   const cluster = new FakeCluster({ seed: 1, zones: three, partitionsPerTable: 1 });
   cluster.createTable("orders");
   const tag = (round: number): ControlCommand => ({ operation: "TagResource", name: "orders", tags: { round: `${round}` } });
@@ -93,8 +93,8 @@ test("the answers to the last commands are kept, over restarts, and no more", ()
     cluster.planes.get(cluster.control.leader)!.plane.load(() => {});
     cluster.clock.advance(10);
   };
-  for (let round = 0; round <= answersKept + 1; round++) {
-    if (round === answersKept) restart();
+  for (let round = 0; round <= responsesKept + 1; round++) {
+    if (round === responsesKept) restart();
     outcome(cluster, tag(round), attempt(0, tokenOf(round)));
   }
   restart();
@@ -105,18 +105,18 @@ test("the answers to the last commands are kept, over restarts, and no more", ()
   assert.deepEqual(outcome(cluster, describe).table?.tags, { round: "1" }, "forgotten");
 });
 
-test("a description with patience is given when the table is ready or gone, and one without at once", () => {
+test("DescribeTable with a wait timeout responds when the table is ready or gone, and without one immediately", () => {
   const cluster = new FakeCluster({ seed: 2, zones: three });
-  const patient = { ...describe, patienceMs: 1000 };
+  const waiting = { ...describe, patienceMs: 1000 };
   assert.equal(outcome(cluster, create).table?.status, "CREATING");
   assert.equal(outcome(cluster, describe).table?.status, "CREATING");
-  const made = ask(cluster, patient);
+  const made = ask(cluster, waiting);
   cluster.clock.advance(50);
   assert.equal(made(), undefined);
   cluster.run(500);
   assert.equal(made()?.table?.status, "ACTIVE");
   outcome(cluster, drop);
-  const gone = ask(cluster, patient);
+  const gone = ask(cluster, waiting);
   const anew = ask(cluster, { ...create, patienceMs: 1000 });
   cluster.run(900);
   assert.equal(gone()?.refused?.type, "ResourceNotFoundException");
@@ -126,18 +126,18 @@ test("a description with patience is given when the table is ready or gone, and 
   assert.equal(dropped()?.table?.status, "DELETING");
 });
 
-test("patience ends after a second, with the answer of that moment, or with leadership", () => {
+test("a wait ends after a second with the response at that time, or when leadership is lost", () => {
   const cluster = new FakeCluster({ seed: 3, zones: three });
   outcome(cluster, create);
   for (const node of cluster.nodes.slice(1)) node.alive = false;
-  const patient = { ...describe, patienceMs: 60_000 };
-  const answer = ask(cluster, patient);
+  const waiting = { ...describe, patienceMs: 60_000 };
+  const answer = ask(cluster, waiting);
   cluster.clock.advance(950);
   assert.equal(answer(), undefined);
   cluster.clock.advance(100);
   assert.equal(answer()?.table?.status, "CREATING");
   let dropped: ControlAnswer | undefined;
-  cluster.plane.handle(patient, (given) => (dropped = given));
+  cluster.plane.handle(waiting, (given) => (dropped = given));
   cluster.clock.advance(50);
   cluster.control.elect(2);
   assert.deepEqual(dropped, { status: "not-leader", leader: 2 });

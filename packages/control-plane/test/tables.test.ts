@@ -52,7 +52,7 @@ test("a deleted table is DELETING until its replicas are gone, and its name can 
   assert.notEqual(cluster.map.tables[0]?.tableId, table.tableId);
 });
 
-test("a table that is being filled stays CREATING until that is said to be over", () => {
+test("a table that is being imported stays CREATING until the import reports that it is filled", () => {
   const cluster = new FakeCluster({ seed: 3, zones: three });
   const definition = { ...newTable("orders"), filling: "import/1" };
   const { table } = cluster.outcome({ operation: "CreateTable", definition });
@@ -67,7 +67,7 @@ test("a table that is being filled stays CREATING until that is said to be over"
   assert.equal(status(), "ACTIVE");
 });
 
-test("only what was to fill a new table can give it up", () => {
+test("only the import that fills a new table can cancel it", () => {
   const cluster = new FakeCluster({ seed: 3, zones: three });
   const begin = (filling: string) =>
     cluster.outcome({ operation: "CreateTable", definition: { ...newTable("orders"), filling } }).table!;
@@ -96,7 +96,7 @@ function isListed(cluster: FakeCluster, table: string): boolean {
   return cluster.map.tables.some(({ name }) => name === table);
 }
 
-test("a table stays DELETING while silent nodes could go on serving it, until they return", () => {
+test("a table stays DELETING while silent nodes could keep serving it, until they return", () => {
   const cluster = new FakeCluster({ seed: 8, zones: three, partitionsPerTable: 1 });
   const { name, nodes } = tableBesideTheFounders(cluster);
   for (const node of nodes) cluster.kill(node);
@@ -107,7 +107,7 @@ test("a table stays DELETING while silent nodes could go on serving it, until th
   cluster.runUntil(() => !isListed(cluster, name), 2000, "deleted");
 });
 
-test("a table is gone although most of its replicas are lost for good", () => {
+test("a table is gone although most of its replicas are permanently lost", () => {
   const cluster = new FakeCluster({ seed: 8, zones: three, partitionsPerTable: 1, autoadmin: { nodeDeadAfterMs: 8000 } });
   const { name, nodes } = tableBesideTheFounders(cluster);
   cluster.kill(nodes[0]!);
@@ -127,7 +127,7 @@ test("one silent node delays no deletion", () => {
   cluster.runUntil(() => !isListed(cluster, name), 5000, "deleted");
 });
 
-test("refusals carry DynamoDB's words", () => {
+test("errors have DynamoDB's messages", () => {
   const cluster = new FakeCluster({ seed: 4, zones: three });
   cluster.outcome({ operation: "CreateTable", definition: newTable("orders") });
   const isBeingCreated = ["ResourceInUseException",
@@ -205,7 +205,7 @@ test("pages of tables have each name once, whatever their size, also where one b
   assert.deepEqual(afterGone.outcome, { names: ["tab-a."], last: "tab-a." });
 });
 
-test("of two tables of one name created at once, one is made", () => {
+test("of two tables of one name created concurrently, one is made", () => {
   const cluster = new FakeCluster({ seed: 7, zones: three });
   const outcomes: ControlOutcome[] = [];
   for (let i = 0; i < 2; i++) {

@@ -6,7 +6,7 @@ import { FakeCluster, newTable } from "./fake-cluster.ts";
 const numbered = (from: number, to: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: to - from }, (_, place) => [`key-${from + place}`, "x"]));
 
-test("tags merge, are replaced by key, and go by key", () => {
+test("tags merge, and are replaced and removed by key", () => {
   const cluster = new FakeCluster({ seed: 1, zones: { a: 1, b: 1, c: 1 } });
   cluster.outcome({ operation: "CreateTable", definition: newTable("orders", { tags: { team: "blue" } }) });
   cluster.outcome({ operation: "TagResource", name: "orders", tags: { tier: "1" } });

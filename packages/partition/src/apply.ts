@@ -146,7 +146,7 @@ export class EntryApplier {
     batch.push({ kind: "put", key: partitionStatisticsKey(partition), value: encodeStatistics(child) });
     batch.push({ kind: "put", key: pendingChildKey(partition), value: encodePendingChild(pendingChild) });
     this.#writeStatistics(batch);
-    state.unborn.push({ ...pendingChild, retried: state.retried.copy() });
+    state.pendingChildren.push({ ...pendingChild, retried: state.retried.copy() });
     return "applied";
   }
 
@@ -180,7 +180,7 @@ export class EntryApplier {
     this.#state.visibleIndex = index;
     this.#state.vectors?.show(index);
     this.#writes.appliedThrough(index);
-    this.#state.tellVisible();
+    this.#state.notifyVisible();
     this.#completeSplits();
     if (!this.#hasQueued) return;
     this.#hasQueued = false;
@@ -190,9 +190,9 @@ export class EntryApplier {
   /** Drops in-memory state for the range that was split off. Writes that waited are retried at the right partition. */
   #completeSplits(): void {
     const state = this.#state;
-    if (state.unborn.length === 0) return;
-    const pendingChildren = state.unborn;
-    state.unborn = [];
+    if (state.pendingChildren.length === 0) return;
+    const pendingChildren = state.pendingChildren;
+    state.pendingChildren = [];
     probe("a replica split");
     if (pendingChildren.length > 1) probe("a replica split several times at once");
     state.locks.keepThrough(state.descriptor.lastToken);

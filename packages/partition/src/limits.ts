@@ -23,7 +23,7 @@ export const walkedShareMax = 0.4;
 /** The share of a partition's vectors that may wait to be linked while its graph is used. */
 export const unlinkedShareMax = 0.1;
 /** The number pairs that a vector search compares before it yields the thread: about 4 ms of work. */
-export const comparedAtOnce = 2_000_000;
+export const comparedPerSlice = 2_000_000;
 /** The number of dimensions from which a vector takes longer to compare than to filter. */
 export const filteredFirstFrom = 128;
 /** Items fetched at a time for the entries of a local index: the entries may be small and the items large. */
@@ -48,7 +48,7 @@ export const collectionBytesMax = 10 * 2 ** 30;
 /** How long a split may hold writes back while the index queue drains. */
 export const sealedMsMax = 1000;
 /** Pause after a split gave up waiting for the indexes. */
-export const sealedInVainPauseMs = 10_000;
+export const sealTimeoutPauseMs = 10_000;
 /** Queued changes above which a split does not start holding writes back. A backfill stays below this. */
 export const queuedChangesForSplitMax = 4_000;
 /** Items that a sweep (index backfill or TTL) has in flight at a time. */

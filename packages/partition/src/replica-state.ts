@@ -20,7 +20,7 @@ import { RecordGenerations } from "./writes/record-generations.ts";
 import { RetriedRequests } from "./writes/retried-requests.ts";
 
 /** The metadata of a state stored in the engine. */
-export interface StoredFigures {
+export interface StoredMetadata {
   readonly statistics: PartitionStatistics;
   readonly streams: StreamState;
   readonly archive: ArchiveState;
@@ -65,7 +65,7 @@ export class ReplicaState {
   vectors: VectorRows | undefined = undefined;
 
   /** Children made by splits that are applied and perhaps not visible yet. */
-  unborn: PendingChild[] = [];
+  pendingChildren: PendingChild[] = [];
   /** Index of the last entry applied, and of the last one that is visible in the engine. */
   appliedIndex = 0;
   visibleIndex = 0;
@@ -90,7 +90,7 @@ export class ReplicaState {
   }
 
   /** Adopts the state that the engine now holds. */
-  loaded({ statistics, streams, archive, changedAt }: StoredFigures): void {
+  loaded({ statistics, streams, archive, changedAt }: StoredMetadata): void {
     this.statistics = statistics;
     this.streams = streams;
     this.archive = archive;
@@ -115,7 +115,7 @@ export class ReplicaState {
   }
 
   /** Runs the callbacks whose entries are now visible. Call it when `visibleIndex` has grown. */
-  tellVisible(): void {
+  notifyVisible(): void {
     for (const callback of this.#whenVisible.splice(0)) this.whenVisible(callback);
   }
 }

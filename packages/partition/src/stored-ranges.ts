@@ -14,7 +14,7 @@ import { streamRange, streamShardsKey } from "@azimuth/storage/keys/stream-key.t
 import { decodeArchiveState, noArchive, type ArchiveState } from "./archiving/archive-state.ts";
 import type { PartitionDescriptor } from "./descriptor.ts";
 import { decodeEntry } from "./entry-codec.ts";
-import type { StoredFigures } from "./replica-state.ts";
+import type { StoredMetadata } from "./replica-state.ts";
 import { decodeStatistics, emptyStatistics } from "./statistics.ts";
 import { decodeStreamState, noStreams } from "./streams/stream-state.ts";
 
@@ -51,19 +51,19 @@ export function idempotencyRanges(
 }
 
 /** Reads the state's metadata, or returns that of an empty partition if there is no state. */
-export function readFigures(
-  reader: EngineReader, { partition }: PartitionDescriptor, done: (figures: StoredFigures) => void,
+export function readMetadata(
+  reader: EngineReader, { partition }: PartitionDescriptor, done: (metadata: StoredMetadata) => void,
 ): void {
   const keys = [partitionStatisticsKey(partition), streamShardsKey(partition), archiveStateKey(partition)];
   reader.get(keys, ([statistics, streams, archived]) => {
     const archive = archived === undefined ? noArchive : decodeArchiveState(archived);
-    const figures = {
+    const metadata = {
       statistics: statistics === undefined ? emptyStatistics : decodeStatistics(statistics),
       streams: streams === undefined ? noStreams : decodeStreamState(streams),
       archive,
     };
-    if (!archive.isOpen) return done({ ...figures, changedAt: archive.clock });
-    readClock(reader, partition, archive, (changedAt) => done({ ...figures, changedAt }));
+    if (!archive.isOpen) return done({ ...metadata, changedAt: archive.clock });
+    readClock(reader, partition, archive, (changedAt) => done({ ...metadata, changedAt }));
   });
 }
 

@@ -53,18 +53,18 @@ export class TimeToLive {
   #deletion(table: TableDefinition, key: Uint8Array): WriteTask {
     const collection = collectionKeyOf(table, key.subarray(tablePrefixBytes));
     const keys = collection === undefined ? [key] : [key, collection];
-    const task = ownTask(this.#state.descriptor, keys, (look, current) => {
-      const item = look(key);
+    const task = ownTask(this.#state.descriptor, keys, (lookup, current) => {
+      const item = lookup(key);
       if (item === undefined) return nothingToDo({});
       if (!hasExpired(current, item, this.#deps.clock.wallNow())) {
         probe("an item that was to expire had been prolonged");
         return nothingToDo({});
       }
       // An item that a transaction holds is left to the next sweep.
-      if (look(lockKey(key)) !== undefined) return nothingToDo({});
+      if (lookup(lockKey(key)) !== undefined) return nothingToDo({});
       probe("an expired item was deleted");
       const decision = { after: null, outcome: { isDeleted: true } };
-      return followDecision(current, { key, collection, before: item }, decision, look);
+      return followDecision(current, { key, collection, before: item }, decision, lookup);
     });
     return { ...task, isExpiry: true };
   }

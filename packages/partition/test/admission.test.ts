@@ -1,4 +1,4 @@
-// Tests what a partition meters and refuses for want of capacity.
+// Tests what a partition meters and throttles.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -6,7 +6,7 @@ import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import { unitsOf } from "../src/capacity/consumption.ts";
 import { PartitionBench } from "./partition-bench.ts";
 
-/** One write unit a second, or three read units. */
+/** A partition that may serve one write unit per second, or three read units. */
 function busyBench(enforced: boolean): PartitionBench {
   return new PartitionBench({
     capacity: {
@@ -24,7 +24,7 @@ function put(bench: PartitionBench, id: string, attempt = 0, length = 1) {
   return answer;
 }
 
-test("an enforced partition refuses what is too much, with the reason, but no retry", () => {
+test("an enforced partition throttles the excess, with the reason, but never a retry", () => {
   const bench = busyBench(true);
   assert.equal(put(bench, "a").refusal(), undefined);
   const { reply } = put(bench, "b");
@@ -37,7 +37,7 @@ test("an enforced partition refuses what is too much, with the reason, but no re
   assert.deepEqual({ writesOver, refused }, { writesOver: 2, refused: 1 });
 });
 
-test("a partition that only counts lets everything in and tells what it would have refused", () => {
+test("a partition that only counts admits everything and reports what it would have throttled", () => {
   const bench = busyBench(false);
   for (const id of ["a", "b", "c"]) assert.equal(put(bench, id).refusal(), undefined);
   put(bench, "d", 0, 3000);

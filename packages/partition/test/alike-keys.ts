@@ -1,5 +1,5 @@
-// Makes tables and items with keys that are easily confused: beginnings of one another, numbers of the same digits,
-// the lowest and the highest bytes. It also computes the right answers to queries, from the items alone.
+// Makes tables and items with keys that are easily confused: prefixes of one another, numbers of the same digits, the
+// lowest and the highest bytes. It also computes the expected results of queries, from the items alone.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { IndexDefinition, KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 
@@ -24,14 +24,14 @@ export function asBytes({ S, B }: Value): Buffer {
   return S === undefined ? Buffer.from(B!, "base64") : Buffer.from(S);
 }
 
-export function drawValue(random: Random, type: KeyType): Value {
+export function randomValue(random: Random, type: KeyType): Value {
   return { [type]: random.pick(values[type]) };
 }
 
 const ready = { status: "ACTIVE", backfilling: false, throughput: { readUnits: 0, writeUnits: 0 } } as const;
 
 /** A table with or without a sort key, and with as many indexes as that allows. */
-export function drawTable(random: Random): TableDefinition {
+export function randomTable(random: Random): TableDefinition {
   const typed = (name: string): KeyAttribute => ({ name, type: random.pick(["S", "N", "B"]) });
   const key = { partition: typed("p"), sort: random.chance(0.7) ? typed("s") : undefined };
   const [x, y, z, w] = ["x", "y", "z", "w"].map(typed) as [KeyAttribute, KeyAttribute, KeyAttribute, KeyAttribute];
@@ -56,14 +56,14 @@ export function drawTable(random: Random): TableDefinition {
 }
 
 /** Items by different keys. Few partition keys have many of them. */
-export function drawItems(random: Random, { key, attributes }: TableDefinition, count: number, blobBytes: number): readonly JsonItem[] {
+export function randomItems(random: Random, { key, attributes }: TableDefinition, count: number, blobBytes: number): readonly JsonItem[] {
   const items = new Map<string, JsonItem>();
-  const few = [1, 2, 3].map(() => drawValue(random, key.partition.type));
+  const few = [1, 2, 3].map(() => randomValue(random, key.partition.type));
   for (let number = 0; number < count; number++) {
     const item: Record<string, Value> = { n: { N: String(number % 4) } };
     for (const { name, type } of attributes) {
       const isKey = name === key.partition.name || name === key.sort?.name;
-      if (isKey || random.chance(0.9)) item[name] = drawValue(random, type);
+      if (isKey || random.chance(0.9)) item[name] = randomValue(random, type);
     }
     if (key.sort !== undefined && random.chance(0.7)) item[key.partition.name] = random.pick(few);
     if (blobBytes > 0) item["blob"] = { S: "x".repeat(random.integer(blobBytes)) };
@@ -78,12 +78,12 @@ export function nameOf({ partition, sort }: TableDefinition["key"], item: JsonIt
   return names.map((name) => textOf(item[name]!)).join(" ");
 }
 
-/** The same however a number is written. */
+/** Returns the same text however a number is written. */
 export function textOf(value: Value): string {
   return JSON.stringify(value.N === undefined ? value : { N: Number(value.N) });
 }
 
-/** What is read: the table or one of its indexes. */
+/** The source of a read: the table or one of its indexes. */
 export interface Source {
   readonly index: IndexDefinition | undefined;
   readonly partition: readonly KeyAttribute[];
@@ -120,9 +120,9 @@ export function holds({ name, operator, values: [low, high] }: Condition, item: 
 }
 
 /** Conditions that a Query may have on the source: all partition attributes, then sort attributes from the left. */
-export function drawConditions(random: Random, source: Source, items: readonly JsonItem[]): readonly Condition[] {
+export function randomConditions(random: Random, source: Source, items: readonly JsonItem[]): readonly Condition[] {
   const like = random.pick(items);
-  const near = ({ name, type }: KeyAttribute): Value => like[name] ?? drawValue(random, type);
+  const near = ({ name, type }: KeyAttribute): Value => like[name] ?? randomValue(random, type);
   const equal = (attribute: KeyAttribute): Condition => ({ name: attribute.name, operator: "=", values: [near(attribute)] });
   const fixed = random.integer(source.sort.length + 1);
   const conditions = [...source.partition, ...source.sort.slice(0, fixed)].map(equal);
@@ -132,7 +132,7 @@ export function drawConditions(random: Random, source: Source, items: readonly J
     return [...conditions, { name: last.name, operator: "begins_with", values: [beginningOf(random, near(last))] }];
   }
   const operator = random.pick(["<", "<=", ">", ">=", "BETWEEN"] as const);
-  const bounds = [drawValue(random, last.type), near(last)].sort(compare);
+  const bounds = [randomValue(random, last.type), near(last)].sort(compare);
   return [...conditions, { name: last.name, operator, values: operator === "BETWEEN" ? bounds : bounds.slice(0, 1) }];
 }
 

@@ -1,5 +1,5 @@
-// Tests the archive of one partition: whatever happens to clocks, leaders, the range and the store, the table can be read
-// back as it was at each moment, and a transaction has one moment. Then a new table is loaded from it.
+// Tests the archive of one partition: whatever happens to clocks, leaders, the range and the store, the table can be
+// read back as it was at each point in time, and a transaction has one timestamp. Then a new table is loaded from it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
@@ -52,7 +52,7 @@ function write(bench: PartitionBench, id: string, value: string | undefined): vo
   assert.equal(answer.status(), "ok");
 }
 
-/** Archives all that is later than no moment up to this one. */
+/** Archives all changes up to this point in time. */
 async function archiveThrough(bench: PartitionBench, moment: number, ...partitions: readonly Partition[]): Promise<void> {
   bench.table = archived(moment);
   await follow(bench, ...partitions);
@@ -72,7 +72,7 @@ async function itemsAt(store: ObjectStore, moment: number): Promise<Record<strin
   return Object.fromEntries(found.sort());
 }
 
-test("a table is read back as it was at each moment, whatever clocks, leaders and the store do", async () => {
+test("a table is read back as it was at each point in time, whatever clocks, leaders and the store do", async () => {
   for (let seed = 1; seed <= 12; seed++) {
     const random = createSeededRandom(seed);
     const inner = createMemoryObjectStore();
@@ -139,7 +139,7 @@ test("what is written while the items are archived is not lost, whenever it is a
   }
 });
 
-test("a split loses nothing of either half, and both go on", async () => {
+test("a split loses nothing of either half, and both keep archiving", async () => {
   const bench = await benchWith();
   const ids = Array.from({ length: 10 }, (_, number) => `item-${number}`);
   const all = (value: string) => Object.fromEntries(ids.map((id) => [id, value]));
@@ -178,7 +178,7 @@ test("a split loses nothing of either half, and both go on", async () => {
   assert.deepEqual(await itemsAt(bench.store, after), { ...all("2"), ...Object.fromEntries(changed.map((id) => [id, "3"])) });
 });
 
-test("a transaction that was prepared before a moment is waited for, and has the time of its commit", async () => {
+test("a transaction that was prepared before a restore point is waited for, and has the time of its commit", async () => {
   const bench = await benchWith();
   const parse = routerOperations.get("TransactWriteItems")!.parse;
   const action = { Put: { TableName: "users", Item: { id: { S: "a" }, value: { S: "committed" } } } };
@@ -218,7 +218,7 @@ test("a table that is not archived has no records and no times in its entries", 
   assert.deepEqual([bench.stored(archiveRange(1)), bench.partition.archived], [[], undefined]);
 });
 
-test("a restored table has the items of its moment, and a new leader goes on where the last one was", async () => {
+test("a restored table has the items of its restore point, and a new leader resumes where the last one stopped", async () => {
   const source = await benchWith();
   for (let item = 0; item < 250; item++) write(source, `item-${item}`, "1");
   const moment = source.wallNow;

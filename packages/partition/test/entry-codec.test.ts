@@ -116,7 +116,7 @@ function withExtensions(entry: Uint8Array, extensions: number): Buffer {
   return extended;
 }
 
-test("an entry may have further flags, and one with a flag that is not known is refused", () => {
+test("an entry may have further flags, and one with a flag that is not known is rejected", () => {
   const original = { ...empty, epoch: 1, generation: 2, effects: [{ kind: "delete" as const, key: text("gone") }] };
   const entry = encodeEntry(original);
   assert.deepEqual(plain(decodeEntry(withExtensions(entry, 0))), plain(original));
@@ -126,7 +126,7 @@ test("an entry may have further flags, and one with a flag that is not known is 
   assert.throws(() => decodeEntry(unknown), /written by a newer version of Azimuth/);
 });
 
-test("an entry with bytes left over or of another version is refused", () => {
+test("an entry with bytes left over or of another version is rejected", () => {
   const encoded = encodeEntry({
     epoch: 1, generation: 2, expires: false, itemCountDelta: 0, itemBytesDelta: 0, record: undefined, effects: [],
   });

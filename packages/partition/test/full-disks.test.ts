@@ -1,4 +1,4 @@
-// Tests which writes a leader still accepts when the disks have no room for one kind of growth or another.
+// Tests which writes a leader still accepts when the disks have no space for each kind of growth.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ledgerCommand, type LedgerEvent } from "@azimuth/operations/transactions/transaction-ledger.ts";
@@ -10,32 +10,32 @@ const full = (reason: string): PartitionReply => ({ status: "full", reason });
 const key = { Key: { id: { S: "a" } } };
 const item = { Item: { id: { S: "a" } } };
 
-/** A bench whose disks refuse these kinds. */
+/** A bench whose disks reject these kinds. */
 function benchWithout(...refused: readonly Growth[]): PartitionBench {
   const bench = new PartitionBench();
-  const fullDisks = (_partition: number, growth: Growth) => (refused.includes(growth) ? `no room for ${growth}` : undefined);
+  const fullDisks = (_partition: number, growth: Growth) => (refused.includes(growth) ? `no space for ${growth}` : undefined);
   Object.assign(bench.deps, { fullDisks });
   return bench;
 }
 
-test("without room for new data items are only deleted, and conditions are still told", () => {
+test("without space for new data, only deletions succeed, and failed conditions are still reported", () => {
   const bench = benchWithout();
   bench.send("PutItem", item);
   bench.settle();
   bench.apply();
-  Object.assign(bench.deps, { fullDisks: (_partition: number, growth: Growth) => `no room for ${growth}` });
+  Object.assign(bench.deps, { fullDisks: (_partition: number, growth: Growth) => `no space for ${growth}` });
   const refused = [bench.send("PutItem", item), bench.send("UpdateItem", key)];
   const late = bench.send("PutItem", { ...item, ConditionExpression: "attribute_not_exists(id)" });
   const deleted = bench.send("DeleteItem", key);
   bench.settle();
-  assert.deepEqual(refused.map(({ reply }) => reply), [full("no room for new"), full("no room for new")]);
+  assert.deepEqual(refused.map(({ reply }) => reply), [full("no space for new"), full("no space for new")]);
   assert.equal(late.refusal(), "ConditionalCheckFailedException");
   assert.equal(bench.proposals.length, 1);
   bench.apply();
   assert.deepEqual([deleted.status(), bench.partition.statistics.items], ["ok", 0]);
 });
 
-test("what has been acknowledged reaches its index while new data is refused, and waits when that has no room either", () => {
+test("acknowledged changes reach their index while new data is rejected, and wait when the index has no space either", () => {
   const change = { index: 1, ordinal: 0, token: "5".padEnd(16, "0"), key: Buffer.from("k"), value: Buffer.from("v") };
   const send = (bench: PartitionBench, value: Uint8Array | null, index: number): string[] => {
     const statuses: string[] = [];
@@ -50,7 +50,7 @@ test("what has been acknowledged reaches its index while new data is refused, an
   assert.deepEqual([send(bench, change.value, 1), send(bench, null, 2)], [["full"], ["ok"]]);
 });
 
-test("a transaction is not begun without room, and one that has begun is ended", () => {
+test("a transaction does not begin without space, and one that has begun is completed", () => {
   const bench = benchWithout("new");
   const participants: never[] = [];
   const send = (event: LedgerEvent): string | undefined => {

@@ -104,7 +104,7 @@ test("a write queues its change with the item, and the index has it once it is d
   assert.equal(pair.index.partition.statistics.items, 1);
 });
 
-test("an entry moves with its item, and goes with it", () => {
+test("an index entry moves with its item, and is deleted with it", () => {
   const pair = new Pair();
   pair.put("a", "red");
   pair.put("a", "blue");
@@ -140,7 +140,7 @@ test("changes for several partitions of an index stay in the queue until the las
   assert.equal(queuedAfter(true), 0);
 });
 
-test("a change that is queued just while the queue is found empty is sent, and nobody looks there without need", () => {
+test("a change that is queued just as the queue is found empty is sent, and the queue is not polled needlessly", () => {
   const pair = new Pair();
   pair.put("a", "red");
   const { command, done } = pair.sent.shift()!;
@@ -219,7 +219,7 @@ test("a new leader begins with the oldest change that is still in the queue", ()
   assert.equal(pair.queued(), 0);
 });
 
-test("who begins with a snapshot goes on with the queue, and drops what was taken before", () => {
+test("a replica that starts from a snapshot resumes the queue, and drops changes that were applied before", () => {
   const { pair, old } = turnedBlue();
   pair.put("b", "red");
   pair.sent.length = 0;
@@ -334,7 +334,7 @@ test("an index is reported as built while later writes are still on their way to
   assert.deepEqual(pair.base.partition.statistics.builtIndexes, [8]);
 });
 
-/** As many changes wait for the index. */
+/** Returns a pair in which `queued` changes wait for the index. */
 function pairWithQueue(queued: number): Pair {
   const pair = new Pair();
   const value = encodeStatistics({ ...emptyStatistics, queued });
@@ -356,7 +356,7 @@ test("writes are throttled while too many changes wait, but a retry is looked up
   assert.equal(retry.refusal(), undefined);
 });
 
-test("retries have to come again while far too many changes wait: some clients call every attempt one", () => {
+test("retries get unavailable while far too many changes wait: some clients mark every attempt as a retry", () => {
   const pair = pairWithQueue(2 * queuedChangesMax);
   const retry = pair.base.send("PutItem", { Item: { id: { S: "a" } } }, { token: "t", attempt: 1 });
   pair.base.settle();
@@ -391,7 +391,7 @@ test("expired items stay as long as many changes wait for an index", () => {
   assert.equal(pair.base.partition.statistics.items, 1);
 });
 
-test("an item whose time is prolonged while the sweep comes by stays", () => {
+test("an item whose TTL is extended during the sweep stays", () => {
   const pair = new Pair({ ...table, timeToLive: "expires" });
   const now = pair.base.wallNow / 1000;
   pair.put("a", "red", { expires: { N: String(now - 1) } });
@@ -464,7 +464,7 @@ test("a collection that is too large may shrink but not grow", () => {
   assert.throws(() => checkCollectionSize(limit + 1, 5), { type: "ItemCollectionSizeLimitExceededException" });
 });
 
-test("a write that would make a collection too large is refused, and others are not", () => {
+test("a write that would make a collection too large is rejected, and others are not", () => {
   const bench = new PartitionBench({ table: withLocal });
   const put = (id: string, at: string) => {
     const answer = bench.send("PutItem", { Item: { id: { S: id }, at: { N: at }, amount: { N: "5" } } });

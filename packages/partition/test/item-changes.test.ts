@@ -1,5 +1,5 @@
-// Tests what one entry of the log does when an item changes: the item, the figures, the entries of local indexes, the
-// changes for global ones and the size of the collection.
+// Tests what one entry of the log does when an item changes: the item, the statistics, the entries of local indexes,
+// the changes for global ones and the size of the collection.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -32,23 +32,23 @@ const small = { id: { S: "a" }, at: { N: "1" }, amount: { N: "5" } };
 interface Change {
   readonly table: TableDefinition;
   readonly before?: JsonObject;
-  /** Null: the item is deleted. */
+  /** The new item; null deletes it. */
   readonly after: JsonObject | null;
-  /** What the collection had before. */
+  /** The collection's size before the change. */
   readonly collectionBytes?: number;
-  readonly limits?: "weighed";
+  readonly limits?: "prechecked";
 }
 
 const encoded = (item: JsonObject | null | undefined): Uint8Array | undefined => (item ? encodeItem(parseItem(item)) : undefined);
 
 function follow({ table, before, after, collectionBytes, limits }: Change): TaskDecision {
   const isCounted = table === withLocal;
-  const look = (asked: Uint8Array): Uint8Array | undefined => {
+  const lookup = (asked: Uint8Array): Uint8Array | undefined => {
     assert.equal(asked, collection);
     return collectionBytes === undefined ? undefined : encodeCollectionSize(collectionBytes);
   };
   const found = { key, collection: isCounted ? collection : undefined, before: encoded(before) };
-  return followDecision(table, found, { after: encoded(after) ?? null, outcome: { told: 1 } }, look, limits);
+  return followDecision(table, found, { after: encoded(after) ?? null, outcome: { told: 1 } }, lookup, limits);
 }
 
 /** Bytes of the collection afterwards; "gone" when the record of them is deleted. */
@@ -70,7 +70,7 @@ test("a partition counts its items and their stored bytes when one is made, repl
   assert.deepEqual(follow({ table: sorted, before: small, after: null }).effects, [{ kind: "delete", key }]);
 });
 
-test("a collection is counted with its local entries, told with the answer, and forgotten when it is empty", () => {
+test("a collection is counted with its local entries, reported in the response, and forgotten when it is empty", () => {
   const { amount: _, ...bare } = small;
   const cases: readonly (readonly [Omit<Change, "table">, number | "gone"])[] = [
     [{ after: small }, 30],
@@ -88,24 +88,24 @@ test("a collection is counted with its local entries, told with the answer, and 
   }
 });
 
-test("an item and its entries in local indexes share 400 KB, unless that was weighed before", () => {
+test("an item and its entries in local indexes share 400 KB, unless the limit was prechecked", () => {
   // The attribute's name has one byte; item and entry have 15 more each.
   const filled = (bytes: number): JsonObject => ({ ...small, b: { S: "x".repeat(bytes - 1 - 30) } });
   const refusal = { type: "ValidationException", message: "Item size has exceeded the maximum allowed size" };
   follow({ table: withLocal, after: filled(409_600) });
   assert.throws(() => follow({ table: withLocal, after: filled(409_601) }), refusal);
-  follow({ table: withLocal, after: filled(409_601), limits: "weighed" });
+  follow({ table: withLocal, after: filled(409_601), limits: "prechecked" });
   follow({ table: withGlobal, after: filled(409_601) });
   const { amount: _, ...unindexed } = filled(409_601);
   follow({ table: withLocal, after: unindexed });
 });
 
-test("a collection of 10 GB takes nothing more, unless that was weighed before", () => {
+test("a collection of 10 GB accepts nothing more, unless the limit was prechecked", () => {
   const full = 10 * 2 ** 30;
   follow({ table: withLocal, after: small, collectionBytes: full - 30 });
   const change = { table: withLocal, after: small, collectionBytes: full - 29 } as const;
   assert.throws(() => follow(change), { type: "ItemCollectionSizeLimitExceededException" });
-  assert.equal(collectionAfter(follow({ ...change, limits: "weighed" })), full + 1);
+  assert.equal(collectionAfter(follow({ ...change, limits: "prechecked" })), full + 1);
 });
 
 test("entries of local indexes are written at once, and changes for global ones queue under the indexes' version", () => {

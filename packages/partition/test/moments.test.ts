@@ -1,5 +1,5 @@
-// Tests that a read of several steps shows one moment: whatever is written between its steps, the returned values
-// existed together.
+// Tests that a read of several steps shows one point in time: whatever is written between its steps, the returned
+// values existed together.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
@@ -22,7 +22,7 @@ interface Shown {
   readonly moves?: { readonly N: string };
 }
 
-/** Items stand in places of their own; now and then one goes to another place and leaves its own free. */
+/** Items with distinct sort keys ("places"); now and then one moves to another place and frees its own. */
 class Dance {
   readonly whole = new WholeTable(table);
   readonly #places = [...Array(size).keys()];
@@ -88,7 +88,7 @@ const reads: readonly (readonly [name: string, operation: string, input: object]
 ];
 
 for (const [name, operation, input] of reads) {
-  test(`a page of ${name} is of one moment, whatever is written meanwhile`, () => {
+  test(`a page of ${name} shows one point in time, whatever is written meanwhile`, () => {
     let shown = 0;
     for (let seed = 0; seed < 25; seed++) {
       const random = createSeededRandom(`${name} ${seed}`);

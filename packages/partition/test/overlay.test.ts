@@ -24,7 +24,7 @@ test("a deletion is known as such, not as nothing known", () => {
   assert.deepEqual(overlay.get(bytesName(key)), { value: undefined, index: 1 });
 });
 
-test("what is applied while a read is under way stays until that read has been used", () => {
+test("what is applied while a read is in progress stays until that read has been used", () => {
   const overlay = new Overlay();
   overlay.put(1, [{ key, value: utf8("one") }]);
   overlay.pin();

@@ -1,13 +1,13 @@
 // Tests that the pages of a Query or Scan contain every item exactly once: whatever the table's keys, the index, the
-// direction, the filter, the limit of each page and the partitions it meets, pages one after another have what the
-// whole answer has, and that is what the items say.
+// direction, the filter, the limit of each page and the partitions it meets, the pages together equal the unpaged
+// result, which equals the result computed from the items.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { nextToken, previousToken } from "@azimuth/placement/token.ts";
 import {
-  compare, drawConditions, drawItems, drawTable, holds, isIn, nameOf, sourcesOf, textOf, type Condition, type JsonItem,
+  compare, randomConditions, randomItems, randomTable, holds, isIn, nameOf, sourcesOf, textOf, type Condition, type JsonItem,
   type Source, type Value,
 } from "./alike-keys.ts";
 import { WholeTable, type Page } from "./whole-table.ts";
@@ -20,15 +20,15 @@ class Reader {
 
   constructor(seed: string, count: number, blobBytes = 0) {
     this.random = createSeededRandom(seed);
-    this.table = drawTable(this.random);
-    this.items = drawItems(this.random, this.table, count, blobBytes);
+    this.table = randomTable(this.random);
+    this.items = randomItems(this.random, this.table, count, blobBytes);
     this.whole = new WholeTable(this.table);
     for (const item of this.items) this.whole.put(item);
     this.cut();
     this.whole.beforePartition = () => void (this.random.chance(0.1) && this.cut());
   }
 
-  /** Has partitions end before, at and behind tokens at which there is something. */
+  /** Places partition boundaries before, at and after tokens that have data. */
   cut(): void {
     for (const [id, tokens] of this.whole.tokens) {
       const ends = Array.from({ length: this.random.integer(5) }, () => {
@@ -43,14 +43,14 @@ class Reader {
     return items.map((item) => nameOf(this.table.key, item as JsonItem));
   }
 
-  /** All that pages of such limits have; partitions may change from one to the next. */
-  pages(operation: string, input: object, drawLimit: () => number | undefined): { names: readonly string[]; scanned: number } {
+  /** Returns the items of all pages with random limits; partitions may change between pages. */
+  pages(operation: string, input: object, randomLimit: () => number | undefined): { names: readonly string[]; scanned: number } {
     const names: string[] = [];
     let scanned = 0;
     let start: object = {};
     for (let page = 0; ; page++) {
       assert.ok(page <= this.items.length + 1, "the pages do not end");
-      const Limit = drawLimit();
+      const Limit = randomLimit();
       const answer: Page = this.whole.call(operation, { ...input, ...start, ...(Limit === undefined ? {} : { Limit }) });
       names.push(...this.names(answer.Items));
       scanned += answer.ScannedCount;
@@ -71,7 +71,7 @@ class Reader {
     assert.ok(before < 1 << 20, "a page goes on after a megabyte");
   }
 
-  /** Compares the whole answer, and pages of it, with what the items say. */
+  /** Compares the unpaged result, and its pages, with the expected items. */
   check(operation: string, input: object, wanted: readonly JsonItem[], scanned?: number): readonly string[] {
     const whole = this.pages(operation, input, () => undefined);
     const paged = this.pages(operation, input, () => this.random.between(1, 5));
@@ -86,8 +86,8 @@ class Reader {
 const filtered = { FilterExpression: "n >= :n" };
 const passes = (item: JsonItem): boolean => Number(item["n"]!.N) >= 2;
 
-/** A filter, if the source has what it looks at. */
-function drawFilter({ random }: Reader, { index }: Source): boolean {
+/** Returns a random filter, if the source has the attribute that it tests. */
+function randomFilter({ random }: Reader, { index }: Source): boolean {
   return index?.projection.kind !== "KEYS_ONLY" && random.chance(0.4);
 }
 
@@ -103,9 +103,9 @@ function readFrom(reader: Reader, { index }: Source): object {
 
 function query(reader: Reader, source: Source): void {
   const { random, items } = reader;
-  const conditions = drawConditions(random, source, items);
+  const conditions = randomConditions(random, source, items);
   const found = items.filter((item) => isIn(source, item) && conditions.every((condition) => holds(condition, item)));
-  const isFiltered = drawFilter(reader, source);
+  const isFiltered = randomFilter(reader, source);
   const ScanIndexForward = random.chance(0.5);
   const values = conditions.flatMap((condition, at) => condition.values.map((value, nth) => [`:v${at}${nth}`, value] as const));
   const names = conditions.map(({ name }, at) => [`#k${at}`, name] as const);
@@ -138,7 +138,7 @@ function checkOrder(reader: Reader, { sort }: Source, names: readonly string[], 
 function scan(reader: Reader, source: Source): void {
   const { random, items } = reader;
   const found = items.filter((item) => isIn(source, item));
-  const isFiltered = drawFilter(reader, source);
+  const isFiltered = randomFilter(reader, source);
   const wanted = isFiltered ? found.filter(passes) : found;
   const filter = isFiltered ? { ...filtered, ExpressionAttributeValues: { ":n": { N: "2" } } } : {};
   const input = { ...readFrom(reader, source), ...filter };

@@ -1,5 +1,5 @@
 // A partition leader on a test bench: the real Partition over an in-memory engine, with a host whose commits and
-// leadership the test decides. Time stands still unless the test sets it; `settle` runs everything that was deferred.
+// leadership the test decides. Time is frozen unless the test sets it; `settle` runs everything that was deferred.
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -43,7 +43,7 @@ interface Proposal {
   readonly waiter: (result: ProposalResult) => void;
 }
 
-/** What a request was answered with, once it was. */
+/** The response to a request, once it has arrived. */
 export class Answer {
   #reply: PartitionReply | undefined;
 
@@ -60,13 +60,13 @@ export class Answer {
     return this.#reply?.status;
   }
 
-  /** Type of the exception it was refused with. */
+  /** The type of the exception that the request was rejected with. */
   refusal(): string | undefined {
     return this.#reply?.status === "ok" ? this.#reply.outcome.refused?.type : undefined;
   }
 }
 
-/** What was asked of an engine. */
+/** The reads that an engine has received. */
 interface EngineReads {
   keys: readonly Uint8Array[];
   ranges: number;
@@ -102,10 +102,10 @@ function watched(engine: Engine, reads: EngineReads): Engine {
 
 export interface BenchOptions {
   readonly table?: TableDefinition;
-  /** Of the table, or of an index whose partition this is. */
+  /** The id of the table, or of an index whose partition this is. */
   readonly tableId?: number;
   readonly partition?: number;
-  /** Ids of those whose entries lie in this partition. */
+  /** The ids of the local indexes stored in this partition. */
   readonly localIndexes?: readonly number[];
   readonly indexes?: IndexDeps;
   readonly transactions?: TransactionDeps;
@@ -126,19 +126,19 @@ export class PartitionBench {
   proposals: Proposal[] = [];
   /** Children of splits. */
   readonly pendingChildren: PendingChild[] = [];
-  /** Other partitions that lie here, by their numbers: their proposals are applied to them. */
+  /** Other partitions on this bench, by number: their proposals are applied to them. */
   readonly others = new Map<number, Partition>();
   config: ConfigState = { ...emptyConfig, voters: [4097, 4098, 4099] };
   #lastIndex = 0;
   #applied = 0;
-  /** ReadIndex answers by itself; otherwise the test calls `confirmReads`. */
+  /** Whether ReadIndex is confirmed automatically; otherwise the test calls `confirmReads`. */
   autoConfirm = true;
   wallNow = 1_700_000_000_000;
   /** The replica has its state. */
   initialised = true;
   /** The replica applies again what a crash took from its engine. */
   replaying = false;
-  /** Of the monotonic clock. */
+  /** The time of the monotonic clock. */
   now = 0;
 
   constructor(options: BenchOptions = {}) {
@@ -205,7 +205,7 @@ export class PartitionBench {
     this.settle();
   }
 
-  /** The same without waiting until they are visible in the engine. */
+  /** Like `apply`, without waiting until the entries are visible in the engine. */
   commit(count: number): void {
     for (const { group, index, data, waiter } of this.proposals.splice(0, count)) {
       const batch: WriteOperation[] = [];
@@ -219,7 +219,7 @@ export class PartitionBench {
     }
   }
 
-  /** Lets the pauses end that something waits for, once. */
+  /** Fires the pending timers, once. */
   elapse(): void {
     for (const callback of this.#timers.splice(0)) callback();
     this.settle();
@@ -244,7 +244,7 @@ export class PartitionBench {
     other.lead(3);
   }
 
-  /** Proposals whose leader lost them. */
+  /** Drops the pending proposals, as if their leader had lost them. */
   lose(): void {
     for (const { waiter } of this.proposals.splice(0)) waiter({ kind: "unknown" });
     this.settle();

@@ -45,7 +45,7 @@ function start() {
   return { past, pass, open, stateOf };
 }
 
-test("a read gets the state of so long ago, or the oldest there is", () => {
+test("a read gets the state of the requested age, or the oldest one", () => {
   const { past, pass, stateOf } = start();
   assert.equal(stateOf(500), undefined, "nobody has asked to keep any");
   past.keep();
@@ -55,7 +55,7 @@ test("a read gets the state of so long ago, or the oldest there is", () => {
   assert.deepEqual([stateOf(readAgeMsMax), stateOf(300)], [1200, 1900]);
 });
 
-test("a replica that came later than a state is not read from that", () => {
+test("a replica is not read from a state that predates its loading", () => {
   const { past, pass, stateOf } = start();
   past.keep();
   pass(1000);

@@ -12,7 +12,7 @@ import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import { Partition } from "../src/partition.ts";
 import { encodeEntry } from "../src/entry-codec.ts";
 import type { IndexWriteCommand } from "../src/indexes/index-writes.ts";
-import { queuedChangesForSplitMax, sealedInVainPauseMs, writesInFlightMax } from "../src/limits.ts";
+import { queuedChangesForSplitMax, sealTimeoutPauseMs, writesInFlightMax } from "../src/limits.ts";
 import { SplitMeasure } from "../src/splits/split-measure.ts";
 import type { IndexSize } from "../src/statistics.ts";
 import { type Answer, PartitionBench, table as plainTable } from "./partition-bench.ts";
@@ -43,7 +43,7 @@ function filled(): PartitionBench {
   return bench;
 }
 
-/** Until the entry is proposed. */
+/** Starts a split and runs until its entry is proposed. */
 function beginSplit(bench: PartitionBench): void {
   assert.ok(bench.partition.split({ child, at }));
   bench.settle();
@@ -188,7 +188,7 @@ test("keys written while the child's part is counted are looked up before writes
   measure.close();
 });
 
-test("writes wait while the split is under way, and are then told that the range has changed", () => {
+test("writes wait while the split is in progress, and then get wrong-epoch", () => {
   const bench = filled();
   beginSplit(bench);
   assert.equal(bench.proposals.length, 1);
@@ -205,7 +205,7 @@ test("writes wait while the split is under way, and are then told that the range
   assert.equal(put(bench, lastId, {}, 2).status(), "wrong-epoch", "that item is the child's");
 });
 
-test("a leader that loses its leadership with a split under way lets go", () => {
+test("a leader that loses its leadership during a split releases the waiting writes", () => {
   const bench = filled();
   beginSplit(bench);
   const waiting = put(bench, firstId);
@@ -238,7 +238,7 @@ test("a sweep that has just read what a split gives away leaves it to the child"
   assertCounts(bench, openChild(bench));
 });
 
-test("a read that a split overtakes is not answered: the child's replica may have gone from this node meanwhile", () => {
+test("a read that a split overtakes returns no data: the child's replica may have left this node meanwhile", () => {
   const bench = filled();
   beginSplit(bench);
   const read = bench.send("GetItem", { Key: { id: { S: lastId } }, ConsistentRead: true });
@@ -331,7 +331,7 @@ function withSlowIndex(queued: readonly string[]) {
   return { bench, sent };
 }
 
-test("a split waits until the indexes have what was queued for them, and not for ever", () => {
+test("a split waits until the indexes have what was queued for them, and not forever", () => {
   const { bench, sent } = withSlowIndex([firstId, lastId]);
   beginSplit(bench);
   assert.equal(bench.proposals.length, 0, "the index has not answered");
@@ -343,7 +343,7 @@ test("a split waits until the indexes have what was queued for them, and not for
   assert.equal(bench.pendingChildren.length, 0);
   assert.equal(bench.partition.split({ child, at }), false, "nor are they held back again at once");
   assert.ok(bench.partition.splitRests);
-  bench.now += sealedInVainPauseMs;
+  bench.now += sealTimeoutPauseMs;
   beginSplit(bench);
   while (bench.pendingChildren.length === 0) {
     for (const done of sent.splice(0)) done(true);
@@ -377,7 +377,7 @@ test("a split holds nothing back while an index does not take what it is sent", 
   assert.ok(bench.partition.split({ child, at }));
 });
 
-test("as many writes as may be under way, held back, do not keep out what they wait for", () => {
+test("the maximum of held-back writes does not block the task that they wait for", () => {
   const { bench, sent } = withSlowIndex([firstId]);
   beginSplit(bench);
   for (let number = 0; number < writesInFlightMax; number++) put(bench, lastId);
@@ -433,7 +433,7 @@ test("a partition that comes back from its engine has the range it was split to"
   assert.deepEqual(again.statistics.lastSplit, { child, at, voters: [4097, 4098, 4099] });
 });
 
-test("splits that are applied together all bear their children", () => {
+test("splits that are applied together all create their children", () => {
   const bench = filled();
   const twice = new Partition(bench.deps, bench.partition.descriptor);
   const batch: WriteOperation[] = [];

@@ -76,7 +76,7 @@ function read(
 const begin = (bench: PartitionBench, shard: string, start: StreamStart): ShardPositionOutcome =>
   ask(bench, { operation: "GetShardIterator", shard, start });
 
-/** `INSERT - b` and so on: the values before and after. */
+/** Returns each record as text such as `INSERT - b`, with the values before and after. */
 function told({ records }: StreamRecordsOutcome): readonly string[] {
   return records.map(({ record }) => {
     const { name, before, after, isExpiry } = decodeRecord(record);
@@ -241,7 +241,7 @@ test("a split closes the shard and opens one in each half, with larger sequence 
   assert.equal(child.stream, 1);
 });
 
-test("a replica that begins with a snapshot has the records and goes on with them", () => {
+test("a replica that starts from a snapshot has the records and continues them", () => {
   const bench = benchWith();
   put(bench, "a", "1");
   const other = new PartitionBench({ table: streamed("NEW_AND_OLD_IMAGES") });
@@ -263,7 +263,7 @@ test("a closed shard ends with its last record, not with the first page", () => 
   assert.deepEqual([told(second), second.next], [["MODIFY 1 2"], undefined]);
 });
 
-test("only a leader that is sure of it answers", () => {
+test("only a leader with confirmed leadership responds", () => {
   const bench = benchWith();
   const question = { operation: "DescribeStream" } as const;
   bench.autoConfirm = false;
@@ -273,7 +273,7 @@ test("only a leader that is sure of it answers", () => {
   assert.equal(askAt(bench, bench.partition, question)?.status, "not-leader");
 });
 
-test("records go after a day, and who would miss one is told so", () => {
+test("records are trimmed after a day, and a reader that would miss one gets an error", () => {
   const bench = benchWith();
   const { id } = shardsOf(bench)[0]!;
   put(bench, "a", "1");
@@ -316,7 +316,7 @@ test("an expired item leaves a record that says so", () => {
   assert.deepEqual(told(read(bench, shardsOf(bench)[0]!.id)), ["INSERT - 1", "REMOVE 1 - expired"]);
 });
 
-test("of a deleted table the items go and the streams stay", () => {
+test("a deleted table loses its items and keeps its streams", () => {
   const bench = benchWith();
   put(bench, "a", "1");
   const { id } = shardsOf(bench)[0]!;

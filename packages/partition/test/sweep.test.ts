@@ -17,7 +17,7 @@ function benchWith(...ids: readonly string[]): PartitionBench {
   return bench;
 }
 
-test("a sweep ends once, when all tasks are done, tries again what failed, and leaves nothing open in the engine", () => {
+test("a sweep ends once, when all tasks are done, retries what failed, and leaves nothing open in the engine", () => {
   const bench = benchWith("a", "b", "c");
   const waiting: ((reply: PartitionReply) => void)[] = [];
   const writes = { submitTask: (_task: WriteTask, done: (reply: PartitionReply) => void) => void waiting.push(done) };

@@ -1,5 +1,4 @@
-// Which items have expired, in figures of the documents: DynamoDB deletes what expired, but takes a time of more than
-// five years ago for a mistake.
+// Tests which items have expired, by DynamoDB's documented rule: a time of more than five years ago is ignored.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodeItem } from "@azimuth/model/item-codec.ts";
@@ -26,7 +25,7 @@ test("an item expires at its second, not before, and stays due for five years", 
   assert.equal(isDue(seconds(nowSeconds - 1825 * daySeconds - 1)), false);
 });
 
-test("a time in milliseconds, or none at all, never comes", () => {
+test("an item with a time in milliseconds, or with none, never expires", () => {
   assert.equal(isDue(seconds(now)), false);
   assert.equal(isDue({ type: "S", value: String(nowSeconds) }), false);
   assert.equal(isDue(seconds(0)), false);

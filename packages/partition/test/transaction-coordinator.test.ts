@@ -1,4 +1,4 @@
-// Tests the coordinator of a write transaction, with a ledger and partitions that answer as the test says.
+// Tests the coordinator of a write transaction, with a ledger and partitions that respond as the test says.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -24,7 +24,7 @@ class Cluster {
   readonly benches = new Map(items.map((item) => [item, new PartitionBench()]));
   record: LedgerRecord | undefined;
   delivered: string[] = [];
-  /** Until when each kind of message is tried. */
+  /** The deadline of each kind of message. */
   readonly deadlines = new Map<string, number>();
   wallNow = 1_700_000_000_000;
   readonly #random = createSeededRandom("coordinator");
@@ -39,7 +39,7 @@ class Cluster {
     },
   } as unknown as Clock;
 
-  /** A coordinator whose messages beyond `messagesMax` are neither sent nor answered. */
+  /** Runs a coordinator whose messages beyond `messagesMax` are never delivered. */
   run(messagesMax: number, action: (item: string) => object = addOne): Promise<TransactionResult> {
     const plan = planOf(action);
     let sent = 0;
@@ -133,7 +133,7 @@ test("preparing leaves time to end what was begun", async () => {
   assert.deepEqual([...cluster.deadlines].slice(1), [["TransactionPrepare", 3000], ["TransactionCommit", 5000]]);
 });
 
-test("a repetition is answered by the ledger and does nothing", async () => {
+test("a repeated transaction gets the ledger's recorded result and does nothing", async () => {
   const cluster = new Cluster();
   await cluster.run(Infinity);
   const result = await cluster.run(Infinity);
@@ -141,7 +141,7 @@ test("a repetition is answered by the ledger and does nothing", async () => {
   assert.equal(cluster.state(), "111 with 0 locks");
 });
 
-test("a refused action cancels all, releases what was prepared, and leaves the token free", async () => {
+test("a rejected action cancels all, releases what was prepared, and leaves the token free", async () => {
   const cluster = new Cluster();
   const result = await cluster.run(Infinity, addButLast);
   assert.equal(result.kind, "cancelled");
@@ -212,7 +212,7 @@ test("one item whose table is not known here keeps the transaction unfinished, o
   }
 });
 
-/** A coordinator for which time stands still, and whose messages `deliver` answers. */
+/** Runs a coordinator with a frozen clock, whose messages go to `deliver`. */
 function runWith(cluster: Cluster, deliver: (command: WriteCommand) => DeliveryResult): Promise<TransactionResult> {
   const { payloadHash, parts } = planOf(addOne);
   const clock = { now: () => 0, wallNow: () => cluster.wallNow, after: () => assert.fail("nobody is waited for") };

@@ -1,6 +1,6 @@
-// Reads while transactions go on: whatever comes between any two steps of any of them, a transactional read shows all items
-// at one moment, and a strong read of one item shows what was answered before it began. Steps are drawn one by one, down to
-// the answers of the engine.
+// Tests reads during concurrent transactions: in any interleaving, a transactional read shows all items at one point in
+// time, and a strong read of one item shows what was acknowledged before it began. Steps are chosen randomly one by
+// one, down to the engine's callbacks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -43,7 +43,7 @@ class Cluster {
   #events: Event[] = [];
   #steps = 0;
   #running = 0;
-  /** By its name, the items that a change is for; and those changes that somebody was told of. */
+  /** The items of each change, by its name; and the changes that were acknowledged. */
   readonly begun = new Map<string, readonly string[]>();
   readonly told = new Set<string>();
   readonly #clock = {
@@ -144,12 +144,12 @@ class Cluster {
     return shownIn(result.outcome);
   }
 
-  /** Lets others go on for a while. */
+  /** Lets others run for a while. */
   async rest(most: number): Promise<void> {
     for (let left = this.random.integer(most); left > 0; left--) await new Promise<void>((resolve) => this.#later(resolve));
   }
 
-  /** Goes on until `work` and everything it began has ended. */
+  /** Runs until `work` and everything it began has ended. */
   async run(work: readonly Promise<void>[]): Promise<void> {
     this.#running = work.length;
     const ended = Promise.all(work.map((each) => each.finally(() => this.#running--)));
@@ -175,7 +175,9 @@ function shownIn(outcome: Outcome): Shown {
   return { amount: Number(item.get("amount")!.value), changes };
 }
 
-/** Reads one item after another: each shows what was told before, and what was seen of the same transactions. */
+/**
+ * Reads one item after another: each shows what was acknowledged before, and what was seen of the same transactions.
+ */
 async function readOneByOne(cluster: Cluster): Promise<void> {
   const seen = new Set<string>();
   for (const name of cluster.random.shuffle(names)) {
@@ -186,7 +188,7 @@ async function readOneByOne(cluster: Cluster): Promise<void> {
   }
 }
 
-test("reads show one moment, and nothing older than what was seen before, while transactions go on", async () => {
+test("reads show one point in time, and nothing older than what was seen before, during concurrent transactions", async () => {
   let whole = 0;
   const sum = names.length * start;
   for (let seed = 0; seed < 60; seed++) {

@@ -1,4 +1,4 @@
-// Tests the two steps of a transactional read, with partitions that answer as the test says.
+// Tests the two steps of a transactional read, with partitions that respond as the test says.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -35,13 +35,13 @@ async function read(answer: Answer): Promise<{ result: TransactionReadResult; st
   return { result: await readTransaction(deps, parts, 5000), steps, watches };
 }
 
-test("every item is looked at before any is verified", async () => {
+test("every item is read before any is verified", async () => {
   const { result, steps } = await read(({ step }) => (step === "look" ? seen(1) : verdict(true)));
   assert.deepEqual(steps, ["look x", "look y", "verify x", "verify y"]);
   assert.deepEqual(result, { kind: "done", outcomes: [{ value: 1 }, { value: 1 }] });
 });
 
-test("when an item changed, all are looked at again, under new watches", async () => {
+test("when an item changed, all are read again, under new watches", async () => {
   const { result, watches } = await read((command, round) =>
     (command.step === "look" ? seen(round) : verdict(round > 0)));
   assert.deepEqual(result, { kind: "done", outcomes: [{ value: 1 }, { value: 1 }] });
@@ -61,7 +61,7 @@ test("an item that a transaction holds cancels the read, and nothing is verified
   assert.deepEqual(steps, ["look x", "look y"]);
 });
 
-test("what cannot be verified is not told", async () => {
+test("values that cannot be verified are not returned", async () => {
   const { result } = await read(({ step }) => (step === "look" ? seen(1) : { kind: "unavailable", reason: "no response from node-1" }));
   assert.deepEqual(result, { kind: "unavailable", reason: "no response from node-1" });
 });

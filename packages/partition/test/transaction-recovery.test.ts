@@ -1,4 +1,4 @@
-// Tests how locks of dead coordinators are released, with a ledger of which a part does not answer.
+// Tests how locks of dead coordinators are released, with a ledger that is partly unreachable.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -18,7 +18,7 @@ import { createTransactionRecovery } from "../src/transactions/transaction-recov
 
 const tableId = 7;
 
-test("locks whose part of the ledger is away do not keep others from being ended", async () => {
+test("locks whose ledger partition is unreachable do not keep others from being released", async () => {
   let now = 0;
   const clock = { now: () => now, wallNow: () => now } as unknown as Clock;
   const locks = new LockTable(clock);
@@ -45,7 +45,7 @@ test("locks whose part of the ledger is away do not keep others from being ended
   });
   for (let round = 1; round <= 3; round++) {
     now += 5000;
-    recovery.look();
+    recovery.poll();
     assert.equal(unanswered.length, round === 3 ? 95 : 100, "so many are asked about at once");
     for (const giveUp of unanswered.splice(0)) giveUp();
     for (let turn = 0; turn < 10; turn++) await Promise.resolve();
@@ -53,7 +53,7 @@ test("locks whose part of the ledger is away do not keep others from being ended
   assert.equal(ended, 5);
 });
 
-test("a pending transaction is given up when its coordinator's time is over, which large ones have more of", async () => {
+test("a pending transaction is aborted after its coordinator's timeout, which is longer for large ones", async () => {
   for (const [patienceMs, lastAlive] of [[undefined, 5900], [14_000, 13_900]] as const) {
     let now = 0;
     const clock = { now: () => now, wallNow: () => now } as unknown as Clock;
@@ -72,7 +72,7 @@ test("a pending transaction is given up when its coordinator's time is over, whi
       },
     });
     for (now of [1900, lastAlive, lastAlive + 200]) {
-      recovery.look();
+      recovery.poll();
       for (let turn = 0; turn < 10; turn++) await Promise.resolve();
     }
     assert.deepEqual(forced, [false, true]);
@@ -115,7 +115,7 @@ test("the ledger's own leader settles what was left, and forgets after ten minut
     },
   });
   now += minuteMs / 3;
-  recovery.look();
+  recovery.poll();
   for (let turn = 0; turn < 100; turn++) await Promise.resolve();
   assert.deepEqual(told.toSorted(), [
     "TransactionCommit committed, old", "finish committed, old", "forget aborted, old", "forget done, old",

@@ -95,7 +95,7 @@ const actions: Readonly<Record<string, (bench: PartitionBench) => Answer>> = {
 const conflict = "TransactionConflictException";
 const inVain = "ConditionalCheckFailedException";
 
-/** answer / locks held afterwards / the item afterwards */
+/** Each outcome is: response / locks held afterwards / the item afterwards. */
 const expected: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   free: {
     prepare: "prepared / 1 / without amount",
@@ -177,7 +177,7 @@ test("a conflict with a lock that is decided but not applied waits until it is",
   assert.equal(write.refusal(), conflict);
 });
 
-test("a conflict with a prepare that was lost is not told", () => {
+test("a conflict with a prepare that was lost is not reported", () => {
   const bench = benchWithItem();
   step(bench, "Prepare");
   const write = bench.send("DeleteItem", { Key: { id: { S: "a" } } });
@@ -279,7 +279,7 @@ test("a strong read of a locked item shows what the ledger says of the transacti
   assert.equal(read.status(), "unavailable");
 });
 
-test("a strong read of a locked item is not answered with what is left when the replica loses its state meanwhile", () => {
+test("a strong read of a locked item returns no partial data when the replica loses its state meanwhile", () => {
   let tell: ((state: "pending") => void) | undefined;
   const bench = benchWithItem({ transactions: { stateOf: (_lock, done) => void (tell = done) } });
   step(bench, "Prepare");
@@ -294,7 +294,7 @@ test("a strong read of a locked item is not answered with what is left when the 
   assert.equal(read.status(), "unavailable");
 });
 
-test("who begins with a snapshot holds the items that are locked", () => {
+test("a replica that starts from a snapshot has the locks", () => {
   const bench = benchWithItem();
   step(bench, "Prepare");
   bench.apply();
@@ -355,7 +355,7 @@ function isUnchanged({ reply }: Answer): unknown {
   return reply?.status === "ok" ? reply.outcome["unchanged"] : undefined;
 }
 
-test("what was looked at is verified when nothing touched it", () => {
+test("a transactional read is verified when nothing touched the item", () => {
   const bench = benchWithItem();
   assert.equal(told(look(bench, "look")), "done");
   assert.equal(isUnchanged(look(bench, "verify")), true);
@@ -369,7 +369,7 @@ const spoilers: Readonly<Record<string, (bench: PartitionBench) => void>> = {
 };
 
 for (const [what, spoil] of Object.entries(spoilers)) {
-  test(`what was looked at is not verified after ${what}`, () => {
+  test(`a transactional read is not verified after ${what}`, () => {
     const bench = benchWithItem();
     look(bench, "look");
     spoil(bench);
@@ -379,7 +379,7 @@ for (const [what, spoil] of Object.entries(spoilers)) {
   });
 }
 
-test("a write that was decided before the look but applied after it spoils the watch", () => {
+test("a write that was decided before the read but applied after it invalidates the watch", () => {
   const bench = benchWithItem();
   bench.send("PutItem", { Item: { id: { S: "a" }, late: { N: "1" } } });
   bench.settle();
@@ -388,7 +388,7 @@ test("a write that was decided before the look but applied after it spoils the w
   assert.equal(isUnchanged(look(bench, "verify")), false);
 });
 
-test("writes to other items do not spoil the watch", () => {
+test("writes to other items do not invalidate the watch", () => {
   const bench = benchWithItem();
   look(bench, "look");
   bench.send("PutItem", { Item: { id: { S: "b" } } });
@@ -397,7 +397,7 @@ test("writes to other items do not spoil the watch", () => {
   assert.equal(isUnchanged(look(bench, "verify")), true);
 });
 
-test("a transactional look at a locked item is a conflict", () => {
+test("a transactional read of a locked item is a conflict", () => {
   const bench = benchWithItem();
   step(bench, "Prepare");
   bench.apply();

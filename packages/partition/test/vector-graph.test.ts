@@ -1,5 +1,5 @@
-// Searches of a partition that is large enough for a graph, held against a comparison of all its vectors: how much they
-// find, which way they take, and that they follow writes. Also what a node does whose memory is too small.
+// Tests searches of a partition that is large enough for a graph against an exact comparison: their recall, which
+// method they use, and that they follow writes. It also tests a node whose memory is too small.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { concatBytes } from "@azimuth/foundation/bytes.ts";
@@ -19,7 +19,7 @@ import { ReplicaState } from "../src/replica-state.ts";
 import { RecallGauge } from "../src/vectors/recall-gauge.ts";
 import { VectorMemory, type VectorOwner } from "../src/vectors/vector-memory.ts";
 import { createVectorReads } from "../src/vectors/vector-reads.ts";
-import { topicalVectors } from "./drawn-vectors.ts";
+import { topicalVectors } from "./random-vectors.ts";
 
 const tableId = 9;
 const dimensions = 12;
@@ -41,7 +41,7 @@ function createIndex(distance: DistanceFunction, settings: Partial<VectorDeps> =
   const reads = createVectorReads({ clock, engine, vectors } as unknown as PartitionDeps, state);
   const vectorById = new Map<number, Float32Array>();
 
-  /** `next` gives undefined to delete. */
+  /** Writes the vectors of these ids; `next` returns undefined to delete one. */
   function write(written: readonly number[], next: () => Float32Array | undefined = draw): void {
     const effects = written.map((id) => {
       const [key, floats] = [concatBytes(tablePrefix(tableId), Buffer.from(String(id).padStart(12))), next()];
@@ -56,7 +56,7 @@ function createIndex(distance: DistanceFunction, settings: Partial<VectorDeps> =
     clock.advance(0);
   }
 
-  /** Among the ids below `limit`. No time passes, so nothing is linked meanwhile. */
+  /** Searches among the ids below `limit`. No time passes, so nothing is linked meanwhile. */
   function search(query: Float32Array, limit = 1e9): readonly number[] {
     const command = {
       tableId, vector: new Uint8Array(query.buffer), topK, filter: "id < :l", values: encodeItem(new Map([[":l", number(limit)]])),
@@ -69,7 +69,7 @@ function createIndex(distance: DistanceFunction, settings: Partial<VectorDeps> =
     return found;
   }
 
-  /** Of some searches: the share of the truly nearest that they find, and the way that most of them take. */
+  /** Runs some searches, and checks their recall and the method that most of them use. */
   function assertRecall(way: string, recallMin: number, limit = 1e9): void {
     const searches = way === "graph" ? 20 : 3;
     let same = 0;
@@ -151,7 +151,7 @@ test("a replica that drops its vectors, as after a split, stops linking them and
   index.assertRecall("graph", 0.98);
 });
 
-test("vectors for which the node has no room are searched on the disk", () => {
+test("vectors for which the node has no memory are searched on the disk", () => {
   createIndex("COSINE", { memory: new VectorMemory(1000) }).assertRecall("disk", 1);
 });
 

@@ -80,7 +80,7 @@ for (let seed = 1; seed <= seeds; seed++) {
   });
 }
 
-test("an entry has its vector in four bytes for each dimension, and comes back as the service writes it", () => {
+test("an entry has its vector in four bytes for each dimension, and comes back as DynamoDB writes it", () => {
   const index = {
     indexId: 9, name: "near", kind: "global", key: { partition: [], sort: [] }, projection: { kind: "KEYS_ONLY" },
     vector: { attribute: "v", dimensions: 4, distance: "COSINE" },

@@ -1,5 +1,5 @@
-// Compares a snapshot of a partition with everything that its replicas ever write, key by key. Items are the
-// smaller part of it. Nothing here knows which kinds of keys there are, so one that is new counts at once.
+// Compares a snapshot of a partition with everything that its replicas ever write, key by key. Items are the smaller
+// part of it. Nothing here knows which kinds of keys there are, so one that is new is covered automatically.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";

@@ -1,5 +1,6 @@
-// A table with its indexes, whole: its partitions and theirs lie in one engine in memory, and operations that read ranges
-// go from partition to partition as a router takes them. Where partitions end is the test's choice, at any time.
+// A table with its indexes, whole: its partitions and theirs are stored in one engine in memory, and operations that
+// read ranges go from partition to partition as a router takes them. Where partitions end is the test's choice, at any
+// time.
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
@@ -24,7 +25,7 @@ import type { PartitionDeps } from "../src/deps.ts";
 import { Partition } from "../src/partition.ts";
 import { pendingLedger } from "./partition-bench.ts";
 
-/** What a page has that tells where it ends. */
+/** The fields of a page that show where it ends. */
 export interface Page {
   readonly Items: readonly JsonObject[];
   readonly ScannedCount: number;
@@ -38,13 +39,13 @@ export class WholeTable {
   readonly #engine;
   readonly #deps: PartitionDeps;
   readonly #partitions = new Map<number, readonly Partition[]>();
-  /** Tokens at which something lies, by the table or the global index. */
+  /** The tokens that have data, by the id of the table or global index. */
   readonly tokens = new Map<number, string[]>();
   /** Runs before each partition that a page is read from: the partitions may be others then. */
   beforePartition: () => void = () => {};
-  /** Runs before each step of whatever is under way: other requests may come between. */
+  /** Runs before each step of whatever is in progress: other requests may come between. */
   beforeStep: () => void = () => {};
-  /** Items that were fetched at a time. */
+  /** The most items that were fetched at a time. */
   mostFetched = 0;
   readonly #stored = new Map<string, Uint8Array>();
 
@@ -79,7 +80,7 @@ export class WholeTable {
     };
   }
 
-  /** Of the table and of its global indexes: what has partitions of its own. */
+  /** Returns the ids of the table and its global indexes, which have partitions of their own. */
   #ids(): readonly number[] {
     const global = (this.#table.indexes ?? []).filter(({ kind }) => kind === "global");
     return [this.#table.tableId, ...global.map(({ indexId }) => indexId)];
@@ -129,7 +130,7 @@ export class WholeTable {
     }), () => {});
   }
 
-  /** Carries out a Query, a Scan or a SELECT. */
+  /** Executes a Query, a Scan or a SELECT. */
   call(operation: string, input: object): Page {
     const context = { findTable: () => this.#table, region: "us-east-1", accountId: "000000000000" };
     const plan = routerOperations.get(operation)!.parse(JSON.parse(JSON.stringify(input)), context);
@@ -160,7 +161,7 @@ export class WholeTable {
     tokens.push(token);
   }
 
-  /** Runs whatever is under way to its end. */
+  /** Runs whatever is in progress to its end. */
   settle(): void {
     for (let next = this.#deferred.shift(); next !== undefined; next = this.#deferred.shift()) {
       this.beforeStep();

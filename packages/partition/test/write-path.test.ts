@@ -1,4 +1,4 @@
-// Tests when the leader of a partition decides a write and when it may answer it.
+// Tests when the leader of a partition decides a write and when it may respond.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { firstToken } from "@azimuth/placement/token.ts";
@@ -19,7 +19,7 @@ function countOf(bench: PartitionBench): number {
   return bench.partition.statistics.items;
 }
 
-test("a write is answered after its entry is applied, not before", () => {
+test("a write is acknowledged after its entry is applied, not before", () => {
   const bench = new PartitionBench();
   const put = bench.send("PutItem", { Item: { id: { S: "a" } } });
   bench.settle();
@@ -42,7 +42,7 @@ test("a decision sees the decisions before it that are not applied yet", () => {
   assert.equal(second.refusal(), "ConditionalCheckFailedException");
 });
 
-test("what several writes look at is read once, and not at all while it is decided but not applied", () => {
+test("a key that several writes need is read once, and not at all while it is decided but not applied", () => {
   const bench = new PartitionBench();
   for (let round = 0; round < 2; round++) {
     for (let number = 0; number < 5; number++) bench.send("UpdateItem", addOne);
@@ -52,7 +52,7 @@ test("what several writes look at is read once, and not at all while it is decid
   assert.equal(bench.reads.keys.length, 1);
 });
 
-test("a refusal on the strength of a write that is lost is not answered as a refusal", () => {
+test("a rejection based on a write that is lost is not returned", () => {
   const bench = new PartitionBench();
   const first = bench.send("PutItem", createOnly);
   const second = bench.send("PutItem", createOnly);
@@ -62,7 +62,7 @@ test("a refusal on the strength of a write that is lost is not answered as a ref
   assert.deepEqual(second.reply, { status: "not-leader", leader: 0 });
 });
 
-test("a refusal is not answered because others have committed what it saw: they may have gone on from there", () => {
+test("a rejection is not returned just because others committed what it saw: they may have written more since", () => {
   const bench = new PartitionBench();
   bench.autoConfirm = false;
   bench.send("PutItem", createOnly);
@@ -77,7 +77,7 @@ test("a refusal is not answered because others have committed what it saw: they 
   assert.deepEqual(deleted.reply, { status: "not-leader", leader: 2 });
 });
 
-test("a refusal of what is applied is answered only once leadership is confirmed", () => {
+test("a rejection based on applied state is returned only once leadership is confirmed", () => {
   const bench = new PartitionBench();
   bench.send("PutItem", createOnly);
   bench.settle();
@@ -90,7 +90,7 @@ test("a refusal of what is applied is answered only once leadership is confirmed
   assert.deepEqual(refused.reply, { status: "not-leader", leader: 2 });
 });
 
-test("a retry answers with the outcome of the attempt that was applied, and applies nothing", () => {
+test("a retry returns the outcome of the attempt that was applied, and applies nothing", () => {
   const bench = new PartitionBench();
   bench.send("UpdateItem", { ...addOne, ReturnValues: "UPDATED_NEW" }, { token: "t" });
   bench.settle();
@@ -101,7 +101,7 @@ test("a retry answers with the outcome of the attempt that was applied, and appl
   assert.equal(retry.status(), "ok");
 });
 
-test("a retry of what is applied here is answered at once, without asking who leads", () => {
+test("a retry of a write that is applied here returns immediately, without confirming leadership", () => {
   const bench = new PartitionBench();
   bench.send("UpdateItem", addOne, { token: "t" });
   bench.settle();
@@ -112,7 +112,7 @@ test("a retry of what is applied here is answered at once, without asking who le
   assert.equal(retry.status(), "ok");
 });
 
-test("a retry that finds its earlier attempt under way waits for it", () => {
+test("a retry that finds its earlier attempt in progress waits for it", () => {
   const bench = new PartitionBench();
   bench.send("UpdateItem", addOne, { token: "t" });
   const retry = bench.send("UpdateItem", addOne, { token: "t", attempt: 1 });
@@ -123,7 +123,7 @@ test("a retry that finds its earlier attempt under way waits for it", () => {
   assert.equal(retry.status(), "ok");
 });
 
-test("a retry finds its earlier attempt under way also when the minute of their records has passed", () => {
+test("a retry finds its earlier attempt in progress also when the minute of their records has passed", () => {
   const bench = new PartitionBench();
   bench.send("UpdateItem", addOne, { token: "t" });
   bench.settle();
@@ -152,7 +152,7 @@ test("a wall clock that jumps, either way and more than once, costs no record", 
   }
 });
 
-test("records go with their generation, once the last of it is old enough", () => {
+test("records are deleted with their generation, once its last one is old enough", () => {
   const bench = new PartitionBench();
   const sweepAt = (now: number): readonly number[] => {
     bench.now = now;
@@ -214,7 +214,7 @@ test("records of a state that was loaded are as young as the loading", () => {
   assert.deepEqual(bench.partition.statistics.generations, []);
 });
 
-test("what a replica holds is found whole when its state is not loaded, and nobody else's with it", () => {
+test("all data of a replica is found when its state is not loaded, and none of another replica", () => {
   const bench = new PartitionBench();
   for (let minute = 0; minute < 3; minute++) {
     bench.now = minute * generationLastsMs;
@@ -234,7 +234,7 @@ test("what a replica holds is found whole when its state is not loaded, and nobo
   assert.deepEqual(left.map(({ key }) => Buffer.from(key)), [Buffer.from(other)]);
 });
 
-test("a record that is still under way counts as one when its generation is to go", () => {
+test("a record that is still in flight keeps its generation from expiring", () => {
   const bench = new PartitionBench();
   bench.send("UpdateItem", addOne, { token: "a" });
   bench.settle();
@@ -260,7 +260,7 @@ test("a first attempt that arrives behind its retry is not applied again", () =>
   assert.equal(late.status(), "ok");
 });
 
-test("a first attempt that arrives behind its retry is not applied again by who began with a snapshot", () => {
+test("a first attempt that arrives after its retry is not applied again by a replica that started from a snapshot", () => {
   const bench = new PartitionBench();
   bench.send("UpdateItem", addOne, { token: "t", attempt: 1 });
   bench.settle();
@@ -307,7 +307,7 @@ test("a first attempt in the same batch as its retry is not applied again", () =
   assert.equal(bench.proposals.length, 0);
 });
 
-test("a refused retry is recorded, so that an earlier attempt cannot be applied behind it", () => {
+test("a rejected retry is recorded, so that an earlier attempt cannot be applied behind it", () => {
   const bench = new PartitionBench();
   bench.send("PutItem", createOnly);
   bench.settle();
@@ -333,7 +333,7 @@ test("nothing is decided by a replica that does not lead", () => {
   assert.deepEqual(put.reply, { status: "not-leader", leader: 2 });
 });
 
-test("a leader that may not decide yet names nobody to go to instead", () => {
+test("a leader that may not decide yet names no other leader", () => {
   const bench = new PartitionBench();
   bench.loseLeadership();
   bench.partition.roleChanged("leader", 4097, 100);
@@ -382,7 +382,7 @@ test("items and bytes are counted through puts, overwrites and deletes", () => {
   assert.deepEqual([bench.partition.statistics.items, bench.partition.statistics.bytes], [0, 0]);
 });
 
-test("a strong read waits for confirmation; an eventual one answers from what is applied", () => {
+test("a strong read waits for confirmation; an eventually consistent one is served from what is applied", () => {
   const bench = new PartitionBench();
   bench.send("PutItem", { Item: { id: { S: "a" } } });
   bench.settle();
@@ -398,7 +398,7 @@ test("a strong read waits for confirmation; an eventual one answers from what is
   assert.equal(strong.status(), "ok");
 });
 
-test("an eventual read is not answered by a replica that is behind what it knew to be committed before its restart", () => {
+test("an eventual read is not served by a replica that is behind what it knew to be committed before its restart", () => {
   const bench = new PartitionBench();
   bench.replaying = true;
   const early = bench.send("GetItem", key);
@@ -408,7 +408,7 @@ test("an eventual read is not answered by a replica that is behind what it knew 
   assert.deepEqual([early.status(), late.status()], ["unavailable", "ok"]);
 });
 
-test("a read during which the replica loses its state is not answered with what is left", () => {
+test("a read during which the replica loses its state returns no partial data", () => {
   const changes: Readonly<Record<string, (bench: PartitionBench) => void>> = {
     "a snapshot begins to arrive": (bench) => (bench.initialised = false),
     "another state was loaded": (bench) => bench.partition.load(() => {}),

@@ -1,4 +1,4 @@
-// Tests of the ring: replicas lie in different zones, are spread evenly, and hardly move when nodes come and go.
+// Tests of the ring: replicas are in different zones, are spread evenly, and hardly move when nodes come and go.
 import { test } from "node:test";
 import assert from "node:assert/strict";
 import fc from "fast-check";
@@ -17,7 +17,7 @@ const angles = (count: number): string[] => Array.from({ length: count }, (_, i)
 
 const names = (nodes: readonly RingNode[]): string[] => nodes.map((node) => node.name);
 
-test("with three zones or more, replicas lie in three distinct zones", () => {
+test("with three zones or more, replicas are in three distinct zones", () => {
   fc.assert(fc.property(
     fc.uniqueArray(fc.record({ name: fc.string({ minLength: 1, maxLength: 8 }), zone: fc.constantFrom("a", "b", "c", "d") }),
       { selector: (node) => node.name, maxLength: 12 }),
@@ -95,6 +95,6 @@ test("full nodes are passed over while others in their zone will do, and used wh
   }
 });
 
-test("with no nodes there is no place", () => {
+test("with no nodes nothing is placed", () => {
   assert.deepEqual(placeReplicas(createRing([]), "x", { replicas: 3 }), []);
 });

@@ -21,7 +21,7 @@ test("every token is 16 lower-case hex digits inside the whole circle", () => {
   }));
 });
 
-test("people write the beginning of a token, and nothing else is one", () => {
+test("a prefix of hex digits abbreviates a token, and nothing else does", () => {
   assert.equal(tokenBeginningWith("8"), "8000000000000000");
   assert.equal(tokenBeginningWith("00AB"), "00ab000000000000");
   assert.equal(tokenBeginningWith("f".repeat(16)), lastToken);
@@ -52,6 +52,6 @@ test("four parts of the circle begin at its quarters", () => {
     ["0000000000000000", "4000000000000000", "8000000000000000", "c000000000000000"]);
 });
 
-test("a range too small for its parts is refused", () => {
+test("a range too small for its parts is rejected", () => {
   assert.throws(() => splitTokenRange(firstToken, "0000000000000001", 3), /fewer tokens than parts/);
 });

@@ -60,7 +60,7 @@ export class RaftCore {
   heartbeatElapsed = 0;
   electionTimeout = 0;
   /** Consecutive election timeouts that ended without a leader although messages from other replicas arrived. */
-  fruitlessElections = 0;
+  failedElections = 0;
   /** Whether a message from another replica arrived since this replica last campaigned. */
   hearsOthers = false;
   /** Ticks until campaigning because the leader's node is known to be down; otherwise infinite. */
@@ -101,7 +101,7 @@ export class RaftCore {
     this.term = initial.hardState.term;
     this.vote = initial.hardState.vote;
     this.config = initial.config;
-    this.drawElectionTimeout();
+    this.randomizeElectionTimeout();
   }
 
   /**
@@ -109,16 +109,16 @@ export class RaftCore {
    * between candidates' timeouts, as on a busy machine where thousands of groups elect concurrently. So each failure
    * doubles the interval over which the candidates spread.
    */
-  drawElectionTimeout(): void {
+  randomizeElectionTimeout(): void {
     const ticks = this.options.electionTimeoutTicks;
-    this.electionTimeout = this.options.random.between(ticks, 2 ** (1 + this.fruitlessElections) * ticks - 1);
+    this.electionTimeout = this.options.random.between(ticks, 2 ** (1 + this.failedElections) * ticks - 1);
   }
 
   /** Resets the election backoff, once a leader is known. */
   electionEnded(): void {
-    if (this.fruitlessElections === 0) return;
-    this.fruitlessElections = 0;
-    this.drawElectionTimeout();
+    if (this.failedElections === 0) return;
+    this.failedElections = 0;
+    this.randomizeElectionTimeout();
   }
 
   /** May this replica campaign? A replica without state, or waiting for a snapshot, may not. */

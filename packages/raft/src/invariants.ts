@@ -32,7 +32,7 @@ function checkLeader(core: RaftCore): void {
     assert(progress.match >= 0 && progress.match < progress.next, "progress: match is not below next");
     assert(progress.match <= log.lastIndex, "a follower is ahead of its leader");
     assert(progress.next <= log.lastIndex + 1, "entries were sent that do not exist");
-    assert(progress.inflights.count <= core.options.inflightAppendsMax, "too many appends under way");
+    assert(progress.inflights.count <= core.options.inflightAppendsMax, "too many appends in flight");
     if (replica === core.id) assert(progress.match <= log.stableIndex, "a leader counts what is not durable");
   }
 }

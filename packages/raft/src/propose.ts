@@ -4,7 +4,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { RaftCore } from "./core.ts";
 import { encodeConfigChange } from "./membership/config-change-codec.ts";
-import { refusalOf } from "./membership/configuration.ts";
+import { validateConfigChange } from "./membership/configuration.ts";
 import {
   noReplica,
   type ConfigChange,
@@ -28,7 +28,7 @@ export function proposeConfigChange(core: RaftCore, change: ConfigChange): Propo
     if (core.pendingConfigIndex > core.log.applied || !core.hasCommittedInTerm) {
       return dropped("config-change-in-flight");
     }
-    if (refusalOf(core.config, change) !== undefined) return dropped("invalid-config-change");
+    if (validateConfigChange(core.config, change) !== undefined) return dropped("invalid-config-change");
   }
   const result = proposeEntry(core, "config", encodeConfigChange(change));
   if (result.kind === "accepted") core.pendingConfigIndex = result.index;

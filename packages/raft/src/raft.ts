@@ -218,7 +218,8 @@ export class Raft {
   /** At a leader: the other replicas. Empty elsewhere. */
   progress(): readonly ProgressStatus[] {
     const others: ProgressStatus[] = [];
-    for (const { replica, match, next, state, heardLately: active, pendingSnapshot } of this.#core.progress.values()) {
+    for (const progress of this.#core.progress.values()) {
+      const { replica, match, next, state, recentlyActive: active, pendingSnapshot } = progress;
       if (replica !== this.#core.id) others.push({ replica, match, next, state, active, pendingSnapshot });
     }
     return others;

@@ -70,7 +70,7 @@ function reset(core: RaftCore, term: number): void {
   core.heartbeatElapsed = 0;
   core.hurryTicks = Infinity;
   core.campaignWhenApplied = false;
-  core.drawElectionTimeout();
+  core.randomizeElectionTimeout();
   core.votes.clear();
   core.transferee = noReplica;
   if (core.role === "leader") {

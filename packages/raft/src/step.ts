@@ -22,7 +22,7 @@ export function step(core: RaftCore, message: Message): void {
   if (message.term > core.term) {
     if (!acceptsHigherTerm(core, message)) return;
   } else if (message.term < core.term) {
-    answerLowerTerm(core, message);
+    respondToLowerTerm(core, message);
     return;
   }
   dispatch(core, message);
@@ -59,7 +59,7 @@ function acceptsHigherTerm(core: RaftCore, message: Message): boolean {
   }
 }
 
-function answerLowerTerm(core: RaftCore, message: Message): void {
+function respondToLowerTerm(core: RaftCore, message: Message): void {
   switch (message.type) {
     case "append":
     case "heartbeat":

@@ -14,7 +14,7 @@ import { noReplica } from "./types.ts";
 /** Longest delay before campaigning when the leader's node is known to be down; spreads the candidates a little. */
 const hurryTicksMax = 3;
 /** Candidates spread over at most eight times the usual time. */
-const fruitlessElectionsMax = 3;
+const failedElectionsMax = 3;
 
 export function tick(core: RaftCore): void {
   if (core.role === "leader") tickLeader(core);
@@ -51,7 +51,7 @@ function tickOther(core: RaftCore): void {
   if (isTime && core.promotable) {
     core.electionElapsed = 0;
     if (core.leader === noReplica && core.hearsOthers) {
-      core.fruitlessElections = Math.min(core.fruitlessElections + 1, fruitlessElectionsMax);
+      core.failedElections = Math.min(core.failedElections + 1, failedElectionsMax);
     }
     core.hearsOthers = false;
     maybeCampaign(core, false);

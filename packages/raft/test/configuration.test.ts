@@ -1,10 +1,10 @@
-// Tests of configurations as values: which changes are refused, and that quorums of successive configurations
+// Tests of configurations as values: which changes are rejected, and that quorums of successive configurations
 // overlap.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { decodeConfigChange, encodeConfigChange } from "../src/membership/config-change-codec.ts";
-import { changedConfig, emptyConfig, isJoint, members, refusalOf } from "../src/membership/configuration.ts";
+import { changedConfig, emptyConfig, isJoint, members, validateConfigChange } from "../src/membership/configuration.ts";
 import { quorumReached, voteResult } from "../src/quorum.ts";
 import type { ConfigChange, ConfigChangeStep, ConfigState } from "../src/types.ts";
 
@@ -45,7 +45,7 @@ test("configurations that follow each other never have disjoint quorums", () => 
   fc.assert(fc.property(fc.array(change, { maxLength: 6 }), (changes) => {
     let config: ConfigState = { ...emptyConfig, voters: [1, 2, 3] };
     for (const next of changes) {
-      if (refusalOf(config, next) !== undefined) continue;
+      if (validateConfigChange(config, next) !== undefined) continue;
       const changed = changedConfig(config, next);
       assert.equal(canDisagree(config, changed), false);
       config = isJoint(changed) ? changedConfig(changed, leave) : changed;
@@ -66,17 +66,17 @@ test("a voter that becomes a learner in a joint change keeps its say until the c
   });
 });
 
-test("changes that do not follow from the configuration are refused", () => {
+test("changes that do not follow from the configuration are rejected", () => {
   const config: ConfigState = { ...emptyConfig, voters: [1] };
   const refused = (steps: ConfigChangeStep[]): boolean =>
-    refusalOf(config, { kind: "change", steps, context: new Uint8Array(0) }) !== undefined;
+    validateConfigChange(config, { kind: "change", steps, context: new Uint8Array(0) }) !== undefined;
   assert.equal(refused([]), true);
   assert.equal(refused([{ kind: "remove", replica: 1 }]), true);
   assert.equal(refused([{ kind: "add-learner", replica: 1 }]), true);
   assert.equal(refused([{ kind: "add-voter", replica: 2 }, { kind: "remove", replica: 2 }]), true);
   assert.equal(refused([{ kind: "add-voter", replica: 0 }]), true);
   assert.equal(refused([{ kind: "add-voter", replica: 2 }]), false);
-  assert.notEqual(refusalOf(config, leave), undefined);
+  assert.notEqual(validateConfigChange(config, leave), undefined);
 });
 
 test("a joint quorum is the lower of both majorities", () => {

@@ -1,8 +1,8 @@
-// Random runs of a whole group, checked after every step (safety-checker.ts), then healed and required to
-// become live: one leader, everything applied everywhere, reads answered, a joint configuration left.
+// Random runs of a whole group, checked after every step (safety-checker.ts), then healed and required to become live:
+// one leader, everything applied everywhere, reads served, a joint configuration left.
 //
-// Each run draws its own limits and its own appetite for every kind of trouble, so that some runs are nearly
-// calm and reach far while others are all crashes. The same seed and steps give the same run.
+// Each run generates its own limits and its own rate for every kind of fault, so that some runs are nearly calm and
+// reach far while others are all crashes. The same seed and steps give the same run.
 import { ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { emptyConfig, isMember, isVoter } from "../src/membership/configuration.ts";
@@ -72,7 +72,7 @@ class FuzzRun {
 
   constructor(random: Random) {
     this.#random = random;
-    this.#limits = drawLimits(random);
+    this.#limits = randomLimits(random);
     this.#network = new SimulatedNetwork(random);
     this.#loss = random.pick([0, 0, 0.02, 0.1, 0.3]);
     this.#duplication = random.pick([0, 0.02, 0.1]);
@@ -86,11 +86,11 @@ class FuzzRun {
     for (const id of voters) this.#everMembers.add(id);
     this.#lastId = voters.length;
     this.#checker = new SafetyChecker(this.#replicas, startIndex, config);
-    this.#actions = this.#drawActions();
+    this.#actions = this.#randomActions();
     this.#totalWeight = this.#actions.reduce((sum, action) => sum + action.weight, 0);
   }
 
-  #drawActions(): readonly Action[] {
+  #randomActions(): readonly Action[] {
     const appetite = (weight: number): number => weight * this.#random.pick([0, 0.3, 1, 3, 10]);
     const applyWeight = this.#random.pick([2, 20]);
     return [
@@ -258,7 +258,7 @@ class FuzzRun {
   }
 
   #changeConfig(replica: SimulatedReplica): void {
-    const steps = this.#drawSteps(replica.config);
+    const steps = this.#randomSteps(replica.config);
     const change: ConfigChange = { kind: "change", steps, context: new Uint8Array(0) };
     const result = replica.raft.proposeConfigChange(change);
     if (result.kind !== "accepted") return;
@@ -266,7 +266,7 @@ class FuzzRun {
     this.#checker.configProposed(replica, result.index);
   }
 
-  #drawSteps(config: ConfigState): ConfigChangeStep[] {
+  #randomSteps(config: ConfigState): ConfigChangeStep[] {
     const steps = new Map<ReplicaId, ConfigChangeStep>();
     const count = this.#random.chance(0.5) ? 1 : this.#random.between(2, 3);
     let voters = config.voters.length;
@@ -323,7 +323,7 @@ class FuzzRun {
     const around = leader !== undefined && this.#random.chance(0.6);
     const side = new Set(ids.filter(() => this.#random.chance(around ? 0.2 : 0.5)));
     if (around) side.add(leader.id);
-    // A leader that is cut off and hardly sees time pass goes on leading in its old world for long.
+    // A leader that is cut off and hardly sees time pass continues leading in its old world for long.
     if (around && this.#random.chance(0.5)) for (const id of side) this.#slow.add(id);
     const oneWay = this.#random.chance(0.3);
     for (const from of ids) {
@@ -345,9 +345,8 @@ class FuzzRun {
   }
 
   /**
-   * Replicas that the group has removed disappear for good, some time later, but not before every voter that
-   * remains knows of it: of two voters, the one removed may be needed to commit (and to tell) its own
-   * removal.
+   * Replicas that the group has removed disappear permanently, some time later, but not before every voter that remains
+   * knows of it: of two voters, the one removed may be needed to commit (and to announce) its own removal.
    */
   #destroyRemoved(): void {
     const config = this.#checker.latestConfig;
@@ -361,14 +360,14 @@ class FuzzRun {
     }
   }
 
-  /** No more trouble: within bounded time there is one leader and every member has everything. */
+  /** Ends the faults: within bounded time there is one leader and every member has everything. */
   becomeLive(): void {
     this.#network.heal();
     this.#loss = 0;
     this.#duplication = 0;
     this.#reordering = 0;
     this.#eagerness = 1;
-    const absent = this.#drawAbsent();
+    const absent = this.#randomAbsent();
     for (const replica of this.#replicas.values()) {
       if (replica === absent && replica.running) this.#crashOne(replica);
       if (replica !== absent && !replica.running) this.#restartOne(replica);
@@ -382,7 +381,7 @@ class FuzzRun {
   }
 
   /** A group whose configuration never changed must do without one of its voters, too. */
-  #drawAbsent(): SimulatedReplica | undefined {
+  #randomAbsent(): SimulatedReplica | undefined {
     const { voters } = this.#checker.latestConfig;
     const spare = this.statistics.configChanges === 0 && voters.length >= 3 && this.#random.chance(0.7);
     return spare ? this.#replicas.get(this.#random.pick(voters)) : undefined;
@@ -429,7 +428,7 @@ class FuzzRun {
   }
 }
 
-function drawLimits(random: Random): ReplicaLimits {
+function randomLimits(random: Random): ReplicaLimits {
   const electionTimeoutTicks = random.between(3, 10);
   return {
     electionTimeoutTicks,

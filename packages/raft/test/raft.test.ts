@@ -116,7 +116,7 @@ test("a snapshot makes configuration changes void that were handed out and not a
   }
 });
 
-test("a refused vote of any term tells what is committed, if the entry is the same", () => {
+test("a rejected vote of any term carries the commit index, which is adopted if the entry is the same", () => {
   const replica = new SimulatedReplica(2, defaultRaftOptions, createSeededRandom(2), {
     applied: 0, term: 0, digest: 0, config: { ...emptyConfig, voters: [1, 2, 3] },
   });
@@ -133,7 +133,7 @@ test("a refused vote of any term tells what is committed, if the entry is the sa
   assert.equal(replica.raft.committed, 2);
 });
 
-test("reads beyond the limit are refused", () => {
+test("reads beyond the limit are rejected", () => {
   const limits = { ...defaultRaftOptions, pendingReadsMax: 1 };
   const replica = new SimulatedReplica(1, limits, createSeededRandom(1), {
     applied: 0, term: 0, digest: 0, config: { ...emptyConfig, voters: [1] },
@@ -148,7 +148,7 @@ test("reads beyond the limit are refused", () => {
   assert.equal(replica.raft.readIndex(3), "too-many");
 });
 
-test("a group may go quiet only when nothing is under way", () => {
+test("a group may go quiet only when nothing is in progress", () => {
   const replica = singleVoter();
   assert.equal(replica.raft.canQuiesce(), true);
   replica.raft.propose(new Uint8Array(1));
@@ -161,7 +161,7 @@ test("a group may go quiet only when nothing is under way", () => {
   assert.equal(replica.raft.canQuiesce(), true);
 });
 
-test("a leader lets its group go quiet only when every other replica is heard of and has every entry", () => {
+test("a leader lets its group go quiet only when every other replica is active and has every entry", () => {
   const replica = leaderOf([1, 2, 3]);
   const { raft } = replica;
   const has = (from: number): void => answer(replica, from, { type: "append-response", index: raft.lastIndex });
@@ -181,7 +181,7 @@ test("a leader lets its group go quiet only when every other replica is heard of
   assert.equal(raft.canQuiesce(), false, "3 was not heard of since the leader counted last");
 });
 
-test("a replica to which messages were probably lost is asked again where it stands", () => {
+test("a replica to which messages were probably lost is probed again", () => {
   const replica = leaderOf([1, 2, 3]);
   const { raft } = replica;
   const of2 = () => raft.progress().map(({ state, match, next }) => ({ state, match, next }))[0];
@@ -235,14 +235,14 @@ test("passing over a configuration change without applying it is a broken invari
   assert.throws(() => replica.raft.applied(2), /passed over/);
 });
 
-test("a log that ends before its commit index is refused", () => {
+test("a log that ends before its commit index is rejected", () => {
   const replica = singleVoter();
   replica.disk.hardState = { ...replica.disk.hardState, commit: 99 };
   replica.crash(0);
   assert.throws(() => replica.restart(), /entries were lost/);
 });
 
-test("appends under way are bounded by count and by bytes, and freed in order", () => {
+test("appends in progress are bounded by count and by bytes, and freed in order", () => {
   const byCount = new Inflights(3, 1000);
   for (const index of [1, 2, 3]) byCount.add(index, 10);
   assert.equal(byCount.full, true);
@@ -267,7 +267,7 @@ test("appends under way are bounded by count and by bytes, and freed in order", 
   }
 });
 
-test("a refusal that is older than the last probe does not move it", () => {
+test("a rejection that is older than the last probe does not move it", () => {
   const progress = new Progress({ replica: 2, match: 3, next: 10, inflightAppendsMax: 4, inflightBytesMax: 1000 });
   assert.equal(progress.maybeRetreat(8, 5), false);
   assert.equal(progress.next, 10);
@@ -281,7 +281,7 @@ test("a refusal that is older than the last probe does not move it", () => {
   assert.equal(progress.next, 4);
 });
 
-test("what completes late, a write or an entry applied before a snapshot came, takes nothing back", () => {
+test("a late completion, of a write or of an entry applied before a snapshot arrived, undoes nothing", () => {
   const replica = new SimulatedReplica(2, defaultRaftOptions, createSeededRandom(2), {
     applied: 0, term: 0, digest: 0, config: { ...emptyConfig, voters: [1, 2] },
   });
@@ -299,7 +299,7 @@ test("what completes late, a write or an entry applied before a snapshot came, t
   assert.equal(replica.takeReady().messages.length, 1, "an answer that waits for nothing");
 });
 
-test("what a leader tells of who was heard of lately does not blink when it checks its quorum", () => {
+test("the reported activity of followers does not flicker when the leader checks its quorum", () => {
   const replica = leaderOf([1, 2]);
   const isActive = (): boolean => replica.raft.progress().every(({ active }) => active);
   const rounds = (count: number, answers: boolean): boolean[] =>
@@ -312,7 +312,7 @@ test("what a leader tells of who was heard of lately does not blink when it chec
   assert.equal(rounds(1, false).at(-1), true, "it was heard of in the round before");
 });
 
-test("a follower campaigns in the tick that it drew, and sooner when the leader's node is gone", () => {
+test("a follower campaigns at its randomized timeout, and sooner when the leader's node is gone", () => {
   const random = { ...createSeededRandom(1), between: (least: number) => least + 2 };
   for (const [isGone, ticks] of [[false, 12], [true, 3]]) {
     const replica = new SimulatedReplica(2, defaultRaftOptions, random, {
@@ -341,7 +341,7 @@ test("a leader sends heartbeats every second tick, and steps down in the tenth w
   assert.equal(replica.raft.role, "follower");
 });
 
-test("a refusal leads the leader to the last entry that the other can have, by its own log where it knows the term", () => {
+test("a rejection leads the leader to the last entry that the other can have, by its own log where it knows the term", () => {
   const hints = [
     { logTerm: 1, hintIndex: 4, previous: 2 }, { logTerm: 0, hintIndex: 3, previous: 3 },
     { logTerm: 2, hintIndex: 3, previous: 2 },
@@ -364,7 +364,7 @@ test("a refusal leads the leader to the last entry that the other can have, by i
 
 // The acknowledgement may come while the snapshot is on its way, so that the leader replicates again before it learns
 // that the snapshot failed.
-test("a replica that gave up for a snapshot what it had acknowledged is offered a snapshot again", () => {
+test("a replica that discarded acknowledged entries for a snapshot is offered a snapshot again", () => {
   const replica = new SimulatedReplica(1, defaultRaftOptions, createSeededRandom(3), {
     applied: 1, term: 1, digest: 0, config: { ...emptyConfig, voters: [1, 2, 3] },
   });
@@ -421,7 +421,7 @@ function ticksUntilLed(delay: number, seed: number): number {
   return Infinity;
 }
 
-test("a leader is elected although answers take longer than the election timeout", () => {
+test("a leader is elected although responses take longer than the election timeout", () => {
   const slow = Array.from({ length: 50 }, (_, seed) => ticksUntilLed(12, seed + 1)).toSorted((one, other) => one - other);
   assert.ok(slow[25]! < 200 && slow[49]! < 1000, `half of them took ${slow[25]} ticks, the longest ${slow[49]}`);
 });

@@ -1,4 +1,4 @@
-// Watches a simulated group from outside and throws when Raft promised otherwise:
+// Watches a simulated group from outside and throws when a guarantee of Raft is violated:
 //
 // - election safety: at most one leader per term;
 // - log matching: an entry's (index, term) determines its content and the term before it;
@@ -30,7 +30,7 @@ export class SafetyChecker {
   readonly #committedTerms: (number | undefined)[];
   readonly #digests = new Map<number, number>();
   readonly #lastSeen = new Map<ReplicaId, { term: number; commit: number; role: string }>();
-  readonly #readFloors = new Map<number, number>();
+  readonly #readMinimums = new Map<number, number>();
   /** Configuration of the highest applied index seen, and that index. */
   latestConfig: ConfigState;
   latestApplied: number;
@@ -53,7 +53,7 @@ export class SafetyChecker {
     return this.#leaderByTerm.size;
   }
 
-  /** After any call into a running replica's core. */
+  /** Checks a running replica; call it after any call into its core. */
   observe(replica: SimulatedReplica): void {
     const { raft, id } = replica;
     raft.checkInvariants();
@@ -123,7 +123,7 @@ export class SafetyChecker {
     for (const entry of ready.entries) this.#observeEntry(replica, entry);
     for (const message of ready.messages) this.#observeMessage(replica, message);
     for (const read of ready.reads) this.#observeRead(read);
-    for (const id of ready.droppedReads) this.#readFloors.delete(id);
+    for (const id of ready.droppedReads) this.#readMinimums.delete(id);
   }
 
   #observeEntry(replica: SimulatedReplica, entry: Entry): void {
@@ -155,14 +155,14 @@ export class SafetyChecker {
   }
 
   readAsked(id: number): void {
-    this.#readFloors.set(id, this.maxCommitted);
+    this.#readMinimums.set(id, this.maxCommitted);
   }
 
   #observeRead(read: ConfirmedRead): void {
-    const floor = this.#readFloors.get(read.id);
-    assert(floor !== undefined, `read ${read.id} was confirmed without being asked`);
-    assert(read.index >= floor, `read ${read.id} at ${read.index} is stale: ${floor} was committed`);
-    this.#readFloors.delete(read.id);
+    const minimum = this.#readMinimums.get(read.id);
+    assert(minimum !== undefined, `read ${read.id} was confirmed without being asked`);
+    assert(read.index >= minimum, `read ${read.id} at ${read.index} is stale: ${minimum} was committed`);
+    this.#readMinimums.delete(read.id);
   }
 
   configProposed(replica: SimulatedReplica, index: number): void {

@@ -1,6 +1,6 @@
 // A host for one core in tests: a simulated disk below, a state machine that digests what it applies above.
 // Nothing happens unless the test calls it: taking a Ready, finishing a write and applying are separate
-// calls, so that a test or the fuzzer decides the order, and what is under way when the replica crashes.
+// calls, so that a test or the fuzzer decides the order, and what is in progress when the replica crashes.
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { decodeConfigChange } from "../src/membership/config-change-codec.ts";
@@ -73,7 +73,7 @@ export class SimulatedReplica {
     return ready;
   }
 
-  /** Finishes the next sync; false when none is under way. */
+  /** Finishes the next sync; false when none is in progress. */
   sync(): boolean {
     const done = this.disk.sync();
     const last = done[done.length - 1];

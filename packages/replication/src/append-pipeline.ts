@@ -13,7 +13,7 @@ interface PendingWrite {
 export class AppendPipeline {
   readonly #context: HostContext;
   #pending: PendingWrite[] = [];
-  #underWay = false;
+  #inFlight = false;
   #closed = false;
   #idleCallbacks: (() => void)[] = [];
 
@@ -22,7 +22,7 @@ export class AppendPipeline {
   }
 
   get idle(): boolean {
-    return !this.#underWay && this.#pending.length === 0;
+    return !this.#inFlight && this.#pending.length === 0;
   }
 
   add(write: GroupWrite, done: () => void): void {
@@ -31,12 +31,12 @@ export class AppendPipeline {
 
   /** Starts the next write unless one is in flight. */
   kick(): void {
-    if (this.#underWay || this.#closed || this.#pending.length === 0) return;
+    if (this.#inFlight || this.#closed || this.#pending.length === 0) return;
     const taken = this.#take();
-    this.#underWay = true;
+    this.#inFlight = true;
     this.#context.counters.logWrites++;
     this.#context.logStore.append(taken.map(({ write }) => write), () => {
-      this.#underWay = false;
+      this.#inFlight = false;
       for (const pending of taken) pending.done();
       this.kick();
       if (this.idle) for (const callback of this.#idleCallbacks.splice(0)) callback();

@@ -32,7 +32,7 @@ interface GroupWork {
 export class ApplyPipeline {
   readonly #context: HostContext;
   readonly #queued: Group[] = [];
-  #underWay = false;
+  #inFlight = false;
   #closed = false;
   #idleCallbacks: (() => void)[] = [];
   /** Bytes of entries that no batch has taken yet. */
@@ -69,22 +69,22 @@ export class ApplyPipeline {
 
   /** Starts the next batch unless one is in flight. */
   kick(): void {
-    if (this.#underWay || this.#closed || this.#queued.length === 0) return;
+    if (this.#inFlight || this.#closed || this.#queued.length === 0) return;
     if (buggify("a batch is applied late")) {
-      this.#underWay = true;
+      this.#inFlight = true;
       this.#context.clock.after(lateMs, () => {
-        this.#underWay = false;
+        this.#inFlight = false;
         this.#goOn();
       });
       return;
     }
     const operations: WriteOperation[] = [];
-    const works = this.#gather(operations);
+    const works = this.#collect(operations);
     if (works.length === 0) return;
-    this.#underWay = true;
+    this.#inFlight = true;
     this.#context.counters.engineBatches++;
     this.#context.engine.write(operations, () => {
-      this.#underWay = false;
+      this.#inFlight = false;
       for (const work of works) this.#finish(work);
       this.#goOn();
     });
@@ -92,11 +92,11 @@ export class ApplyPipeline {
 
   #goOn(): void {
     this.kick();
-    if (!this.#underWay) for (const callback of this.#idleCallbacks.splice(0)) callback();
+    if (!this.#inFlight) for (const callback of this.#idleCallbacks.splice(0)) callback();
   }
 
   whenIdle(callback: () => void): void {
-    if (!this.#underWay) callback();
+    if (!this.#inFlight) callback();
     else this.#idleCallbacks.push(callback);
   }
 
@@ -105,7 +105,7 @@ export class ApplyPipeline {
     this.#closed = true;
   }
 
-  #gather(operations: WriteOperation[]): GroupWork[] {
+  #collect(operations: WriteOperation[]): GroupWork[] {
     const { applyBatchBytesMax, applyBatchEntriesMax } = this.#context.limits;
     const works: GroupWork[] = [];
     let bytes = 0;

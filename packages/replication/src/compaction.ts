@@ -71,7 +71,7 @@ export class Compaction {
     const logBytesMax = Math.min(limits.logBytesMax, limits.nodeLogBytesMax / groups.size);
     for (const group of groups.values()) {
       const index = cutIndex(group, this.#pinnedIndex(group), { ...limits, logBytesMax });
-      group.appliedAtLastLook = group.applied.index;
+      group.appliedAtLastCheck = group.applied.index;
       if (index === undefined || this.#cutting.has(group)) continue;
       const term = group.log.term(index);
       assert(term !== undefined, `group ${group.id} has no term at ${index}`);
@@ -91,7 +91,7 @@ export function cutIndex(group: Group, pinned: number, limits: ReplicationLimits
   const durable = Math.min(group.durableApplied, log.lastIndex(), pinned);
   const excessive = log.lastIndex() - first >= limits.logEntriesMax || log.bytes >= limits.logBytesMax
     || buggify("a log is cut without regard for slow replicas");
-  const idle = group.appliedAtLastLook === log.lastIndex();
+  const idle = group.appliedAtLastCheck === log.lastIndex();
   const needed = excessive ? durable : Math.min(durable, slowestMatch(group));
   // A tail of at most half the limits, so that a forced cut gains something.
   const cut = idle || log.bytes >= limits.logBytesMax

@@ -5,7 +5,7 @@ import type { HostContext } from "./host-context.ts";
 export class Flusher {
   readonly #context: HostContext;
   #waiting: (() => void)[] = [];
-  #underWay = false;
+  #inFlight = false;
   #closed = false;
 
   constructor(context: HostContext) {
@@ -20,8 +20,8 @@ export class Flusher {
   /** `done` runs once everything that was visible in the engine at this call is durable. */
   flush(done: () => void): void {
     this.#waiting.push(done);
-    if (this.#underWay) return;
-    this.#underWay = true;
+    if (this.#inFlight) return;
+    this.#inFlight = true;
     // Deferred, so that all callers in one turn share the flush.
     this.#context.clock.defer(() => this.#start());
   }
@@ -38,13 +38,13 @@ export class Flusher {
     }));
     this.#context.counters.flushes++;
     this.#context.engine.flush(() => {
-      this.#underWay = false;
+      this.#inFlight = false;
       for (const { group, incarnation, index } of applied) {
         if (group.incarnation === incarnation) group.durableApplied = Math.max(group.durableApplied, index);
       }
       for (const callback of callbacks) callback();
-      if (this.#waiting.length > 0 && !this.#underWay) {
-        this.#underWay = true;
+      if (this.#waiting.length > 0 && !this.#inFlight) {
+        this.#inFlight = true;
         this.#start();
       }
     });

@@ -125,16 +125,16 @@ export class GroupLifecycle {
    * left, and the creation may never be requested again. Nothing is deleted after the log has lost records, because a
    * group that it does not know may still exist.
    */
-  forgetPending(isRunning: () => boolean): void {
+  deleteUnfinished(isRunning: () => boolean): void {
     const { engine, logStore } = this.#context;
     if (logStore.lostRecords !== undefined) return;
-    const isPendingChild = (group: number): boolean =>
+    const isUnfinished = (group: number): boolean =>
       logStore.group(group) === undefined && !this.#machines.has(group) && !this.#closedReasons.has(group);
     walkRange(engine, { ...appliedRange(), chunkBytes: appliedChunkBytes }, (pairs) => {
-      const unborn = pairs.map(({ key }) => decodeAppliedKey(key)).filter(isPendingChild);
-      if (unborn.length === 0 || !isRunning()) return;
+      const unfinished = pairs.map(({ key }) => decodeAppliedKey(key)).filter(isUnfinished);
+      if (unfinished.length === 0 || !isRunning()) return;
       probe("a replica was forgotten that had not come into being");
-      engine.write(unborn.map((group): WriteOperation => ({ kind: "delete", key: appliedKey(group) })), () => {});
+      engine.write(unfinished.map((group): WriteOperation => ({ kind: "delete", key: appliedKey(group) })), () => {});
     }, () => {});
   }
 

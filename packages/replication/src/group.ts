@@ -67,7 +67,7 @@ export class Group {
   /** Applied index known to survive a crash. */
   durableApplied = 0;
   /** The applied index at compaction's last check of this group. */
-  appliedAtLastLook = 0;
+  appliedAtLastCheck = 0;
 
   quiet = false;
   idleTicks = 0;

@@ -10,7 +10,7 @@ import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 
 /** Beats between two recomputations of the peers. With the defaults, that is twice per silence timeout. */
-const beatsPerLook = 3;
+const beatsPerRefresh = 3;
 
 export class Heartbeats {
   readonly #context: HostContext;
@@ -21,7 +21,7 @@ export class Heartbeats {
   readonly #silent = new Set<number>();
   /** The peers as of a recent beat, cached because computing them is slow with thousands of groups. */
   #peers: ReadonlySet<number> = new Set();
-  #beatsUntilLook = 0;
+  #beatsUntilRefresh = 0;
 
   constructor(context: HostContext) {
     this.#context = context;
@@ -48,9 +48,9 @@ export class Heartbeats {
   /** Once per heartbeat period, sends a keepalive to every node that shares a group and got no heartbeat since. */
   beat(): void {
     // A new group sends its own heartbeats at first: only quiet ones rely on this.
-    if (this.#beatsUntilLook-- === 0) {
+    if (this.#beatsUntilRefresh-- === 0) {
       this.#peers = this.peers();
-      this.#beatsUntilLook = beatsPerLook - 1;
+      this.#beatsUntilRefresh = beatsPerRefresh - 1;
     }
     for (const node of this.#peers) {
       if (this.#served.has(node) || this.#outgoing.has(node)) continue;
@@ -65,7 +65,7 @@ export class Heartbeats {
   }
 
   /** Discounts a stall of this process, during which receiving nothing says nothing about other nodes. */
-  forgive(durationMs: number): void {
+  discountStall(durationMs: number): void {
     for (const [node, heard] of this.#lastHeard) this.#lastHeard.set(node, heard + durationMs);
   }
 

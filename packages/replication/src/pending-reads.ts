@@ -14,7 +14,7 @@ interface ConfirmedReads {
 
 export class PendingReads {
   #asked: ReadDone[] = [];
-  #underWay: { readonly id: number; readonly waiting: readonly ReadDone[] } | undefined;
+  #inFlight: { readonly id: number; readonly waiting: readonly ReadDone[] } | undefined;
   /** Ordered by index: confirmed indexes never decrease within a term, and sorting covers the rest. */
   #confirmed: ConfirmedReads[] = [];
   #size = 0;
@@ -25,7 +25,7 @@ export class PendingReads {
 
   /** Whether reads wait for a round and none is in flight. */
   get mayBegin(): boolean {
-    return this.#asked.length > 0 && this.#underWay === undefined;
+    return this.#asked.length > 0 && this.#inFlight === undefined;
   }
 
   ask(done: ReadDone): void {
@@ -35,8 +35,8 @@ export class PendingReads {
 
   /** Starts a round, identified by `id`, for the reads requested since the last call. */
   begin(id: number): void {
-    assert(this.#underWay === undefined, "a round of reads is under way");
-    this.#underWay = { id, waiting: this.#asked };
+    assert(this.#inFlight === undefined, "a round of reads is in flight");
+    this.#inFlight = { id, waiting: this.#asked };
     this.#asked = [];
   }
 
@@ -64,17 +64,17 @@ export class PendingReads {
   }
 
   dropAll(leader: number): void {
-    const all = [this.#underWay?.waiting ?? [], ...this.#confirmed.map((read) => read.waiting), this.#asked];
-    this.#underWay = undefined;
+    const all = [this.#inFlight?.waiting ?? [], ...this.#confirmed.map((read) => read.waiting), this.#asked];
+    this.#inFlight = undefined;
     this.#confirmed = [];
     this.#asked = [];
     for (const waiting of all) this.#finish(waiting, { kind: "not-leader", leader });
   }
 
   #endRound(id: number): readonly ReadDone[] | undefined {
-    const round = this.#underWay;
+    const round = this.#inFlight;
     if (round?.id !== id) return undefined;
-    this.#underWay = undefined;
+    this.#inFlight = undefined;
     return round.waiting;
   }
 

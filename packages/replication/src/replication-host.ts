@@ -134,7 +134,7 @@ class Host implements NodeReplicationHost {
     this.#running = true;
     const { clock, limits } = this.#context;
     this.#tickedAt = clock.now();
-    this.#lifecycle.forgetPending(() => this.#running);
+    this.#lifecycle.deleteUnfinished(() => this.#running);
     this.#timers = [
       clock.every(limits.tickMs, () => this.#tick()),
       clock.every(limits.compactionPeriodMs, () => this.#compaction.run()),
@@ -146,7 +146,7 @@ class Host implements NodeReplicationHost {
       done();
       const founders = options.bootstrap?.voters ?? [];
       if (options.stands ?? founders[options.group % founders.length] === options.replica) {
-        this.#standAsFounder(options.group, this.#context.limits.electionTimeoutTicks);
+        this.#campaignAsFounder(options.group, this.#context.limits.electionTimeoutTicks);
       }
     });
   }
@@ -162,18 +162,18 @@ class Host implements NodeReplicationHost {
   propose(id: number, data: Uint8Array, waiter: (result: ProposalResult) => void): number {
     assert(data.length > 0, "an empty proposal");
     const group = this.#open(id);
-    if (group === undefined) return this.#refuse(waiter, { kind: "not-leader", leader: 0 });
+    if (group === undefined) return this.#reject(waiter, { kind: "not-leader", leader: 0 });
     const { proposalBytesMax, waitersPerGroupMax } = this.#context.limits;
-    if (data.length > proposalBytesMax) return this.#refuse(waiter, { kind: "dropped", reason: "too-large" });
+    if (data.length > proposalBytesMax) return this.#reject(waiter, { kind: "dropped", reason: "too-large" });
     if (group.waiters.size >= waitersPerGroupMax) {
-      return this.#refuse(waiter, { kind: "dropped", reason: "too-many-waiting" });
+      return this.#reject(waiter, { kind: "dropped", reason: "too-many-waiting" });
     }
     return this.#accept(group, group.raft.propose(data), waiter);
   }
 
   proposeConfigChange(id: number, change: ConfigChange, waiter: (result: ProposalResult) => void): void {
     const group = this.#open(id);
-    if (group === undefined) this.#refuse(waiter, { kind: "not-leader", leader: 0 });
+    if (group === undefined) this.#reject(waiter, { kind: "not-leader", leader: 0 });
     else this.#accept(group, group.raft.proposeConfigChange(change), waiter);
   }
 
@@ -241,7 +241,7 @@ class Host implements NodeReplicationHost {
           if (nodeOfReplica(replica) === node) group.raft.reportUnreachable(replica);
         }
         this.#context.touch(group);
-      } else this.#missLeaderAt(node, group);
+      } else this.#leaderNodeLost(node, group);
     }
   }
 
@@ -311,7 +311,7 @@ class Host implements NodeReplicationHost {
   #accept(group: Group, result: ProposeResult, waiter: (result: ProposalResult) => void): number {
     if (result.kind !== "accepted") {
       this.#doubtLeader(group);
-      return this.#refuse(waiter, result);
+      return this.#reject(waiter, result);
     }
     this.#context.counters.proposals++;
     group.waiters.add(result.index, result.term, waiter);
@@ -327,7 +327,7 @@ class Host implements NodeReplicationHost {
   }
 
   /** Rejects on a later turn: a caller may rely on its waiter not running within the call. */
-  #refuse(waiter: (result: ProposalResult) => void, result: ProposalResult): number {
+  #reject(waiter: (result: ProposalResult) => void, result: ProposalResult): number {
     this.#context.clock.defer(() => waiter(result));
     return 0;
   }
@@ -344,10 +344,10 @@ class Host implements NodeReplicationHost {
   #tick(): void {
     this.#compaction.maybeRunEarly();
     this.#ticks++;
-    this.#noticeStandstill();
+    this.#detectStall();
     for (const node of this.#heartbeats.newlySilent()) {
       for (const group of this.#context.groups.values()) {
-        if (group.quiet && !group.leads) this.#missLeaderAt(node, group);
+        if (group.quiet && !group.leads) this.#leaderNodeLost(node, group);
       }
     }
     for (const group of this.#context.groups.values()) {
@@ -370,18 +370,18 @@ class Host implements NodeReplicationHost {
    * After a pause of this process (a stopped machine, a stalled loop) the other nodes do not count as silent for that
    * time.
    */
-  #noticeStandstill(): void {
+  #detectStall(): void {
     const { clock, limits } = this.#context;
     const late = clock.now() - this.#tickedAt - limits.tickMs;
     this.#tickedAt = clock.now();
-    if (late > limits.tickMs) this.#heartbeats.forgive(late);
+    if (late > limits.tickMs) this.#heartbeats.discountStall(late);
   }
 
   /**
    * Handles the loss of the leader's node. Voters campaign one after another, in a different order for each group, so
    * that the first has won before the second begins: two at a time would split the votes and cost an election timeout.
    */
-  #missLeaderAt(node: number, group: Group): void {
+  #leaderNodeLost(node: number, group: Group): void {
     const { raft } = group;
     if (raft.leader === 0 || nodeOfReplica(raft.leader) !== node) return;
     raft.leaderUnreachable();
@@ -404,7 +404,7 @@ class Host implements NodeReplicationHost {
    * A new group's first election need not wait for a timeout: one founder, which varies by group, campaigns
    * immediately, and again each tick while the others may still be creating their replicas.
    */
-  #standAsFounder(id: number, timesLeft: number): void {
+  #campaignAsFounder(id: number, timesLeft: number): void {
     const group = this.#open(id);
     if (group === undefined || timesLeft === 0) return;
     const { raft } = group;
@@ -412,7 +412,7 @@ class Host implements NodeReplicationHost {
     raft.campaign();
     this.#wake(group);
     const { clock, limits } = this.#context;
-    clock.after(limits.tickMs, () => this.#standAsFounder(id, timesLeft - 1));
+    clock.after(limits.tickMs, () => this.#campaignAsFounder(id, timesLeft - 1));
   }
 
   #handOver(group: Group): void {

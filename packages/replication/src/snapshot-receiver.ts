@@ -237,7 +237,7 @@ export class SnapshotReceiver {
     probe("a snapshot was not received to its end");
     receiving.group.receiving = false;
     this.#byGroup.delete(receiving.group.id);
-    this.#context.log.info("snapshot not received to its end", {
+    this.#context.log.info("incoming snapshot aborted", {
       group: receiving.group.id,
       from: receiving.header.from,
       chunks: receiving.nextSequence,

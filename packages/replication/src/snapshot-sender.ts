@@ -29,7 +29,7 @@ interface Stream {
   ranges: KeyRange[];
   iterator: EngineIterator | undefined;
   sent: number;
-  answered: number;
+  acknowledged: number;
   /** Whether an engine read or a rate-limit pause is in progress. */
   waiting: boolean;
   complete: boolean;
@@ -74,7 +74,7 @@ export class SnapshotSender {
       ranges: [],
       iterator: undefined,
       sent: 0,
-      answered: -1,
+      acknowledged: -1,
       waiting: true,
       complete: false,
       closed: false,
@@ -105,7 +105,7 @@ export class SnapshotSender {
     stream.progressAt = this.#context.clock.now();
     if (message.status === "refused") return this.#finish(stream, false);
     if (message.status === "installed") return this.#finish(stream, true);
-    stream.answered = Math.max(stream.answered, message.sequence);
+    stream.acknowledged = Math.max(stream.acknowledged, message.sequence);
     this.#pump(stream);
   }
 
@@ -139,7 +139,7 @@ export class SnapshotSender {
   #pump(stream: Stream): void {
     const { limits, clock } = this.#context;
     if (stream.closed || stream.waiting || stream.complete) return;
-    if (stream.sent - 1 - stream.answered >= limits.snapshotWindowChunks) return;
+    if (stream.sent - 1 - stream.acknowledged >= limits.snapshotWindowChunks) return;
     const pause = this.#nextSendAt - clock.now();
     stream.waiting = true;
     const proceed = (): void => {
@@ -202,7 +202,7 @@ export class SnapshotSender {
     const { counters, log } = this.#context;
     if (!installed) {
       counters.snapshotsFailed++;
-      log.info("snapshot given up", { group: stream.group.id, to: stream.to, chunks: stream.sent });
+      log.info("snapshot aborted", { group: stream.group.id, to: stream.to, chunks: stream.sent });
       return this.#reportLater(stream.group, stream.incarnation, stream.to);
     }
     counters.snapshotsSent++;

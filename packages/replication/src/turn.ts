@@ -109,7 +109,7 @@ export class Turn {
 
   #drop(fromNode: number, group: number, what: string): void {
     this.#context.counters.messagesDropped++;
-    this.#context.log.error("dropped a message that cannot be meant", { fromNode, group, what });
+    this.#context.log.error("dropped an implausible message", { fromNode, group, what });
   }
 
   #step(fromNode: number, id: number, message: Message): void {
@@ -143,12 +143,12 @@ export class Turn {
         group.quiet = true;
         return;
       }
-      this.#refuseQuiet(group, beat);
+      this.#rejectQuiesce(group, beat);
     }
     this.#step(fromNode, beat.group, messageOf(beat));
   }
 
-  #refuseQuiet(group: Group, beat: Heartbeat): void {
+  #rejectQuiesce(group: Group, beat: Heartbeat): void {
     const { raft } = group;
     this.#parts.heartbeats.add({
       group: group.id,

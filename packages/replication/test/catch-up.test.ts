@@ -127,7 +127,7 @@ test("the receiver's crash in the middle of a snapshot leaves an empty replica t
   assertAgreement(cluster, 150);
 });
 
-test("a log is not cut behind a snapshot that is under way, however long it takes", () => {
+test("a log is not cut behind a snapshot that is in progress, however long it takes", () => {
   const limits = { ...eagerCompaction, snapshotBytesPerSecond: 1000 };
   const cluster = new TestCluster({ seed: 30, nodes: 3, limits });
   cluster.createGroup(7, [1, 2, 3]);
@@ -149,7 +149,7 @@ test("a log is not cut behind a snapshot that is under way, however long it take
   assert.ok(leader.status(7)!.firstIndex > offeredAt + 50, "then it is cut");
 });
 
-test("a replica that is destroyed in the middle of a snapshot leaves nothing of it, nor of what is under way", () => {
+test("a replica that is destroyed in the middle of a snapshot leaves nothing of it, nor of what is in progress", () => {
   const cluster = new TestCluster({ seed: 29, nodes: 3, limits: slowSnapshots });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -182,7 +182,7 @@ test("a broken connection in the middle of a snapshot starts another attempt", (
   assertAgreement(cluster, 150);
 });
 
-test("a snapshot that has come whole is installed, whatever comes of its sender or from it in the next moment", () => {
+test("a snapshot that has arrived completely is installed, whatever its sender does next", () => {
   for (const what of ["the connection breaks", "another snapshot is begun"]) {
     for (let delayMs = 0; delayMs < 12; delayMs++) {
       const cluster = new TestCluster({ seed: 31, nodes: 3, limits: eagerCompaction });
@@ -197,12 +197,12 @@ test("a snapshot that has come whole is installed, whatever comes of its sender 
       cluster.network.filter = (message) => {
         if (message.kind !== "snapshot-chunk" || isWhole) return message;
         first ??= message;
-        const disturb = (): void => {
+        const injectFault = (): void => {
           if (what === "the connection breaks") cluster.network.disconnect(leader.number, away.number);
           else away.host.handleMessage(leader.number, { ...(first as typeof message), stream: message.stream + 1 });
         };
         isWhole = message.last;
-        if (isWhole) cluster.clock.after(delayMs, disturb);
+        if (isWhole) cluster.clock.after(delayMs, injectFault);
         return message;
       };
       away.start();
@@ -211,7 +211,7 @@ test("a snapshot that has come whole is installed, whatever comes of its sender 
   }
 });
 
-test("a replica that waits for a snapshot tells of no configuration, whatever it knew before", () => {
+test("a replica that waits for a snapshot reports no configuration, whatever it knew before", () => {
   const cluster = new TestCluster({ seed: 33, nodes: 4, limits: slowSnapshots });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -228,7 +228,7 @@ test("a replica that waits for a snapshot tells of no configuration, whatever it
   assert.deepEqual(away.status(7)!.config, emptyConfig);
 });
 
-test("a snapshot travels no faster than it may", () => {
+test("a snapshot transfer keeps to its rate limit", () => {
   const cluster = new TestCluster({ seed: 32, nodes: 3, limits: { ...eagerCompaction, snapshotBytesPerSecond: 20_000 } });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -271,7 +271,7 @@ function needsNoState(knowsCommit: boolean): void {
   assertAgreement(cluster, 150);
 }
 
-test("a damaged chunk is refused and the snapshot is sent again", () => {
+test("a damaged chunk is rejected and the snapshot is sent again", () => {
   const cluster = new TestCluster({ seed: 26, nodes: 3, limits: eagerCompaction });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -349,10 +349,10 @@ test("a node sends two snapshots at a time, and the others after them", () => {
   fill(cluster, leader, 300, "meanwhile");
   cluster.clock.advance(1000);
   for (const node of away) node.start();
-  const underWay = new Set<number>();
+  const inFlight = new Set<number>();
   cluster.clock.until(() => {
-    underWay.add(leader.host.stats().snapshotsUnderWay);
+    inFlight.add(leader.host.stats().snapshotsUnderWay);
     return away.every((node) => node.host.stats().snapshotsReceived > 0);
   }, 120_000, "all have their snapshots");
-  assert.deepEqual([...underWay].toSorted(), [0, 1, 2]);
+  assert.deepEqual([...inFlight].toSorted(), [0, 1, 2]);
 });

@@ -45,7 +45,7 @@ test("a snapshot leaves nothing of what the replica held before", () => {
   const away = follower(cluster, leader);
   cluster.propose(leader, 7, "together");
   cluster.clock.advance(1000);
-  // What an entry made that a later one, which this replica never sees, has deleted.
+  // An item that an entry created and that a later entry, which this replica never sees, deleted.
   const key = itemKey(7, 1);
   let isWritten = false;
   away.engine.write([{ kind: "put", key, value: Buffer.from("long gone") }], () => away.engine.flush(() => (isWritten = true)));

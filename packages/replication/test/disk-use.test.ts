@@ -16,7 +16,7 @@ const busy = 1;
 const entryBytes = 500;
 const rounds = 40;
 const entriesPerRound = 50;
-/** Of a megabyte that the busy group writes, and less than those at rest have written. */
+/** Far below the megabyte that the busy group writes, and below what the idle groups have written. */
 const logBytesMax = 200_000;
 
 test("the log of a node stays small under one-sided load, whatever other groups are at rest beside it", () => {
@@ -57,7 +57,7 @@ test("the log of a node stays small under one-sided load, whatever other groups 
   assert.ok(Math.max(...used) <= logBytesMax, `bytes of the largest log: ${used.join(" ")}`);
 });
 
-test("the log of a node stays small while another is away that has a part in every group", () => {
+test("the log of a node stays small while another node with a replica of every group is down", () => {
   const groups = Array.from({ length: 30 }, (_, each) => 10 + each);
   const cluster = new TestCluster({
     seed: 61, nodes: 3, limits: { ...limits, logEntriesMax: 1000, logBytesMax: 50_000, nodeLogBytesMax: 100_000 },
@@ -80,7 +80,7 @@ test("the log of a node stays small while another is away that has a part in eve
 test("the log of a replica that has no state is not cut, because it may be about to be emptied for a snapshot", () => {
   const log = { firstIndex: () => 1, lastIndex: () => 20, bytes: 100 };
   const cutOf = (initialised: boolean): number | undefined => {
-    const group = { initialised, log, durableApplied: 10, appliedAtLastLook: 20, leads: false };
+    const group = { initialised, log, durableApplied: 10, appliedAtLastCheck: 20, leads: false };
     return cutIndex(group as unknown as Group, Infinity, defaultReplicationLimits);
   };
   assert.deepEqual([cutOf(true), cutOf(false)], [10, undefined]);

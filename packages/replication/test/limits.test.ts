@@ -1,5 +1,5 @@
 // Tests that limits, periods and counters start as they were chosen. Each was measured or follows from another, and a
-// slip of the pen in one would show only under loads that no test has.
+// typo in one would show only under loads that no test has.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultRaftOptions } from "@azimuth/raft/options.ts";
@@ -28,6 +28,6 @@ test("a Raft group's limits are those that were chosen", () => {
   });
 });
 
-test("a node begins to count at nothing", () => {
+test("a node's counters start at zero", () => {
   assert.deepEqual(new Set(Object.values(newCounters())), new Set([0]));
 });

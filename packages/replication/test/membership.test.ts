@@ -50,7 +50,7 @@ class Operator {
     this.#cluster.addEmptyReplica(group, node, this.#generation);
   }
 
-  /** One look at the cluster, and the next step of the replacement. */
+  /** Checks the cluster once, and takes the next step of the replacement. */
   look(): void {
     for (const [node, replica] of this.#doomed) this.#destroy(node, replica);
     const leader = this.#cluster.leaderOf(group);
@@ -125,7 +125,7 @@ for (const seed of [3001, 3002, 3003, 3004]) {
   });
 }
 
-test("a membership that a majority tells of survives a power cut without the replicas that left, whichever one is lost", () => {
+test("a membership that a majority reports survives a power cut without the replicas that left, whichever one is lost", () => {
   for (let seed = 40; seed < 55; seed++) {
     const lost = [1, 2, 4][seed % 3];
     const cluster = new TestCluster({ seed, nodes: 4 });

@@ -23,7 +23,7 @@ test("a snapshot may be as new as the term of its leader, and no newer", () => {
   assert.ok(!isPlausible(2, offer(9), own));
 });
 
-test("a replica of another node cannot speak through this one", () => {
+test("a node cannot send a message for a replica of another node", () => {
   assert.ok(!isPlausible(3, fine, own));
   assert.ok(!isPlausibleBeat(3, beat, own));
 });
@@ -45,7 +45,7 @@ test("entries must follow the index and each other, and not be ahead of the term
 
 const beat = { group: 1, from: 4096 + 2, to: 4096 + 1, term: 8, commit: 5, readPosition: 1, response: false, quiesce: false };
 
-test("a heartbeat is held to the same", () => {
+test("a heartbeat gets the same checks", () => {
   assert.ok(isPlausibleBeat(2, beat, own));
   for (const name of ["term", "commit", "readPosition"] as const) {
     assert.ok(!isPlausibleBeat(2, { ...beat, [name]: 2 ** 50 }, own), name);

@@ -76,7 +76,7 @@ test("a group that is written to now and then stays awake: only ticks without a 
   }
 });
 
-test("a follower that refuses to go quiet confirms no read by that", () => {
+test("a follower's rejection of quiescence confirms no read", () => {
   const cluster = quietCluster(47);
   const leader = cluster.leaderOf(7)!;
   const { replica: from, term, applied } = leader.status(7)!;
@@ -95,7 +95,7 @@ test("a follower that refuses to go quiet confirms no read by that", () => {
   assert.equal(refusals, 2);
 });
 
-test("a quiet group changes its leader at once when it is told to", () => {
+test("a quiet group transfers its leadership immediately on request", () => {
   const cluster = quietCluster(48);
   const leader = cluster.leaderOf(7)!;
   const next = cluster.nodes.find((node) => node !== leader)!;

@@ -1,4 +1,4 @@
-// Tests the life of a group: it commits and applies proposals and answers reads, also through crashes of its nodes.
+// Tests the life of a group: it commits and applies proposals and serves reads, also through crashes of its nodes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { emptyConfig } from "@azimuth/raft/membership/configuration.ts";
@@ -18,7 +18,7 @@ test("three hosts elect a leader, replicate a proposal and apply it everywhere",
   for (const other of others) assert.deepEqual(other, first);
 });
 
-test("a new group has a leader at once, in each group another founder, also when the others come later", () => {
+test("a new group has a leader immediately, a different founder in each group, also when the others come later", () => {
   const cluster = new TestCluster({ seed: 5, nodes: 3 });
   for (const group of [6, 7, 8]) {
     const begunAt = cluster.clock.now();
@@ -82,7 +82,7 @@ test("the log never goes back to an earlier term, whatever is written after it",
   }
 });
 
-test("a heartbeat costs its receiver one turn, and a bare sign of life none", () => {
+test("a heartbeat costs its receiver one turn, and a keepalive none", () => {
   const cluster = new TestCluster({ seed: 6, nodes: 3, limits: { quietAfterTicks: 0 } });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -103,7 +103,7 @@ test("a heartbeat costs its receiver one turn, and a bare sign of life none", ()
   assert.equal(turnsFor([]), 0);
 });
 
-test("a proposal at a follower is answered with the leader", () => {
+test("a proposal at a follower is redirected to the leader", () => {
   const cluster = new TestCluster({ seed: 2, nodes: 3 });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -184,7 +184,7 @@ test("all nodes crash at once and come back with everything that was acknowledge
   for (const other of others) assert.deepEqual(other, first);
 });
 
-test("a read index is confirmed by the leader once everything before is applied, and refused elsewhere", () => {
+test("a read index is confirmed by the leader once everything before is applied, and rejected elsewhere", () => {
   const cluster = new TestCluster({ seed: 6, nodes: 3 });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -196,7 +196,7 @@ test("a read index is confirmed by the leader once everything before is applied,
   assert.equal(cluster.read(follower, 7).kind, "not-leader");
 });
 
-test("a leader cut off from its followers confirms no read and answers its proposals unknown", () => {
+test("a leader cut off from its followers confirms no read, and its proposals end as unknown", () => {
   const cluster = new TestCluster({ seed: 7, nodes: 3 });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -206,7 +206,7 @@ test("a leader cut off from its followers confirms no read and answers its propo
   assert.equal(cluster.read(leader, 7).kind, "not-leader");
 });
 
-test("an overwritten proposal is answered as superseded once its place is taken", () => {
+test("an overwritten proposal ends as superseded once its place is taken", () => {
   const cluster = new TestCluster({ seed: 8, nodes: 3, limits: { orphanedProposalTicks: 1000 } });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -274,7 +274,7 @@ test("a drained leader hands over to the follower that has its whole log, whiche
   }
 });
 
-test("nodes that are all drained at once do not throw their leaderships to and fro", () => {
+test("nodes that are all drained concurrently do not pass their leaderships back and forth", () => {
   const cluster = new TestCluster({ seed: 11, nodes: 3 });
   const groups = Array.from({ length: 12 }, (_, position) => position + 1);
   for (const group of groups) cluster.createGroup(group, [1, 2, 3]);
@@ -352,7 +352,7 @@ test("a replica whose creation a crash cut short before the log knew it leaves n
   assert.deepEqual(applied(), [7, 8]);
 });
 
-test("a stopped host answers what waits as unknown and writes nothing more", () => {
+test("a stopped host ends waiting proposals as unknown and writes nothing more", () => {
   const cluster = new TestCluster({ seed: 12, nodes: 3 });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);
@@ -368,7 +368,7 @@ test("a stopped host answers what waits as unknown and writes nothing more", () 
   assert.equal(leader.logStore.stats().appends, appends);
 });
 
-test("the loss of the leader's node is made good within a few ticks in nearly all cases", () => {
+test("failover after the loss of the leader's node takes a few ticks in nearly all cases", () => {
   let slow = 0;
   for (let seed = 100; seed < 130; seed++) {
     const cluster = new TestCluster({ seed, nodes: 3 });
@@ -379,7 +379,7 @@ test("the loss of the leader's node is made good within a few ticks in nearly al
   assert.ok(slow <= 3, `${slow} of 30 failovers took longer than 150 ms`);
 });
 
-test("a leader that falls silent, its connections unbroken, is made good within seconds", () => {
+test("failover from a silent leader with unbroken connections takes a few seconds at most", () => {
   for (let seed = 130; seed < 140; seed++) {
     const cluster = new TestCluster({ seed, nodes: 3 });
     cluster.createGroup(7, [1, 2, 3]);
@@ -415,7 +415,7 @@ test("a replica whose log is damaged takes no part, is reported, and can be dest
   assert.deepEqual(cluster.stored(damaged, 7), []);
 });
 
-test("an engine is flushed after so many bytes or so long a time, and not at all when nothing was written", () => {
+test("an engine is flushed at a limit of bytes or of time, and not at all when nothing was written", () => {
   const limits = { flushAfterBytes: 10_000, flushAfterMs: 20_000, compactionPeriodMs: 1000 };
   const cluster = new TestCluster({ seed: 15, nodes: 1, limits });
   cluster.createGroup(7, [1]);
@@ -437,7 +437,7 @@ test("an engine is flushed after so many bytes or so long a time, and not at all
   assert.equal(flushesWithin(5000), 0);
 });
 
-test("a status tells the configuration as of what it says is applied", () => {
+test("a status reports the configuration as of its applied index", () => {
   const cluster = new TestCluster({ seed: 31, nodes: 4 });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);

@@ -103,7 +103,7 @@ test("a replica has everything when one chunk came twice and the next one not at
   }
 });
 
-test("a snapshot that cannot be meant is refused before the replica gives anything up for it", () => {
+test("an implausible snapshot is rejected before the replica discards anything for it", () => {
   const cluster = new TestCluster({ seed: 41, nodes: 2 });
   cluster.createGroup(7, [1, 2]);
   const leader = cluster.awaitLeader(7);

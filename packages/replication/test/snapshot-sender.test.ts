@@ -1,4 +1,4 @@
-// Tests the snapshot sender alone, with a fake Raft group that only records what it is told.
+// Tests the snapshot sender alone, with a fake Raft group that only records its calls.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
@@ -17,7 +17,7 @@ import { defaultReplicationLimits } from "../src/limits.ts";
 import { SnapshotSender } from "../src/snapshot-sender.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-test("a snapshot asked for while one of an earlier life of the replica ends is reported, so that it is asked for again", () => {
+test("a snapshot requested while one of an earlier incarnation ends is reported as failed, so that it is requested again", () => {
   const clock = new VirtualClock();
   const reports: boolean[] = [];
   const group = {
@@ -41,7 +41,7 @@ test("a snapshot asked for while one of an earlier life of the replica ends is r
   assert.deepEqual(reports, [false]);
 });
 
-test("a snapshot that is given up half-way leaves nothing open in the engine", () => {
+test("an aborted snapshot leaves nothing open in the engine", () => {
   const clock = new VirtualClock();
   const engine = createMemoryEngine({ clock });
   const [from, to] = [replicaIdOf(0, 1), replicaIdOf(0, 2)];

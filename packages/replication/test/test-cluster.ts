@@ -77,7 +77,10 @@ export class TestNode {
     return machine;
   }
 
-  /** Everything in memory is gone, and of the disks what was not durable, perhaps; `kept`: of the engine's batches. */
+  /**
+   * Loses all memory, and perhaps what was not durable on the disks. `kept` says which unflushed engine batches
+   * survive.
+   */
   crash(kept?: "all" | "none"): void {
     this.#clock?.stop();
     this.alive = false;

@@ -20,7 +20,7 @@ export class TestNetwork {
   readonly #cut = new Set<string>();
   /** When the last message of a pair arrives, to keep order. */
   readonly #arrivals = new Map<string, number>();
-  /** Connections that broke lose what was under way: messages carry the number of their connection. */
+  /** Connections that broke lose what was in progress: messages carry the number of their connection. */
   readonly #connection = new Map<string, number>();
   delayMsMax = 2;
   /** Sees every message, and may replace or drop it. */
@@ -45,7 +45,7 @@ export class TestNetwork {
     }
   }
 
-  /** Silently loses everything between two nodes; connections are not told. */
+  /** Silently loses everything between two nodes, without breaking the connection. */
   cut(left: number, right: number): void {
     this.#cut.add(pairOf(left, right));
   }
@@ -54,7 +54,7 @@ export class TestNetwork {
     this.#cut.clear();
   }
 
-  /** Breaks a connection: what was under way is lost, and both ends are told. */
+  /** Breaks a connection: messages in flight are lost, and both ends are notified. */
   disconnect(left: number, right: number): void {
     this.#break(left, right);
     this.#endpoints.get(left)?.peerDown(right);

@@ -1,5 +1,5 @@
-// Tests when a replica may answer: a read waits until everything it was confirmed for is applied, and a new
-// leader decides nothing until an entry of its own term is applied.
+// Tests when a replica may respond: a read waits until everything it was confirmed for is applied, and a new leader
+// decides nothing until an entry of its own term is applied.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { WriteOperation } from "@azimuth/storage/engine.ts";

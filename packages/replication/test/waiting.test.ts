@@ -1,11 +1,11 @@
-// Tests that whoever waits for a proposal or a strong read is answered once, with what became of it.
+// Tests that every waiter for a proposal or a strong read is called once, with its outcome.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ProposalResult, ReadResult } from "../src/host-api.ts";
 import { PendingReads } from "../src/pending-reads.ts";
 import { ProposalWaiters } from "../src/proposal-waiters.ts";
 
-/** Proposals at these indexes of term 3, and the answers so far by index. */
+/** Makes proposals at these indexes of term 3, and collects the results by index. */
 function propose(...indexes: number[]) {
   const waiters = new ProposalWaiters();
   const answers: Record<number, ProposalResult[]> = {};
@@ -17,7 +17,7 @@ function propose(...indexes: number[]) {
   return { waiters, answers, answered };
 }
 
-test("a proposal is answered when its index is applied, and was superseded when that entry has another term", () => {
+test("a proposal completes when its index is applied, and was superseded if that entry has another term", () => {
   const { waiters, answers } = propose(5, 6);
   waiters.applied(4, 3, "of another");
   waiters.applied(5, 3, "done");
@@ -38,7 +38,7 @@ test("a proposal whose index is proposed anew may have happened or not", () => {
   assert.deepEqual([answered(), later], [["unknown"], ["applied"]]);
 });
 
-test("proposals wait for so many ticks after leadership was lost, and without a limit before", () => {
+test("proposals wait for a limited number of ticks after leadership was lost, and without a limit before", () => {
   for (const indexes of [[5], [5, 6, 7]]) {
     const { waiters, answered } = propose(...indexes);
     for (let tick = 0; tick < 100; tick++) waiters.tick();
@@ -55,7 +55,7 @@ test("proposals wait for so many ticks after leadership was lost, and without a 
   }
 });
 
-test("only proposals up to an index are given up when nothing will be learnt about these", () => {
+test("abandoning up to an index ends only the proposals up to that index", () => {
   const { waiters, answered } = propose(5, 6, 7);
   waiters.abandon(6);
   assert.deepEqual(answered(), ["unknown", "unknown", ""]);
@@ -63,7 +63,7 @@ test("only proposals up to an index are given up when nothing will be learnt abo
   assert.deepEqual(answered(), ["unknown", "unknown", "unknown"]);
 });
 
-/** Reads by name, with the answers in their order. */
+/** Makes reads by name, and collects the results in order. */
 function ask() {
   const reads = new PendingReads();
   const answers: string[] = [];
@@ -89,7 +89,7 @@ test("reads that are asked for during a round share the next one", () => {
   assert.deepEqual([reads.mayBegin, reads.size, answers], [false, 0, ["a 5", "b 9", "c 9"]]);
 });
 
-test("confirmed reads are answered in the order of their indexes, as far as those are applied", () => {
+test("confirmed reads complete in the order of their indexes, as far as those are applied", () => {
   const { reads, answers, ask: askFor } = ask();
   for (const [id, index] of [[1, 8], [2, 6], [3, 7]] as const) {
     askFor(`r${id}`);

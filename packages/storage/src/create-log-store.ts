@@ -55,7 +55,7 @@ class Store implements LogStore {
   /** Live entries of the oldest segment that are to be moved: group, then indexes in descending order. */
   #toRewrite: { readonly group: number; readonly indexes: number[] }[] = [];
   readonly #scratch = Buffer.allocUnsafeSlow(scratchBytes);
-  #underWay = false;
+  #inFlight = false;
   #closed = false;
   #appends = 0;
 
@@ -98,8 +98,8 @@ class Store implements LogStore {
 
   append(writes: readonly GroupWrite[], done: () => void): void {
     assert(!this.#closed, "the log store is closed");
-    assert(!this.#underWay, "an append is under way");
-    this.#underWay = true;
+    assert(!this.#inFlight, "an append is in flight");
+    this.#inFlight = true;
     const planned = planWrites(writes, {
       group: (id) => this.#log.groups.get(id),
       tombstonesOf: (group) => this.#log.tombstones.of(group),
@@ -120,7 +120,7 @@ class Store implements LogStore {
       this.#appends++;
       this.#cache.appended();
       this.#apply(sections, frame, segment, frameOffset);
-      this.#underWay = false;
+      this.#inFlight = false;
       this.#deleteDeadSegments();
       if (this.#closed) this.#finishClose();
       else done();
@@ -201,7 +201,7 @@ class Store implements LogStore {
     const oldest = segments[0] as Segment;
     this.#toRewrite = [...groups.values()]
       .map((group) => ({ group: group.group, indexes: group.indexesIn(oldest).toReversed() }))
-      .filter(({ group, indexes }) => indexes.length > 0 || groups.get(group)?.sectionLiesIn(oldest));
+      .filter(({ group, indexes }) => indexes.length > 0 || groups.get(group)?.hasSectionIn(oldest));
   }
 
   /** Returns sections that move live entries of the oldest segment to the end of the log. */
@@ -248,7 +248,7 @@ class Store implements LogStore {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    if (!this.#underWay) this.#finishClose();
+    if (!this.#inFlight) this.#finishClose();
   }
 
   #finishClose(): void {

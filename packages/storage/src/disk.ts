@@ -10,5 +10,5 @@ export interface DiskSpace {
 
 export interface Disk {
   /** Reports the space of each disk, or an empty list if it cannot be measured. `done` runs once. */
-  measure(done: (rooms: readonly DiskSpace[]) => void): void;
+  measure(done: (spaces: readonly DiskSpace[]) => void): void;
 }

@@ -2,7 +2,7 @@
 // same failure differently, and RocksDB's message is hidden in the cause of a generic error.
 import { UnusableSystemError } from "./rocksdb-binding.ts";
 
-const troubles: readonly (readonly [RegExp, (directory: string) => string])[] = [
+const causes: readonly (readonly [RegExp, (directory: string) => string])[] = [
   [/ENOSPC|EDQUOT|No space left|quota exceeded/i, (directory) => `the disk that ${directory} is on is full`],
   [/EROFS|Read-only file system/i, (directory) => `the disk that ${directory} is on can only be read`],
   [/\bEIO\b|Input\/output error/i, (directory) => `the disk that ${directory} is on does not work`],
@@ -14,8 +14,8 @@ const troubles: readonly (readonly [RegExp, (directory: string) => string])[] = 
 export function explainFailure(error: Error, directory: string): string {
   if (error instanceof UnusableSystemError) return error.message;
   const reason = rootOf(error).message;
-  const trouble = troubles.find(([pattern]) => pattern.test(reason));
-  return trouble === undefined ? reason : `${trouble[1](directory)} (${reason})`;
+  const cause = causes.find(([pattern]) => pattern.test(reason));
+  return cause === undefined ? reason : `${cause[1](directory)} (${reason})`;
 }
 
 function rootOf(error: Error): Error {

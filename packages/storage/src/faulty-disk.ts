@@ -47,7 +47,7 @@ function faultyFile(file: AppendFile, { clock, faults }: FaultyDiskDeps): Append
 
 export function withDiskFaults(disk: Disk, faults: ActiveFaults): Disk {
   return {
-    measure: (done) => disk.measure((rooms) =>
-      done(faults.of("full-disk").length === 0 ? rooms : rooms.map((room) => ({ ...room, freeBytes: 0 })))),
+    measure: (done) => disk.measure((spaces) =>
+      done(faults.of("full-disk").length === 0 ? spaces : spaces.map((space) => ({ ...space, freeBytes: 0 })))),
   };
 }

@@ -234,7 +234,7 @@ export class StoredGroup implements GroupLog {
     return indexes;
   }
 
-  sectionLiesIn(segment: Segment): boolean {
+  hasSectionIn(segment: Segment): boolean {
     return this.#section === segment;
   }
 

@@ -8,12 +8,12 @@ export function createRealDisk(directories: readonly string[], statfs: typeof fs
   return {
     measure(done) {
       if (statfs === undefined) return done([]);
-      const rooms: DiskSpace[] = [];
+      const spaces: DiskSpace[] = [];
       let waiting = directories.length;
       for (const directory of directories) {
         statfs(directory, (error, found) => {
-          if (!error && found.blocks > 0) rooms.push(spaceOf(found));
-          if (--waiting === 0) done(rooms);
+          if (!error && found.blocks > 0) spaces.push(spaceOf(found));
+          if (--waiting === 0) done(spaces);
         });
       }
     },

@@ -126,7 +126,7 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
   const { name, descriptor, preallocateBytes } = opened;
   let size = opened.size;
   let allocated = size;
-  let underWay: ((error: Error | undefined) => void) | undefined;
+  let inFlight: ((error: Error | undefined) => void) | undefined;
   let closed = false;
 
   const closeDescriptor = (): void => {
@@ -135,8 +135,8 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
   };
 
   const finish = (error: Error | undefined): void => {
-    const done = underWay;
-    underWay = undefined;
+    const done = inFlight;
+    inFlight = undefined;
     if (closed) closeDescriptor();
     if (!closed || error !== undefined) done?.(error);
   };
@@ -152,8 +152,8 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
       return size;
     },
     appendSynced(parts, done) {
-      assert(!closed && underWay === undefined, `${name}: one append at a time, and none after close`);
-      underWay = done;
+      assert(!closed && inFlight === undefined, `${name}: one append at a time, and none after close`);
+      inFlight = done;
       const offset = size;
       for (const part of parts) size += part.length;
       const buffers = parts.slice();
@@ -178,7 +178,7 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
     close() {
       if (closed) return;
       closed = true;
-      if (underWay === undefined) closeDescriptor();
+      if (inFlight === undefined) closeDescriptor();
     },
   };
 }

@@ -153,17 +153,17 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
 
 /** Counts the native calls in flight and stops every callback after the first error. */
 function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
-  let underWay = 0;
+  let inFlight = 0;
   let failed = false;
   let idleWaiter: (() => void) | undefined;
   const openIterators = new Set<() => void>();
   const calls: NativeCalls = {
     begin() {
-      underWay++;
+      inFlight++;
     },
     end() {
-      underWay--;
-      if (underWay === 0 && !failed) idleWaiter?.();
+      inFlight--;
+      if (inFlight === 0 && !failed) idleWaiter?.();
     },
     fail(error) {
       if (failed) return;
@@ -182,7 +182,7 @@ function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
     },
     whenIdle(done) {
       idleWaiter = done;
-      if (underWay === 0 && !failed) done();
+      if (inFlight === 0 && !failed) done();
     },
     openIterators,
     closeIterators() {
@@ -195,10 +195,10 @@ function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
 /** Returns the write function. An idle writer starts immediately; writes made meanwhile form the next batch. */
 function createWriter(database: RocksDB, calls: NativeCalls): (write: QueuedWrite) => void {
   let queue: QueuedWrite[] = [];
-  let underWay = false;
+  let inFlight = false;
 
   const submit = (): void => {
-    underWay = true;
+    inFlight = true;
     const writes = takeWrites();
     let count = 0;
     for (const write of writes) count += write.operations.length;
@@ -218,14 +218,14 @@ function createWriter(database: RocksDB, calls: NativeCalls): (write: QueuedWrit
   };
 
   const finish = (writes: readonly QueuedWrite[]): void => {
-    underWay = false;
+    inFlight = false;
     if (queue.length > 0) submit();
     for (const write of writes) write.done();
   };
 
   return (write) => {
     queue.push(write);
-    if (!underWay) submit();
+    if (!inFlight) submit();
   };
 }
 

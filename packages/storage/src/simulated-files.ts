@@ -51,7 +51,7 @@ interface StoredFile {
   /** Grown by doubling; the first `size` bytes are the synced content. */
   buffer: Uint8Array;
   size: number;
-  underWay: Uint8Array | undefined;
+  inFlight: Uint8Array | undefined;
   /** The last append, if it failed: any part of it may survive the process, but it is lost if the process continues. */
   failed: Uint8Array | undefined;
   /** The location of a dead process's unfinished append, until it has been rewritten. */
@@ -62,7 +62,7 @@ interface StoredFile {
 }
 
 function storedFile(content: Uint8Array, preallocated: boolean): StoredFile {
-  const nothing = { underWay: undefined, failed: undefined, cached: undefined };
+  const nothing = { inFlight: undefined, failed: undefined, cached: undefined };
   return { buffer: content, size: content.length, ...nothing, preallocated, openings: 0 };
 }
 
@@ -137,9 +137,9 @@ class Disk implements SimulatedDisk {
     this.#timers.clear();
     for (const name of this.names()) {
       const file = this.#get(name);
-      const left = file.underWay ?? file.failed;
+      const left = file.inFlight ?? file.failed;
       if (left !== undefined) extend(file, tear(left, random));
-      file.underWay = undefined;
+      file.inFlight = undefined;
       file.failed = undefined;
       if (file.cached !== undefined) tearCached(file, file.cached, random);
       file.cached = undefined;
@@ -200,26 +200,26 @@ class Disk implements SimulatedDisk {
       const reason = wasFull ? noSpace : this.#failure;
       if (reason !== undefined) {
         this.#failure = undefined;
-        file.failed = file.underWay;
-        file.underWay = undefined;
+        file.failed = file.inFlight;
+        file.inFlight = undefined;
         return done(new Error(reason));
       }
-      extend(file, file.underWay as Uint8Array);
-      file.underWay = undefined;
+      extend(file, file.inFlight as Uint8Array);
+      file.inFlight = undefined;
       if (!closed) done(undefined);
     };
     return {
       name,
       get size() {
-        return file.size + (file.underWay?.length ?? 0);
+        return file.size + (file.inFlight?.length ?? 0);
       },
       appendSynced: (parts, done) => {
         this.#step(session);
-        assert(!closed && file.underWay === undefined, `${name}: one append at a time, and none after close`);
-        file.underWay = Buffer.concat(parts);
+        assert(!closed && file.inFlight === undefined, `${name}: one append at a time, and none after close`);
+        file.inFlight = Buffer.concat(parts);
         file.failed = undefined;
         const isFull = this.#full;
-        this.#later(file.underWay.length, () => complete(done, isFull));
+        this.#later(file.inFlight.length, () => complete(done, isFull));
       },
       read(offset, length) {
         assert(!closed, `${name} is closed`);
@@ -265,11 +265,11 @@ class Disk implements SimulatedDisk {
 }
 
 function keepInCache(file: StoredFile): void {
-  const left = file.underWay ?? file.failed;
+  const left = file.inFlight ?? file.failed;
   if (left === undefined) return;
   file.cached = { from: file.size, to: file.size + left.length };
   extend(file, left);
-  file.underWay = undefined;
+  file.inFlight = undefined;
   file.failed = undefined;
 }
 
@@ -282,17 +282,17 @@ function tearCached(file: StoredFile, { from, to }: { from: number; to: number }
 }
 
 /** Returns what a crash leaves of an append: all, nothing, or a mixture of sectors, cut anywhere. */
-function tear(underWay: Uint8Array, random: Random): Uint8Array {
-  const fate = random.integer(4);
-  if (fate === 0) return underWay;
-  if (fate === 1) return new Uint8Array(0);
-  const result = underWay.slice(0, random.integer(underWay.length + 1));
-  if (fate === 2) return result;
+function tear(inFlight: Uint8Array, random: Random): Uint8Array {
+  const outcome = random.integer(4);
+  if (outcome === 0) return inFlight;
+  if (outcome === 1) return new Uint8Array(0);
+  const result = inFlight.slice(0, random.integer(inFlight.length + 1));
+  if (outcome === 2) return result;
   for (let from = 0; from < result.length; from += sectorBytes) {
     const sector = result.subarray(from, from + sectorBytes);
-    const sectorFate = random.integer(3);
-    if (sectorFate === 1) sector.fill(0);
-    else if (sectorFate === 2) sector.set(random.bytes(sector.length));
+    const sectorOutcome = random.integer(3);
+    if (sectorOutcome === 1) sector.fill(0);
+    else if (sectorOutcome === 2) sector.set(random.bytes(sector.length));
   }
   return result;
 }

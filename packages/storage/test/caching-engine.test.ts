@@ -1,5 +1,5 @@
-// The engines that gather writes and answer from memory, before one that makes a write visible, tells that it is done,
-// and reads, each in a step of its own that chance chooses.
+// Tests the write buffer and the read cache over an engine that makes a write visible, completes it, and reads, each in
+// a separate step chosen at random.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytesName, fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
@@ -12,7 +12,7 @@ import { RecentValues } from "../src/read-cache/recent-values.ts";
 import { ReadCache } from "../src/read-cache/read-cache.ts";
 import { del, deleteRange, put } from "./engine-helpers.ts";
 
-/** What the keys of the items of one table begin with whose token is the same. */
+/** Key prefixes of collections: the items of one table with the same token. */
 const collections = ["i" + "1234" + "tokentok", "i" + "1234" + "tokentol"];
 const keys = collections.flatMap((collection) => ["a", "b", "c"].map((sort) => collection + sort));
 
@@ -28,7 +28,7 @@ function after(state: State, operations: readonly WriteOperation[]): State {
   return next;
 }
 
-/** Does one thing at each `step`, in the order that chance gives; writes stay in theirs. */
+/** An engine that does one thing at each `step`, in random order; writes stay in order. */
 class SteppedEngine {
   readonly states: State[] = [new Map()];
   readonly #writes: { readonly operations: readonly WriteOperation[]; readonly done: () => void }[] = [];
@@ -42,7 +42,7 @@ class SteppedEngine {
     write: (operations: readonly WriteOperation[], done: () => void) => void this.#writes.push({ operations, done }),
   } as unknown as Engine;
 
-  /** A get looks at a moment of its own, an iterator at that of its creation. */
+  /** A get sees the state when it runs, an iterator the state at its creation. */
   #reader(now: () => State): EngineReader {
     return {
       get: (asked, done) => {
@@ -88,7 +88,7 @@ function randomBatch(random: Random, value: number): WriteOperation[] {
   });
 }
 
-/** `foundIn` tells what the same read finds in a state. */
+/** Makes a random read. `foundIn` returns what the same read finds in a given state. */
 function readSomething(
   engine: EngineReader, random: Random, done: (what: string, found: string, foundIn: (state: State) => string) => void,
 ): void {
@@ -114,7 +114,7 @@ function before(stepped: SteppedEngine, { clock = new ManualClock(), batchBytes 
   return new CachingEngine(new BufferingEngine(stepped.engine, clock, { batchBytes, batchMs: 30, sealedBatchesMax: 1 }), bytesMax);
 }
 
-test("every read shows exactly the writes that were called before it, whatever is under way", () => {
+test("every read shows exactly the writes that were called before it, whatever is in progress", () => {
   let asked = 0;
   let found = 0;
   let read = 0;
@@ -144,7 +144,7 @@ test("every read shows exactly the writes that were called before it, whatever i
     }
     assert.equal(answered, states.length - 1, `seed ${seed}`);
     assert.deepEqual(stepped.states.at(-1), states.at(-1), `seed ${seed}`);
-    // A crash may leave any of the states that the engine behind has had.
+    // A crash may leave any of the states that the underlying engine has had.
     const whole = new Set(states.map((state) => [...state].toSorted().join()));
     for (const state of stepped.states) assert.ok(whole.has([...state].toSorted().join()), `seed ${seed}: half a write`);
     read += stepped.reads;
@@ -153,7 +153,7 @@ test("every read shows exactly the writes that were called before it, whatever i
   assert.ok(read < 0.8 * asked, `${read} of ${asked} reads reached the engine`);
 });
 
-test("writers wait while the engine behind does not keep up, and a flush waits for all that was gathered", () => {
+test("writers wait while the underlying engine does not keep up, and a flush waits for all buffered writes", () => {
   const random = createSeededRandom(3);
   const stepped = new SteppedEngine();
   const clock = new ManualClock();
@@ -203,7 +203,7 @@ test("a value that is written again and again is read from memory, and one that 
   assert.deepEqual([found.at(-1), stepped.reads], ["2", 2]);
 });
 
-test("values go when a node only writes, also one that is being read, and stay while it reads", () => {
+test("cached values are dropped when a node only writes, even one that is being read, and stay while it reads", () => {
   const random = createSeededRandom(1);
   const stepped = new SteppedEngine();
   const engine = before(stepped);
@@ -231,7 +231,7 @@ test("values go when a node only writes, also one that is being read, and stay w
   assert.deepEqual([found.slice(-2), stepped.reads], [["1", "2"], 4]);
 });
 
-test("what was not used for long goes, and memory stays within its bound", () => {
+test("values unused for long are evicted, and memory stays within its bound", () => {
   const values = new RecentValues<Uint8Array>(100_000, (value) => value.length);
   const nameOf = (i: number): string => bytesName(utf8(`key ${i}`));
   values.set(nameOf(0), utf8("used all the time"));
@@ -275,7 +275,7 @@ test("a short range is read from memory until an item of its token is written", 
   assert.deepEqual([sizes, stepped.reads], [[2, 2, 2, 3, 3], 2]);
 });
 
-test("names that are read once drive nothing out of a full memory, and one that is read twice enters it", () => {
+test("names that are read once evict nothing from a full cache, and one that is read twice is admitted", () => {
   const known = new ReadCache(new RecentValues<number>(10_000, () => 0));
   const read = (name: string): void => {
     const asked = known.beginRead(name);
@@ -283,5 +283,5 @@ test("names that are read once drive nothing out of a full memory, and one that 
   };
   for (let each = 0; each < 1000; each++) read(`name ${each}`);
   read("name 999");
-  assert.deepEqual(["name 0", "name 998", "name 999"].map((name) => known.recall(name)), [1, undefined, 1]);
+  assert.deepEqual(["name 0", "name 998", "name 999"].map((name) => known.get(name)), [1, undefined, 1]);
 });

@@ -81,7 +81,7 @@ test("the offset of each byte of a key is the CBC-MAC of the bytes before it", (
     Array.from(plain, (byte, at) => (offsetAfter(plain.subarray(0, at)) + byte).toString(16).padStart(4, "0")).join("")));
 });
 
-test("the codes of a key owe nothing to the keys of an earlier call", () => {
+test("the codes of a key do not depend on the keys of an earlier call", () => {
   const long = random.bytes(10);
   const [whole] = inOrder(key, [long, long]);
   assert.equal(toHex(inOrder(key, [long, long.subarray(0, 3)])[1]!), toHex(whole!.subarray(0, 6)));
@@ -97,7 +97,7 @@ test("the ordered cipher gives back the beginning of a key, over any number of s
 });
 
 // The request token of a transaction is a hash of an item's key, so it must not stay as it is.
-test("from form 2 on a record's request token is one block of AES, and other keys are as in form 1", () => {
+test("from format version 2 on a record's request token is one block of AES, and other keys are as in version 1", () => {
   const ordered = (plain: Uint8Array) => toHex(inOrder(subkey(key, "keys"), [plain])[0]!);
   const block = (plain: Uint8Array) => toHex(createCipheriv("aes-256-ecb", subkey(key, "request tokens"), null).update(plain));
   const records = [1, 2].map((table) => idempotencyKey(table, 9, toHex(random.bytes(8)), random.bytes(16)));
@@ -165,10 +165,10 @@ test("an outcome of up to 15 bytes is one block of AES in CBC mode from its reco
   assert.deepEqual(found.map((value) => value && toHex(value)), [undefined, ...records.map(({ value }) => toHex(value))]);
 });
 
-test("the memory of a batch's encrypted values is used again when the engine behind has them, and no sooner", () => {
+test("the memory of a batch's encrypted values is reused when the underlying engine has them, and no sooner", () => {
   const asked: { operations: KeyValue[]; done: () => void }[] = [];
   const behind = { write: (operations: KeyValue[], done: () => void) => asked.push({ operations, done }) };
-  const engine = encryptEngine(behind as unknown as Engine, key, { ...deps, form: 3 });
+  const engine = encryptEngine(behind as unknown as Engine, key, { ...deps, version: 3 });
   const memoryOfNext = (bytes: number) => {
     engine.write([put("a", "x".repeat(bytes))], () => {});
     return asked.at(-1)!.operations[0]!.value.buffer;
@@ -203,8 +203,8 @@ test("an envelope opens only whole, with its key and under its label", () => {
 test("a key file holds 32 bytes in hex or base64", () => {
   const file = join(folder, "key");
   assert.throws(() => readClusterKey(file), /there is no such file/);
-  for (const form of ["hex", "base64"] as const) {
-    writeFileSync(file, `${Buffer.from(key).toString(form)}\n`);
+  for (const version of ["hex", "base64"] as const) {
+    writeFileSync(file, `${Buffer.from(key).toString(version)}\n`);
     assert.equal(toHex(readClusterKey(file).key), toHex(key));
   }
   writeFileSync(file, "a password");
@@ -272,17 +272,18 @@ test("a new directory keeps records short, and finds, lists and drops them by ge
   assert.deepEqual(stored.slice(1, -1).map((pair) => [pair.key.length, pair.value.length]), kept.map(() => [50, 16]));
 });
 
-// Commits 5692d42 and e84b8dc brought the forms; each directory was written by the last version that knew no later one.
-for (const [form, formAfter] of [[1, 1], [2, 3]]) {
-  test(`a directory of form ${form} is read and written, and is then of form ${formAfter}`, async () => {
-    const directory = join(folder, `form-${form}`);
-    cpSync(join(import.meta.dirname, `encrypted-form-${form}`), directory, { recursive: true });
+// Commits 5692d42 and e84b8dc introduced the format versions; each directory was written by the last version that knew
+// no later one.
+for (const [version, versionAfter] of [[1, 1], [2, 3]]) {
+  test(`a directory of format version ${version} is read and written, and then has version ${versionAfter}`, async () => {
+    const directory = join(folder, `form-${version}`);
+    cpSync(join(import.meta.dirname, `encrypted-form-${version}`), directory, { recursive: true });
     const itsKey = { file: "the.key", key: Buffer.alloc(32, 7) };
     const record = (name: string) =>
       ({ kind: "put", key: idempotencyKey(5, 9, "0123456789abcdef", Buffer.from(name)), value: Buffer.from("outcome") } as const);
     const [earlier, later] = [record("a request's name"), record("the next request")];
     const before = readDataKey(directory, itsKey)!;
-    assert.equal(before.form, form);
+    assert.equal(before.version, version);
     const first = await openNode(directory, itsKey);
     await write(first.database, later);
     await close(first.database);
@@ -296,11 +297,11 @@ for (const [form, formAfter] of [[1, 1], [2, 3]]) {
     const log = protect(createRealFiles({ directory: join(directory, "log"), onFatal: assert.fail })).open("log-000000000001");
     assert.equal(Buffer.from(log.read(3, 100)).toString(), "entry of the log");
     log.close();
-    assert.deepEqual(readDataKey(directory, itsKey), { key: before.key, form: formAfter });
+    assert.deepEqual(readDataKey(directory, itsKey), { key: before.key, version: versionAfter });
   });
 }
 
-test("versions that know only form 1 cannot open a new data key, and this one refuses a later form", async () => {
+test("programs that know only format version 1 cannot open a new data key, and this one rejects a later version", async () => {
   const directory = join(folder, "later");
   const file = join(directory, "data-key");
   await close((await openNode(directory, clusterKey)).database);

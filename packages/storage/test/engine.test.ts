@@ -63,7 +63,8 @@ describeEngine("memory engine behind those that gather writes and recall what wa
 
 describeEngine("RocksDB engine", () => rocksDbBehind((engine) => engine));
 
-const encrypted = (engine: Engine) => encryptEngine(engine, Buffer.alloc(32, 7), { form: 3, clock, random: createSeededRandom("nonces") });
+const encrypted = (engine: Engine) =>
+  encryptEngine(engine, Buffer.alloc(32, 7), { version: 3, clock, random: createSeededRandom("nonces") });
 
 describeEngine("encrypted RocksDB engine", () => rocksDbBehind(encrypted));
 
@@ -93,7 +94,7 @@ test("a RocksDB that cannot be opened is fatal, and no engine comes", async () =
   rmSync(directory, { recursive: true });
 });
 
-test("of a RocksDB that fails only the first error is told, and nothing is answered after it", async (context) => {
+test("a failing RocksDB reports only its first error, and no callback runs after it", async (context) => {
   const path = mkdtempSync(join(tmpdir(), "azimuth-engine-"));
   const errors: string[] = [];
   const engine = await new Promise<Engine>((resolve) =>
@@ -111,7 +112,7 @@ test("of a RocksDB that fails only the first error is told, and nothing is answe
   rmSync(path, { recursive: true });
 });
 
-test("flushes of RocksDB that are asked for while one is under way share the next", async (context) => {
+test("flushes of RocksDB that are asked for while one is in progress share the next", async (context) => {
   const path = mkdtempSync(join(tmpdir(), "azimuth-engine-"));
   const onFatal = (error: Error): never => assert.fail(error);
   const engine = await new Promise<Engine>((resolve) => openRocksDbEngine({ path, clock, log: silentLogger, onFatal }, resolve));
@@ -123,7 +124,7 @@ test("flushes of RocksDB that are asked for while one is under way share the nex
   rmSync(path, { recursive: true });
 });
 
-test("two RocksDB engines cannot share a directory, and the first goes on undisturbed", async () => {
+test("two RocksDB engines cannot share a directory, and the first is unaffected", async () => {
   const path = mkdtempSync(join(tmpdir(), "azimuth-engine-"));
   const open = (onFatal: (error: Error) => void): Promise<Engine> =>
     new Promise((resolve) => openRocksDbEngine({ path, clock, log: silentLogger, onFatal }, resolve));

@@ -15,7 +15,7 @@ test("a full disk is named in the same words, whoever noticed it", () => {
   assert.equal(explain(new AggregateError([undefined, new Error(rocksDb)], "Batch was not applied")), `${sentence} (${rocksDb})`);
 });
 
-test("other trouble is told apart, and what is unknown keeps its own words", () => {
+test("other failures are distinguished, and an unknown one keeps its own message", () => {
   assert.match(explain(new Error("EROFS: read-only file system, open")), /^the disk that .* can only be read \(/);
   assert.match(explain(new Error("EIO: i/o error, write")), /^the disk that .* does not work \(/);
   assert.match(explain(new Error("IO error: While lock file: /x/LOCK: Resource temporarily unavailable")), /^another process/);

@@ -1,4 +1,4 @@
-// Tests the disk under faults; without any it does what every files door does.
+// Tests the disk under faults; without any it behaves like every implementation of Files.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
@@ -30,13 +30,13 @@ test("a sync that fails is reported as an error of the disk", () => {
   assert.deepEqual(setUp({ kind: "failed-sync", target: "node-1" }).synced, ["0 EIO"]);
 });
 
-test("a full disk has no room until the fault ends", () => {
+test("a full disk has no space until the fault ends", () => {
   const { faults } = setUp({ kind: "full-disk", target: "node-1" });
-  const room: DiskSpace = { freeBytes: 5, totalBytes: 9 };
-  const disk: Disk = withDiskFaults({ measure: (done) => done([room]) }, faults);
+  const space: DiskSpace = { freeBytes: 5, totalBytes: 9 };
+  const disk: Disk = withDiskFaults({ measure: (done) => done([space]) }, faults);
   const seen: (readonly DiskSpace[])[] = [];
-  disk.measure((rooms) => seen.push(rooms));
+  disk.measure((spaces) => seen.push(spaces));
   faults.set([]);
-  disk.measure((rooms) => seen.push(rooms));
-  assert.deepEqual(seen, [[{ freeBytes: 0, totalBytes: 9 }], [room]]);
+  disk.measure((spaces) => seen.push(spaces));
+  assert.deepEqual(seen, [[{ freeBytes: 0, totalBytes: 9 }], [space]]);
 });

@@ -1,4 +1,4 @@
-// What every implementation of the files door must do, run against a directory and the simulated disk.
+// The conformance suite of Files, run against a directory and the simulated disk.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
@@ -6,7 +6,7 @@ import type { AppendFile, Files } from "../src/files.ts";
 
 export interface FilesUnderTest {
   readonly files: Files;
-  /** The door as the next process sees it. */
+  /** Returns the files as the next process sees them. */
   reopen(): Files;
   cleanUp(): void;
 }

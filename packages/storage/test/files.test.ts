@@ -1,4 +1,4 @@
-// Runs the conformance suite over both files doors, and tests what only one of them has.
+// Runs the conformance suite on both implementations of Files, and tests the behaviour specific to one.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -80,7 +80,7 @@ test("an append costs one write on Linux, and a sync more where that does not re
   assert.deepEqual(await costOf("win32"), ["writev", "fdatasync"]);
 });
 
-test("an append is whole although the system takes it in pieces, and the file has room for the next ones", async () => {
+test("an append is complete although the system takes it in pieces, and the file has space for the next ones", async () => {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-files-"));
   const system = createOtherSystem("linux");
   const { writev } = system.fs;
@@ -136,7 +136,7 @@ test("a failing operation on a real file is reported once and thrown", async () 
   rmSync(directory, { recursive: true });
 });
 
-test("an append to a real file that fails tells its callback", { skip: !existsSync("/dev/full") }, async () => {
+test("a failed append to a real file passes the error to its callback", { skip: !existsSync("/dev/full") }, async () => {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-files-"));
   symlinkSync("/dev/full", join(directory, "full"));
   const file = createRealFiles({ directory, onFatal: unexpected }).open("full");
@@ -144,7 +144,7 @@ test("an append to a real file that fails tells its callback", { skip: !existsSy
   rmSync(directory, { recursive: true });
 });
 
-test("a crash keeps what was synced and leaves anything of what was under way", () => {
+test("a crash keeps what was synced and leaves anything of what was in progress", () => {
   const seen = new Set<string>();
   for (let seed = 0; seed < 200; seed++) {
     const clock = new ManualClock();

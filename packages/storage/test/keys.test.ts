@@ -76,7 +76,7 @@ test("numbers at the ends of DynamoDB's range are ordered", () => {
   assert.equal(Math.max(...keys.map((key) => key.length / 2)), 22);
 });
 
-test("a number that is no decimal, too long or out of range is refused", () => {
+test("a number that is no decimal, too long or out of range is rejected", () => {
   for (const text of ["", "1e5", "+1", ".5", "1.", "NaN", "1".repeat(39), `1${"0".repeat(126)}`, `0.${"0".repeat(130)}1`]) {
     assert.throws(() => encodeOrderedNumber(text), text);
   }
@@ -125,7 +125,7 @@ test("strings are ordered by their UTF-8 bytes and come back unchanged", () => {
   );
 });
 
-test("broken encodings are refused, not misread", () => {
+test("broken encodings are rejected, not misread", () => {
   assert.throws(() => decodeOrderedBytes(Uint8Array.of(1, 2), 0, "delimited"), /no end/);
   assert.throws(() => decodeOrderedBytes(Uint8Array.of(1, 0, 7, 0, 0), 0, "delimited"), /escape/);
   assert.throws(() => decodeOrderedNumber(Uint8Array.of(9, 1, 1, 0), 0), /sign/);
@@ -172,7 +172,7 @@ test("a partition's range holds exactly the items of its tokens", () => {
   assert.equal(toHex(item.partitionRange(0xffffffff, "0000000000000000", "ffffffffffffffff").end), "6a00000000");
 });
 
-test("a lock lies where its item does, among the locks", () => {
+test("a lock's key mirrors its item's key in the keyspace of locks", () => {
   const key = concatBytes(item.tablePrefix(7), item.itemKey("40".repeat(8), utf8("a\u0000\u0000"), utf8("b")));
   const lock = lockKey(key);
   assert.equal(toHex(lock), toHex(key).replace(/^69/, "6c"));
@@ -185,7 +185,7 @@ test("a lock lies where its item does, among the locks", () => {
   assert.throws(() => lockKey(lock), /only items/);
 });
 
-test("tokens, table ids and request tokens of the wrong shape are refused", () => {
+test("tokens, table ids and request tokens of the wrong shape are rejected", () => {
   for (const token of ["", "0123", "0123456789abcdeg", "0123456789abcdef00"]) {
     assert.throws(() => item.itemKey(token, new Uint8Array(0), undefined), /not a token|not hexadecimal/);
   }
@@ -194,7 +194,7 @@ test("tokens, table ids and request tokens of the wrong shape are refused", () =
   assert.throws(() => item.partitionRange(1, "ffffffffffffffff", "0000000000000000"), /inverted/);
 });
 
-test("records of answered writes lie together by generation, table and token", () => {
+test("idempotency records are contiguous by generation, table and token", () => {
   const key = idempotencyKey(3, 7, "0123456789abcdef", new Uint8Array(16).fill(9));
   assert.equal(toHex(key), `720000000700000003${"0123456789abcdef"}${"09".repeat(16)}`);
   const { start, end } = idempotencyRange(3, 7, "0123456789abcdef", "0123456789abcdef");
@@ -203,7 +203,7 @@ test("records of answered writes lie together by generation, table and token", (
   assert.equal(toHex(whole.end), "720000000700000004");
 });
 
-test("the generations are found of which there are records of a range, and none of other records", () => {
+test("exactly the generations with records in a range are found", () => {
   const deferred: (() => void)[] = [];
   const clock = { defer: (callback: () => void) => void deferred.push(callback) } as unknown as Clock;
   const engine = createMemoryEngine({ clock });
@@ -235,7 +235,7 @@ test("the generations are found of which there are records of a range, and none 
   assert.deepEqual(generations(), own);
 });
 
-test("records of the control plane lie together by kind", () => {
+test("records of the control plane are contiguous by kind", () => {
   assert.deepEqual(decodeControlKey(controlKey("table", "a/b")), { kind: "table", id: "a/b" });
   fc.assert(
     fc.property(anyText, anyText, anyText, (kind, other, id) => {
@@ -277,7 +277,7 @@ test("an index queue is one range per partition, in the order of log index and o
   }));
 });
 
-test("marks lie together by the index partition that keeps them, and hold a position", () => {
+test("marks are contiguous by the index partition that keeps them, and hold a position", () => {
   fc.assert(fc.property(fc.integer({ min: 1, max: 2 ** 40 }), fc.integer({ min: 1, max: 2 ** 40 }), anyPosition,
     (partition, source, position) => {
       const { start, end } = indexMarkRange(partition);
@@ -287,7 +287,7 @@ test("marks lie together by the index partition that keeps them, and hold a posi
     }));
 });
 
-test("sizes of item collections lie in the token ranges of their partitions", () => {
+test("sizes of item collections are in the token ranges of their partitions", () => {
   const collection = collectionKey(7, concatBytes(Buffer.from("40".repeat(8), "hex"), utf8("a\u0000\u0000")));
   const inside = collectionRange(7, "4".padEnd(16, "0"), "4".padEnd(16, "f"));
   const outside = collectionRange(7, "5".padEnd(16, "0"), "f".repeat(16));

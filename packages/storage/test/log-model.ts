@@ -1,5 +1,5 @@
-// A model of the log store for its tests, as simple as possible: arrays of entries. It also draws random
-// valid writes.
+// A model of the log store for its tests, as simple as possible: arrays of entries. It also generates random valid
+// writes.
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Entry, HardState, SnapshotMeta } from "@azimuth/raft/types.ts";

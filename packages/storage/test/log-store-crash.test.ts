@@ -18,17 +18,17 @@ const segmentBytes = 1500;
 interface World {
   readonly clock: ManualClock;
   readonly disk: SimulatedDisk;
-  /** As of the last acknowledged append, and with the append under way. */
+  /** As of the last acknowledged append, and with the append in progress. */
   acknowledged: LogModel;
-  underWay: LogModel;
-  /** Present: the log is opened with encryption. */
+  inFlight: LogModel;
+  /** If present, the log is opened with encryption. */
   salts?: Random;
 }
 
 function createWorld(): World {
   const clock = new ManualClock();
   const empty = new LogModel();
-  return { clock, disk: createSimulatedDisk({ clock }), acknowledged: empty, underWay: empty };
+  return { clock, disk: createSimulatedDisk({ clock }), acknowledged: empty, inFlight: empty };
 }
 
 function open({ disk, salts }: World): LogStore {
@@ -44,10 +44,10 @@ function open({ disk, salts }: World): LogStore {
 function run(world: World, store: LogStore, appends: number, random: Random): void {
   for (let i = 0; i < appends; i++) {
     const writes = randomWrites(world.acknowledged, random);
-    world.underWay = world.acknowledged.after(writes);
-    store.append(writes, () => (world.acknowledged = world.underWay));
+    world.inFlight = world.acknowledged.after(writes);
+    store.append(writes, () => (world.acknowledged = world.inFlight));
     world.clock.runAll();
-    assert.equal(world.acknowledged, world.underWay, "an append was not acknowledged");
+    assert.equal(world.acknowledged, world.inFlight, "an append was not acknowledged");
     for (const group of store.groups()) (group as StoredGroup).checkInvariants();
   }
 }
@@ -55,9 +55,9 @@ function run(world: World, store: LogStore, appends: number, random: Random): vo
 /** Recovers, checks that the state is one of the two it may be, and makes that the acknowledged one. */
 function checkRecovered(world: World, context: string): LogStore {
   const store = open(world);
-  const found = storeText(store, world.underWay.removed);
+  const found = storeText(store, world.inFlight.removed);
   assert.deepEqual(store.corrupted, [], context);
-  if (found === world.underWay.toText()) world.acknowledged = world.underWay;
+  if (found === world.inFlight.toText()) world.acknowledged = world.inFlight;
   assert.equal(found, world.acknowledged.toText(), context);
   return store;
 }

@@ -35,7 +35,7 @@ async function withDirectory(body: (directory: string) => Promise<void>): Promis
   }
 }
 
-test("a log left without closing is recovered through its preallocated zeros, and goes on", () =>
+test("a log left without closing is recovered through its preallocated zeros, and continues", () =>
   withDirectory(async (directory) => {
     let store = open(directory);
     await append(store, { group: 1, create: { replica: 1 } });

@@ -112,7 +112,7 @@ test("nothing is seen of an append before its callback", () => {
   subject.store.append([{ group: 1, entries: entries(1, 3, 1) }, { group: 2, create: { replica: 2 } }], () => undefined);
   assert.equal(subject.group(1).lastIndex(), 0);
   assert.equal(subject.store.group(2), undefined);
-  assert.throws(() => subject.store.append([], () => undefined), /under way/);
+  assert.throws(() => subject.store.append([], () => undefined), /in flight/);
   subject.clock.runAll();
   assert.equal(subject.group(1).lastIndex(), 3);
 });
@@ -252,7 +252,7 @@ test("several writes of one append follow each other", () => {
   assert.deepEqual(read(subject.group(1)).map(({ index, term }) => [index, term]), terms.map((term, at) => [at + 1, term]));
 });
 
-test("a log that goes on behind a gap is damaged", () => {
+test("a log that continues behind a gap is damaged", () => {
   const subject = new Subject();
   subject.append({ group: 1, create: { replica: 1 }, entries: entries(1, 2, 1) });
   const section = {
@@ -272,7 +272,7 @@ test("a write of no entries leaves those there are", () => {
   assert.equal(read(subject.group(1)).length, 3);
 });
 
-test("writes that contradict the log are refused", () => {
+test("writes that contradict the log are rejected", () => {
   const subject = new Subject();
   subject.append({ group: 1, create: { replica: 1 }, entries: entries(1, 3, 1), compact: { index: 2, term: 1 } });
   const refused: readonly [GroupWrite, RegExp][] = [
@@ -306,7 +306,7 @@ test("entries beyond the cache are read from their files", () => {
   assert.throws(() => subject.group(1).entries(1, 100, 1e9), /checksum/);
 });
 
-test("entries that lie together take one read of up to 256 KB, also at a restart", () => {
+test("entries that are adjacent take one read of up to 256 KB, also at a restart", () => {
   const subject = new Subject({ cacheBytes: 2000 });
   const all = Array.from({ length: 300 }, (_, at) => entry(at + 1, 1, `${at}`.padEnd(at === 7 ? 0 : 1000, "y")));
   subject.append({ group: 1, create: { replica: 1 } });
@@ -341,7 +341,7 @@ test("entries are read each from its own place, in whatever order and segments t
   assert.deepEqual(found, ["ef", "ab", "", "CD", "e", "gh"]);
 });
 
-test("entries that are gone take no room in the cache from those that are there", () => {
+test("deleted entries take no cache space from live ones", () => {
   const subject = new Subject({ cacheBytes: 2000 });
   subject.append({ group: 1, create: { replica: 1 } });
   subject.append({ group: 2, create: { replica: 1 }, entries: [entry(1, 1, "0-yyy")] });
@@ -382,7 +382,7 @@ test("segments are deleted once nothing in them is needed", () => {
   assert.deepEqual(describe(subject.group(1)), expected);
 });
 
-test("idle groups do not keep old segments for ever", () => {
+test("idle groups do not keep old segments forever", () => {
   const subject = new Subject({ segmentBytes: 4000 });
   const idle = Array.from({ length: 5 }, (_, i): GroupWrite => {
     const snapshot = { index: 100, term: 1, config };
@@ -410,7 +410,7 @@ test("a log takes no more of the disk than twice what is live and a few segments
   assert.ok(most > 30_000 && most < 2 * 20_000 + 6 * 1000, `${most} bytes`);
 });
 
-test("the log goes on after any number of restarts, clean or not", () => {
+test("the log continues after any number of restarts, clean or not", () => {
   const subject = new Subject({ segmentBytes: 500 });
   subject.append({ group: 1, create: { replica: 1 } });
   for (let i = 1; i <= 30; i++) {

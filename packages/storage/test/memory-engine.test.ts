@@ -48,7 +48,7 @@ test("a crash keeps what was flushed and a prefix of the batches after it", () =
   assert.deepEqual([...keptAfterFlush].toSorted((left, right) => left - right), [3, 4, 5, 6, 7, 8, 9, 10]);
 });
 
-test("a flush under way at the crash promises nothing, and no callback of the dead engine runs", () => {
+test("a flush in progress at the crash promises nothing, and no callback of the dead engine runs", () => {
   const clock = new ManualClock();
   const disk = createMemoryEngineDisk();
   const engine = openMemoryEngine(disk, { clock, latencyMs: () => 5 });
@@ -86,7 +86,7 @@ test("a failing write is fatal and does not happen", () => {
   assert.deepEqual(errors, ["EIO"]);
 });
 
-test("a full disk takes no write and no flush, before a crash nor after, until there is room", () => {
+test("a full disk accepts no write and no flush, before a crash or after, until there is space", () => {
   const clock = new ManualClock();
   const disk = createMemoryEngineDisk();
   const errors: string[] = [];
@@ -136,7 +136,7 @@ test("a hundred thousand keys in random order stay sorted, and old snapshots sta
   assert.equal(Buffer.from(getFromImage(image, utf8(names[0] as string)) as Uint8Array).toString(), "old");
 });
 
-test("a sorted map knows how many bytes lie in any range, whatever was put and deleted before", () => {
+test("a sorted map knows how many bytes are in any range, whatever was put and deleted before", () => {
   const random = createSeededRandom("bytes");
   const map = new SortedMap();
   const model = new Map<string, string>();

@@ -1,5 +1,5 @@
 // Fakes of the disks of other systems (macOS and Windows, as the sources of libuv and Microsoft describe them), built
-// on this system's disk. Each refuses what its system refuses, and records what a power cut would lose there.
+// on this system's disk. Each rejects what its system rejects, and records what a power cut would lose there.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { dirname } from "node:path";

@@ -1,4 +1,4 @@
-// Tests how the room left on disks is measured, also on file systems that fail or do not tell it.
+// Tests how free disk space is measured, also on file systems that fail or do not report it.
 import assert from "node:assert/strict";
 import fs, { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,13 +11,13 @@ function measure(directories: readonly string[], ...statfs: [] | [typeof fs.stat
   return new Promise((resolve) => createRealDisk(directories, ...statfs).measure(resolve));
 }
 
-test("the room on a disk is what its file system says, for each directory that there is", async (context) => {
+test("the space on a disk is what its file system says, for each directory that exists", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-room-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const { blocks, bsize } = statfsSync(directory);
-  const [room, ...others] = await measure([directory, join(directory, "nowhere")]);
-  assert.equal(room?.totalBytes, blocks * bsize);
-  assert.ok(room.freeBytes > 0 && room.freeBytes <= room.totalBytes);
+  const [space, ...others] = await measure([directory, join(directory, "nowhere")]);
+  assert.equal(space?.totalBytes, blocks * bsize);
+  assert.ok(space.freeBytes > 0 && space.freeBytes <= space.totalBytes);
   assert.deepEqual(others, []);
 });
 
@@ -27,14 +27,14 @@ test("free is what the process may use, not what is kept for the system", async 
   assert.deepEqual(await measure(["a"], statfs), [{ freeBytes: 40_960, totalBytes: 122_880 }]);
 });
 
-test("a file system that fails, or has no size, gives no room and no error", async () => {
+test("a file system that fails, or has no size, gives no measurement and no error", async () => {
   const failing = ((_path: string, done: (error: Error) => void) => done(new Error("ENOSYS"))) as unknown as typeof fs.statfs;
   const sizeless = ((_path: string, done: (error: null, found: object) => void) =>
     done(null, { bavail: 0, blocks: 0, bsize: 4096 })) as unknown as typeof fs.statfs;
   assert.deepEqual([await measure(["a", "b"], failing), await measure(["a"], sizeless)], [[], []]);
 });
 
-test("a Node that cannot ask a file system reports no room", async (context) => {
+test("a Node that cannot query a file system gives no measurement", async (context) => {
   const { statfs } = fs;
   context.after(() => void (fs.statfs = statfs));
   fs.statfs = undefined as unknown as typeof statfs;

@@ -19,14 +19,14 @@ test("a library that is missing is named with the command that installs it", () 
   assert.match(explain(reason.replace("atomic", "zstd")), /^RocksDB needs libzstd\.so\.1, .*the package that has it\.$/);
 });
 
-test("nobody installs a library on a system that is too old all the same", () => {
+test("a system that is too old gets no advice to install a library", () => {
   const missing = "libatomic.so.1: cannot open shared object file: No such file or directory";
   assert.match(explain(missing, "GLIBC_2.34"), /too old for RocksDB, which needs GLIBC_2\.34/);
   const old = `/lib64/libstdc++.so.6: version \`GLIBCXX_3.4.30' not found (required by ${path})`;
   assert.match(explain(old), /too old for RocksDB, which needs GLIBCXX_3\.4\.30/);
 });
 
-test("musl, a disk mounted with noexec and a system without a binary are told apart", () => {
+test("musl, a disk mounted with noexec and a system without a binary are distinguished", () => {
   assert.match(explain(`Error loading shared library ld-linux-x86-64.so.2: No such file (needed by ${path})`), /has musl/);
   const none = (system: string) => explainLoadFailure(new Error(
     `Cannot find addon '.' imported from 'file:///binding.js'\nCandidates:\n- file:///prebuilds/${system}/rocksdb-native.node`,

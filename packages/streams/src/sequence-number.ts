@@ -16,7 +16,7 @@ export interface SequencePosition {
 
 const epochDigits = 8;
 const indexDigits = 16;
-const form = new RegExp(`^1([0-9]{${epochDigits}})([0-9]{${indexDigits}})$`);
+const pattern = new RegExp(`^1([0-9]{${epochDigits}})([0-9]{${indexDigits}})$`);
 
 export function sequenceNumber({ epoch, index }: SequencePosition): string {
   assert(epoch >= 0 && epoch < 10 ** epochDigits && index >= 0, "not a position in the history of a partition");
@@ -25,7 +25,7 @@ export function sequenceNumber({ epoch, index }: SequencePosition): string {
 
 /** Parses a sequence number; returns undefined if it does not have the format that Azimuth issues. */
 export function readSequenceNumber(text: string): SequencePosition | undefined {
-  const [, epoch, index] = form.exec(text) ?? [];
+  const [, epoch, index] = pattern.exec(text) ?? [];
   if (epoch === undefined || !Number.isSafeInteger(Number(index))) return undefined;
   return { epoch: Number(epoch), index: Number(index) };
 }

@@ -5,15 +5,15 @@
 // partition that has the shard's records, without any lookup in a list.
 import { assert } from "@azimuth/foundation/assert.ts";
 
-const form = /^shardId-[0-9]{20}-([0-9a-f]{16})$/;
+const pattern = /^shardId-[0-9]{20}-([0-9a-f]{16})$/;
 
 export function shardId(beganAt: number, firstToken: string): string {
   const id = `shardId-${String(beganAt).padStart(20, "0")}-${firstToken}`;
-  assert(form.test(id), `not the beginning of a shard: ${beganAt} at ${firstToken}`);
+  assert(pattern.test(id), `not the beginning of a shard: ${beganAt} at ${firstToken}`);
   return id;
 }
 
 /** Returns the first token in a shard id; undefined if the id is malformed. */
 export function tokenOfShard(id: string): string | undefined {
-  return form.exec(id)?.[1];
+  return pattern.exec(id)?.[1];
 }

@@ -20,7 +20,7 @@ export interface ShardIterator {
   readonly madeAt: number;
 }
 
-const form = /^([^|]+)\|1\|([A-Za-z0-9+/=]+)$/;
+const pattern = /^([^|]+)\|1\|([A-Za-z0-9+/=]+)$/;
 const checksumBytes = 4;
 
 export function writeIterator({ streamArn, shardId, position, madeAt }: ShardIterator): string {
@@ -32,7 +32,7 @@ export function writeIterator({ streamArn, shardId, position, madeAt }: ShardIte
 
 /** Parses an iterator; returns undefined if it is invalid. */
 export function readIterator(iterator: string): ShardIterator | undefined {
-  const [, streamArn, encoded] = form.exec(iterator) ?? [];
+  const [, streamArn, encoded] = pattern.exec(iterator) ?? [];
   if (streamArn === undefined || encoded === undefined) return undefined;
   const bytes = Buffer.from(encoded, "base64");
   if (bytes.length <= checksumBytes) return undefined;

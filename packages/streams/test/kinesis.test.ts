@@ -25,7 +25,7 @@ function assertCovers(stream: KinesisStream): void {
   for (const [place, shard] of open.slice(1).entries()) assert.equal(keyBefore(shard.first), open[place]?.last);
 }
 
-test("hash keys are divided as the service divides them", () => {
+test("hash keys are divided as Kinesis divides them", () => {
   assert.deepEqual(evenRanges(3).map(({ first, last }) => [decimalOf(first), decimalOf(last)]), [
     ["0", "113427455640312821154458202477256070484"],
     ["113427455640312821154458202477256070485", "226854911280625642308916404954512140969"],
@@ -36,7 +36,7 @@ test("hash keys are divided as the service divides them", () => {
   assert.equal(readHashKey(String(2n ** 128n - 1n)), "f".repeat(32));
 });
 
-test("sequence numbers have the service's length and grow within a shard, and from a shard to its children", () => {
+test("sequence numbers have the length of Kinesis's and grow within a shard, and from a shard to its children", () => {
   const [parent, child] = [{ number: 7, openedAt: 1000 }, { number: 2, openedAt: 1001 }];
   const places = [0, placeOf(1, 0), placeOf(1, 1023), placeOf(2, 0), placeOf(10, 0), placeOf(1e9, 5)];
   const texts = [...places.map((place) => sequenceNumberAt(parent, place)), sequenceNumberAt(child, 0)];

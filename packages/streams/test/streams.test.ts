@@ -37,7 +37,7 @@ test("the id of a shard has its time where consumers read it, fits DynamoDB's li
   assert.equal(tokenOfShard("shardId-00000001700000000123-80000000"), undefined);
 });
 
-test("an iterator is read by whoever gets it, unless it was changed or cut off, and lasts 15 minutes", () => {
+test("an iterator can be read by any router, unless it was changed or truncated, and lasts 15 minutes", () => {
   for (const position of ["oldest", 0, 77] as const) {
     const iterator = { streamArn, shardId: shardId(5, token), position, madeAt: 1000 };
     const text = writeIterator(iterator);

@@ -10,7 +10,7 @@ export const mutationsOfCapacity: readonly Mutation[] = [
   {
     name: "throttle a retry",
     file: `${partition}/admission.ts`,
-    from: "    if (isOver && mayRefuse) {",
+    from: "    if (isOver && mayThrottle) {",
     to: "    if (isOver) {",
   },
   {
@@ -22,7 +22,7 @@ export const mutationsOfCapacity: readonly Mutation[] = [
   {
     name: "accumulate a partition's burst capacity without a limit",
     file: `${capacity}/partition-meter.ts`,
-    from: "    this.#left = Math.min(savedMax, this.#left + (now - this.#filledAt) / 1000);",
+    from: "    this.#left = Math.min(burstMax, this.#left + (now - this.#filledAt) / 1000);",
     to: "    this.#left += (now - this.#filledAt) / 1000;",
   },
   {
@@ -52,7 +52,7 @@ export const mutationsOfCapacity: readonly Mutation[] = [
   {
     name: "keep unused capacity in addition to a new lease",
     file: `${capacity}/table-budgets.ts`,
-    from: "      budget.left += budget.granted - draw.left - budget.borrowed;",
+    from: "      budget.left += budget.granted - lease.left - budget.borrowed;",
     to: "      budget.left += budget.granted;",
   },
   {

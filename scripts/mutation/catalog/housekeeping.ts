@@ -23,8 +23,8 @@ export const mutationsOfHousekeeping: readonly Mutation[] = [
   {
     name: "keep replicas that the map does not assign to the node",
     file: "services/storage-node/src/replicas/reconciler.ts",
-    from: "    for (const { group } of fate.destroy) {",
-    to: "    for (const { group } of fate.destroy.slice(1e6)) {",
+    from: "    for (const { group } of changes.destroy) {",
+    to: "    for (const { group } of changes.destroy.slice(1e6)) {",
   },
   {
     name: "never check whether idempotency records have expired",

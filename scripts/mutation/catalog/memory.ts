@@ -13,7 +13,7 @@ export const mutationsOfMemory: readonly Mutation[] = [
   {
     name: "cache a value that was overwritten during the read",
     file: `${storage}/read-cache/read-cache.ts`,
-    from: "    if (asked !== undefined) asked.isSpoilt = true;\n",
+    from: "    if (asked !== undefined) asked.isStale = true;\n",
     to: "",
   },
   {
@@ -25,7 +25,7 @@ export const mutationsOfMemory: readonly Mutation[] = [
   {
     name: "keep an in-flight read when the cache is cleared",
     file: `${storage}/read-cache/read-cache.ts`,
-    from: "    for (const [, asked] of this.#asked) asked.isSpoilt = true;\n    this.#values.clear();\n",
+    from: "    for (const [, asked] of this.#asked) asked.isStale = true;\n    this.#values.clear();\n",
     to: "    this.#values.clear();\n",
   },
   {

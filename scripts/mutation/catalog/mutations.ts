@@ -375,7 +375,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "execute a retried table command again",
-    file: `${control}/decide/once.ts`,
+    file: `${control}/decide/idempotency.ts`,
     from: "  if (earlier !== undefined && (attempt > 0 || earlier.fromRetry)) {",
     to: "  if (earlier !== undefined && attempt < 0) {",
   },
@@ -466,8 +466,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: "recreate a replica that has forgotten its votes",
     file: "services/storage-node/src/replicas/replicas.ts",
-    from: "        if (wasThere) this.#lost.keepAway({ ...descriptor, range }, replica);",
-    to: "        if (wasThere && replica < 0) this.#lost.keepAway({ ...descriptor, range }, replica);",
+    from: "        if (wasThere) this.#lost.quarantine({ ...descriptor, range }, replica);",
+    to: "        if (wasThere && replica < 0) this.#lost.quarantine({ ...descriptor, range }, replica);",
   },
   {
     name: "place a new partition without the unavailable zone",

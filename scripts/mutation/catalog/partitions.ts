@@ -33,8 +33,8 @@ const ofTransactions: readonly Mutation[] = [
   {
     name: "write an item that a transaction holds",
     file: `${partition}/writes/client-write.ts`,
-    from: "        if (locks.inUse) refuseLocked(look, key);",
-    to: "        void [locks, refuseLocked];",
+    from: "        if (locks.inUse) rejectLocked(lookup, key);",
+    to: "        void [locks, rejectLocked];",
   },
   {
     name: "prepare an item that another transaction holds",
@@ -57,14 +57,14 @@ const ofTransactions: readonly Mutation[] = [
   {
     name: "lock an item for a run that has ended there",
     file: `${partition}/transactions/transaction-writes.ts`,
-    from: `  if (records.some((record) => look(record) !== undefined)) return nothingToDo({ state: "over" });`,
+    from: `  if (records.some((record) => lookup(record) !== undefined)) return nothingToDo({ state: "over" });`,
     to: "",
   },
   {
     name: "read the value from before a committed transaction",
     file: `${partition}/transactions/transaction-reads.ts`,
-    from: `          if (fate === "committed") return afterCommit(lock, itemKey, found);`,
-    to: `          if (fate === "committed") return fetch(itemKey, found);`,
+    from: `          if (runState === "committed") return afterCommit(lock, itemKey, found);`,
+    to: `          if (runState === "committed") return fetch(itemKey, found);`,
   },
   {
     name: "transactionally read an item that a transaction holds",
@@ -144,8 +144,8 @@ const ofIndexes: readonly Mutation[] = [
   {
     name: "backfill an index without rereading the scanned items",
     file: `${partition}/indexes/index-builds.ts`,
-    from: "      const item = look(key);",
-    to: "      const item = look(key) && found;",
+    from: "      const item = lookup(key);",
+    to: "      const item = lookup(key) && found;",
   },
   {
     name: "decide with a map that lacks the newest index",
@@ -177,7 +177,7 @@ const ofExpiry: readonly Mutation[] = [
   {
     name: "delete an expired item that a transaction holds",
     file: `${partition}/time-to-live.ts`,
-    from: "      if (look(lockKey(key)) !== undefined) return nothingToDo({});\n",
+    from: "      if (lookup(lockKey(key)) !== undefined) return nothingToDo({});\n",
     to: "      void lockKey;\n",
   },
 ];

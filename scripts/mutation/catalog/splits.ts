@@ -55,8 +55,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "accept a snapshot from before a known split",
     file: `${partition}/partition.ts`,
-    from: "    return lastToken <= this.#state.descriptor.lastToken && this.#state.unborn.length === 0;",
-    to: "    return this.#state.unborn.length === 0;",
+    from: "    return lastToken <= this.#state.descriptor.lastToken && this.#state.pendingChildren.length === 0;",
+    to: "    return this.#state.pendingChildren.length === 0;",
   },
   {
     name: "snapshot an older state with the range of the newer one",
@@ -67,8 +67,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "create only the last of several children",
     file: `${partition}/apply.ts`,
-    from: "    state.unborn.push({ ...pendingChild, retried: state.retried.copy() });",
-    to: "    state.unborn = [{ ...pendingChild, retried: state.retried.copy() }];",
+    from: "    state.pendingChildren.push({ ...pendingChild, retried: state.retried.copy() });",
+    to: "    state.pendingChildren = [{ ...pendingChild, retried: state.retried.copy() }];",
   },
   {
     name: "let a child start on a range that its parent still owns",
@@ -145,13 +145,13 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "orphan the data that a split was about to give to the child",
     file: "services/storage-node/src/replicas/pending-children.ts",
-    from: "    if (parent.unborn.length === 0) return done();",
-    to: "    if (parent.unborn.length < 1000) return done();",
+    from: "    if (parent.pendingChildren.length === 0) return done();",
+    to: "    if (parent.pendingChildren.length < 1000) return done();",
   },
   {
     name: "accept a snapshot while a split child is pending",
     file: `${partition}/partition.ts`,
-    from: " && this.#state.unborn.length === 0;",
+    from: " && this.#state.pendingChildren.length === 0;",
     to: ";",
   },
   {

@@ -51,7 +51,7 @@ export function createControlMembership(deps: ControlMembershipDeps): ControlMem
     const replica = assigned ?? replicaIdOf(0, identity.number);
     if (!recovered && replica === identity.controlReplica) {
       // The replica has forgotten its votes and acknowledgements, so only one with another id may take its place.
-      if (!isLost) log.error("the log has lost the control plane's replica: it stays away until it is replaced");
+      if (!isLost) log.error("the log has lost the control plane's replica: it stays closed until it is replaced");
       isLost = true;
       return;
     }

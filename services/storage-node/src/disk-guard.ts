@@ -42,28 +42,28 @@ export interface DiskGuardDeps {
   nameOf(node: number): string | undefined;
   status(group: number): Pick<GroupStatus, "config" | "progress"> | undefined;
   /** Called with the status after each measurement. */
-  looked(status: DiskStatus | undefined): void;
+  measured(status: DiskStatus | undefined): void;
   /** Sends a notice to all other nodes. */
-  tell(notice: SpaceNotice): void;
+  broadcast(notice: SpaceNotice): void;
 }
 
 export interface DiskGuard {
   start(): void;
   stop(): void;
-  heard(notice: SpaceNotice): void;
+  received(notice: SpaceNotice): void;
   /** Returns why a partition that this node leads may not grow now; undefined if it may. */
-  refusal(group: number, growth: Growth): string | undefined;
+  rejection(group: number, growth: Growth): string | undefined;
   /** Returns undefined while the free space is unknown. */
   status(): DiskStatus | undefined;
 }
 
 const megabyte = 2 ** 20;
-const lookPeriodMs = 1000;
-const lookPeriodMsMin = 50;
+const pollPeriodMs = 1000;
+const pollPeriodMsMin = 50;
 /** The fastest rate at which a disk is assumed to fill, which determines when to measure next. */
 const fastestBytesPerMs = megabyte / 4;
 /** How long another node's notice stays valid. */
-const noticeLastsMs = 5 * lookPeriodMs;
+const noticeLastsMs = 5 * pollPeriodMs;
 /** The multiple of the reserve that must be free to return to "enough", so that the level does not flap. */
 const enoughAgain = 1.5;
 
@@ -84,45 +84,45 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
   let isMeasuring = false;
   let isStopped = false;
 
-  const look = (): void => {
+  const poll = (): void => {
     if (isMeasuring || isStopped) return;
     timer?.cancel();
     isMeasuring = true;
-    disk.measure((rooms) => {
+    disk.measure((spaces) => {
       isMeasuring = false;
       if (isStopped) return;
       const before = latest?.room ?? "enough";
-      latest = judge(rooms, before);
+      latest = statusOf(spaces, before);
       const room = latest?.room ?? "enough";
       if (room !== before) logChange(log, before, room, latest);
-      if (room !== "enough" || before !== "enough") deps.tell({ node: self, room });
-      deps.looked(latest);
-      timer = clock.after(pauseAfter(latest), look);
+      if (room !== "enough" || before !== "enough") deps.broadcast({ node: self, room });
+      deps.measured(latest);
+      timer = clock.after(pauseAfter(latest), poll);
     });
   };
 
   const spaceOf = (node: number): SpaceLevel => {
     if (node === self) return latest?.room ?? "enough";
-    const told = shortNodes.get(node);
-    if (told === undefined || told.until > clock.now()) return told?.room ?? "enough";
+    const lastNotice = shortNodes.get(node);
+    if (lastNotice === undefined || lastNotice.until > clock.now()) return lastNotice?.room ?? "enough";
     shortNodes.delete(node);
     return "enough";
   };
 
   return {
-    start: look,
+    start: poll,
     stop() {
       isStopped = true;
       timer?.cancel();
     },
-    heard({ node, room }) {
+    received({ node, room }) {
       const before = spaceOf(node);
       if (room === "enough") shortNodes.delete(node);
       else shortNodes.set(node, { room, until: clock.now() + noticeLastsMs });
       // The other node may share this node's disk.
-      if (room !== before) look();
+      if (room !== before) poll();
     },
-    refusal(group, growth) {
+    rejection(group, growth) {
       if (shortNodes.size === 0 && spaceOf(self) === "enough") return undefined;
       const status = deps.status(group);
       if (status === undefined) return undefined;
@@ -140,13 +140,13 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
 /** Returns the reason for the client's error message. */
 function reasonFor(names: readonly string[]): string {
   const disks = names.length === 1 ? `the disk of ${names[0]} has` : `the disks of ${listed(names.toSorted())} have`;
-  return `${disks} no room for new data; reads and deletions go on`;
+  return `${disks} no space for new data; reads and deletions still work`;
 }
 
 /** Returns the status of the disk that is closest to its reserve. */
-function judge(rooms: readonly DiskSpace[], before: SpaceLevel): DiskStatus | undefined {
+function statusOf(spaces: readonly DiskSpace[], before: SpaceLevel): DiskStatus | undefined {
   const share = (disk: DiskSpace): number => disk.freeBytes / reserveOf(disk);
-  const [tightest] = rooms.toSorted((left, right) => share(left) - share(right));
+  const [tightest] = spaces.toSorted((left, right) => share(left) - share(right));
   if (tightest === undefined) return undefined;
   const reserveBytes = reserveOf(tightest);
   const { freeBytes } = tightest;
@@ -161,9 +161,9 @@ function mustWait(room: SpaceLevel, growth: Growth): boolean {
 
 /** Returns the pause until the next measurement, which is shorter when the reserve may be reached soon. */
 function pauseAfter(status: DiskStatus | undefined): number {
-  if (status === undefined || status.room !== "enough") return lookPeriodMs;
+  if (status === undefined || status.room !== "enough") return pollPeriodMs;
   const untilReached = (status.freeBytes - status.reserveBytes) / fastestBytesPerMs;
-  return Math.min(lookPeriodMs, Math.max(lookPeriodMsMin, untilReached));
+  return Math.min(pollPeriodMs, Math.max(pollPeriodMsMin, untilReached));
 }
 
 function logChange(log: Logger, before: SpaceLevel, room: SpaceLevel, status: DiskStatus | undefined): void {
@@ -171,6 +171,6 @@ function logChange(log: Logger, before: SpaceLevel, room: SpaceLevel, status: Di
   const inMegabytes = (bytes: number): number => Math.floor(bytes / megabyte);
   const fields = status === undefined ? {}
     : { freeMb: inMegabytes(status.freeBytes), reserveMb: inMegabytes(status.reserveBytes) };
-  if (room === "enough") log.info("the disk has room again", fields);
-  else log.warn("the disk is nearly full: writes that add data are refused unless most replicas have room", fields);
+  if (room === "enough") log.info("the disk has space again", fields);
+  else log.warn("the disk is nearly full: writes that add data are rejected unless most replicas have space", fields);
 }

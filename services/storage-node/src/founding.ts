@@ -6,7 +6,7 @@ import type { Member } from "@azimuth/foundation/members.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import { decodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
-import { decideFounding, type IdentifyAnswer, type Identity } from "./identity.ts";
+import { decideFounding, type IdentifyResponse, type Identity } from "./identity.ts";
 import { identifyMethod } from "./requests.ts";
 
 const askPauseMs = 100;
@@ -29,11 +29,11 @@ export function findNumber(
   done: (identity: Identity) => void,
 ): void {
   const { clock, log, requester } = deps;
-  const answers = new Map<string, IdentifyAnswer>();
+  const responses = new Map<string, IdentifyResponse>();
   let waiting = 0;
 
   const round = (): void => {
-    const others = members.filter((member) => member.name !== own.name && !answers.has(member.name));
+    const others = members.filter((member) => member.name !== own.name && !responses.has(member.name));
     if (others.length === 0) return settle();
     waiting = others.length;
     for (const member of others) ask(member);
@@ -45,15 +45,15 @@ export function findNumber(
     const request = { method: identifyMethod, ...nothing };
     requester.request(member.name, request, askTimeoutMs, (result) => {
       if (result.kind === "response" && result.status === "ok") {
-        const answer = decodeBody<IdentifyAnswer>(result.body);
-        if (answer.cluster === own.cluster) answers.set(member.name, answer);
+        const response = decodeBody<IdentifyResponse>(result.body);
+        if (response.cluster === own.cluster) responses.set(member.name, response);
       }
       if (--waiting === 0) settle();
     });
   };
 
   const settle = (): void => {
-    const verdict = decideFounding(own, members, answers);
+    const verdict = decideFounding(own, members, responses);
     if (verdict.kind === "found") {
       log.info("founding the cluster", { number: verdict.identity.number });
       done(verdict.identity);
@@ -68,10 +68,10 @@ export function findNumber(
     const { name, zone, endpoint } = self;
     const command = { operation: "RegisterNode", name, zone, endpoint, incarnation: own.incarnation } as const;
     const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
-    deps.controlClient.send(command, options, (answer) => {
-      const number = answer.status === "ok" ? answer.outcome.node?.number : undefined;
+    deps.controlClient.send(command, options, (response) => {
+      const number = response.status === "ok" ? response.outcome.node?.number : undefined;
       if (number === undefined) {
-        log.warn("could not join the cluster yet", { reason: answer.status });
+        log.warn("could not join the cluster yet", { reason: response.status });
         clock.after(askPauseMs, join);
         return;
       }

@@ -11,7 +11,7 @@ import type { TransactionRecovery } from "@azimuth/partition/transactions/transa
 
 export interface HousekeepingDeps {
   readonly clock: Clock;
-  readonly recovery: Pick<TransactionRecovery, "look">;
+  readonly recovery: Pick<TransactionRecovery, "poll">;
   partitions(): Iterable<Partition>;
   /** Deletes the archive objects that are no longer needed. */
   sweepArchives(): void;
@@ -47,7 +47,7 @@ export function createHousekeeping(deps: HousekeepingDeps, periods: Housekeeping
   };
   /** Each task first runs one period after the start; a period of 0 disables it. */
   const chores: readonly { readonly everyMs: number; readonly work: () => void }[] = [
-    { everyMs: recoveryPeriodMs, work: () => recovery.look() },
+    { everyMs: recoveryPeriodMs, work: () => recovery.poll() },
     { everyMs: recordSweepMs, work: forEach((partition) => partition.expireRecords()) },
     { everyMs: archiveSweepMs, work: () => deps.sweepArchives() },
     { everyMs: ttlSweepMs, work: forEach((partition) => partition.sweepExpired()) },

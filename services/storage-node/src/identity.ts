@@ -26,7 +26,7 @@ export interface Identity {
 }
 
 /** A node's response to "identify". */
-export type IdentifyAnswer = Pick<Identity, "cluster" | "name" | "incarnation" | "number" | "foundedWith">;
+export type IdentifyResponse = Pick<Identity, "cluster" | "name" | "incarnation" | "number" | "foundedWith">;
 
 export function loadIdentity(files: Files, fresh: { cluster: string; name: string; incarnation: string }): Identity {
   const stored = files.readWhole(fileName);
@@ -58,7 +58,7 @@ export type FoundingVerdict =
 export function decideFounding(
   own: Identity,
   members: readonly Member[],
-  answers: ReadonlyMap<string, IdentifyAnswer>,
+  responses: ReadonlyMap<string, IdentifyResponse>,
 ): FoundingVerdict {
   assert(own.number === 0, "only a node without a number founds or joins");
   const position = members.findIndex((member) => member.name === own.name);
@@ -67,14 +67,14 @@ export function decideFounding(
   let complete = true;
   for (const member of members) {
     if (member.name === own.name) continue;
-    const answer = answers.get(member.name);
-    if (answer === undefined) {
+    const response = responses.get(member.name);
+    if (response === undefined) {
       complete = false;
       continue;
     }
-    const isFormed = answer.number !== 0;
-    if (isFormed && answer.foundedWith[own.name] !== own.incarnation) return { kind: "join" };
-    incarnations[member.name] = answer.incarnation;
+    const isFormed = response.number !== 0;
+    if (isFormed && response.foundedWith[own.name] !== own.incarnation) return { kind: "join" };
+    incarnations[member.name] = response.incarnation;
   }
   if (!complete) return { kind: "wait" };
   return { kind: "found", identity: { ...own, number: position + 1, foundedWith: incarnations } };

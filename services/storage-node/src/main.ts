@@ -29,8 +29,8 @@ import { BufferingEngine } from "@azimuth/storage/write-buffer/buffering-engine.
 import { CachingEngine } from "@azimuth/storage/read-cache/caching-engine.ts";
 import { withDiskFaults, withFileFaults } from "@azimuth/storage/faulty-disk.ts";
 import { parseNodeArguments } from "./arguments.ts";
-import { nodeRequestIn, unreadableNodeAction, type NodeAnswer } from "./ask-for-node.ts";
-import { splitRequestIn, unreadableSplit, type SplitAnswer } from "./ask-for-split.ts";
+import { nodeRequestIn, unreadableNodeAction, type NodeResponse } from "./node-request.ts";
+import { splitRequestIn, unreadableSplit, type SplitResponse } from "./split-request.ts";
 import { createNodeMetrics } from "./node-metrics.ts";
 import { createStorageNode, type StorageNode } from "./storage-node.ts";
 
@@ -140,13 +140,13 @@ function adminRoutes(node: StorageNode, transport: GrpcTransport, metrics: Prome
       }),
     "GET /nodes": () => ({ status: 200, json: { nodes: node.copies() } }),
     "POST /nodes": ({ query }: AdminRequest) =>
-      new Promise<NodeAnswer>((resolve) => {
+      new Promise<NodeResponse>((resolve) => {
         const request = nodeRequestIn(query);
         if (request === undefined) resolve(unreadableNodeAction);
-        else node.wish(request, resolve);
+        else node.action(request, resolve);
       }),
     "POST /split": ({ query }: AdminRequest) =>
-      new Promise<SplitAnswer>((resolve) => {
+      new Promise<SplitResponse>((resolve) => {
         const request = splitRequestIn(query);
         if (request === undefined) resolve(unreadableSplit);
         else node.split(request, resolve);

@@ -15,8 +15,8 @@ const totals = {
   messagesDropped: ["azimuth_messages_dropped_total", "Messages dropped because too many were waiting"],
   snapshotsSent: ["azimuth_snapshots_sent_total", "Snapshots sent whole"],
   snapshotsReceived: ["azimuth_snapshots_received_total", "Snapshots received whole"],
-  snapshotsFailed: ["azimuth_snapshots_failed_total", "Snapshots that were broken off"],
-  compactions: ["azimuth_compactions_total", "Times that a log was cut"],
+  snapshotsFailed: ["azimuth_snapshots_failed_total", "Snapshots that were aborted"],
+  compactions: ["azimuth_compactions_total", "Log truncations"],
 } as const;
 
 /** Returns a function that updates the metrics. Call it with a fresh status before exposing them. */
@@ -32,7 +32,7 @@ export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => voi
   const revision = metrics.gauge("azimuth_map_revision", "Revision of the cluster map that this node follows");
   const logBytes = metrics.gauge("azimuth_log_bytes", "Bytes of the node's log on disk");
   const freeBytes = metrics.gauge("azimuth_disk_free_bytes", "Bytes free on the disk of the node's data");
-  const reserveBytes = metrics.gauge("azimuth_disk_reserve_bytes", "With fewer bytes free, new data is refused");
+  const reserveBytes = metrics.gauge("azimuth_disk_reserve_bytes", "With fewer bytes free, new data is rejected");
   const gauge = (name: string, help: string, labels: readonly string[]) =>
     showingOnly(metrics.gauge(name, help, labels));
   const ofPartition = ["partition", "table"];

@@ -16,7 +16,7 @@ interface Known {
   bytesMax: number;
   bytes: number;
   /** The number of checks since its replica was removed. */
-  looksGone: number;
+  pollsGone: number;
 }
 
 /** The share of a partition that must be deleted for a compaction to be worthwhile. */
@@ -24,7 +24,7 @@ const deletedShareMin = 0.1;
 /** With more tracked partitions than this, removed ones are forgotten. */
 const knownMax = 10_000;
 /** The number of checks after which a removed replica's data is assumed to be deleted. */
-const looksGoneMin = 5;
+const pollsGoneMin = 5;
 
 /** Returns a function to call after each measurement of the disk guard. */
 export function createReclaimer(
@@ -33,27 +33,27 @@ export function createReclaimer(
   const knownByPartition = new Map<number, Known>();
   let isBusy = false;
 
-  const look = (): void => {
+  const poll = (): void => {
     for (const [partition, known] of knownByPartition) {
       known.bytes = 0;
-      if (++known.looksGone > 1 && knownByPartition.size > knownMax) knownByPartition.delete(partition);
+      if (++known.pollsGone > 1 && knownByPartition.size > knownMax) knownByPartition.delete(partition);
     }
     for (const { descriptor, statistics: { bytes } } of partitions()) {
       const { partition } = descriptor;
       const bytesMax = Math.max(bytes, knownByPartition.get(partition)?.bytesMax ?? 0);
-      knownByPartition.set(partition, { descriptor, bytes, bytesMax, looksGone: 0 });
+      knownByPartition.set(partition, { descriptor, bytes, bytesMax, pollsGone: 0 });
     }
   };
 
   return (status) => {
-    look();
+    poll();
     if (status === undefined || status.room === "enough" || isBusy) return;
-    for (const [partition, { descriptor, bytes, bytesMax, looksGone }] of knownByPartition) {
-      const isGone = looksGone >= looksGoneMin;
-      const hasShrunk = looksGone === 0 && bytesMax - bytes > bytesMax * deletedShareMin;
+    for (const [partition, { descriptor, bytes, bytesMax, pollsGone }] of knownByPartition) {
+      const isGone = pollsGone >= pollsGoneMin;
+      const hasShrunk = pollsGone === 0 && bytesMax - bytes > bytesMax * deletedShareMin;
       if (!isGone && !(hasShrunk && bytes < status.freeBytes / 2)) continue;
       if (isGone) knownByPartition.delete(partition);
-      else knownByPartition.set(partition, { descriptor, bytes, bytesMax: bytes, looksGone });
+      else knownByPartition.set(partition, { descriptor, bytes, bytesMax: bytes, pollsGone });
       isBusy = true;
       const { tableId, firstToken, lastToken, localIndexes = [] } = descriptor;
       const ranges = [tableId, ...localIndexes].map((id) => partitionRange(id, firstToken, lastToken));

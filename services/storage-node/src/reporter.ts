@@ -33,7 +33,7 @@ export interface Reporter {
   /** Sends a report at the end of this turn. */
   soon(): void;
   /** Like `soon`, but the report includes unchanged replicas, too. */
-  tellAll(): void;
+  reportAll(): void;
   start(): Timer;
 }
 
@@ -74,7 +74,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
 
   return {
     soon,
-    tellAll() {
+    reportAll() {
       thinner.forget();
       soon();
     },

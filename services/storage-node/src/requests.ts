@@ -17,7 +17,7 @@ import type { PartitionReply } from "@azimuth/partition/requests.ts";
 import { takeExpiredBody, type ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { encodeBody, MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain, RequestMessage, ResponseMessage } from "@azimuth/rpc/messages.ts";
-import type { IdentifyAnswer } from "./identity.ts";
+import type { IdentifyResponse } from "./identity.ts";
 import type { Replicas } from "./replicas/replicas.ts";
 import { controlCommandIn, indexWriteIn, readCommandIn, watchRequestIn, writeCommandIn } from "./request-bodies.ts";
 
@@ -28,7 +28,7 @@ export const identifyMethod = "identify";
 const empty = new Uint8Array(0);
 
 export interface RequestHandlerDeps {
-  identify(): IdentifyAnswer;
+  identify(): IdentifyResponse;
   /** The counts of expired items; they are not counted if absent. */
   readonly expired?: ExpiredCounts;
   /** Returns undefined until the node has opened its replicas. */
@@ -47,7 +47,7 @@ export interface RequestHandlerDeps {
 export function createRequestHandler(deps: RequestHandlerDeps): (from: string, request: RequestMessage) => void {
   return (from, request) => {
     const reply: Reply = (status, body = empty, replica = 0, leads = false) => {
-      if (deps.log.isDebugging) logAnswer(deps.log, from, request, status);
+      if (deps.log.isDebugging) logResponse(deps.log, from, request, status);
       deps.respond(from, { kind: "response", id: request.id, status, body, replica, leads });
     };
     try {
@@ -87,8 +87,10 @@ function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage,
   }
 }
 
-function logAnswer(log: Logger, from: string, { method, group, attempt, trace }: RequestMessage, status: string): void {
-  log.debug("answered", { requestId: trace, from, method, partition: group, attempt, status });
+function logResponse(
+  log: Logger, from: string, { method, group, attempt, trace }: RequestMessage, status: string,
+): void {
+  log.debug("responded", { requestId: trace, from, method, partition: group, attempt, status });
 }
 
 /** Sends the response. `replica` and `leads` describe the responding replica, if it is a partition's. */
@@ -144,14 +146,14 @@ function replyWith(partition: Partition, answer: PartitionReply, reply: Reply, r
     case "full":
       return reply(answer.status, encodeBody({ reason: answer.reason }));
     case "wrong-epoch":
-      return reply("wrong-epoch", splitTold(partition));
+      return reply("wrong-epoch", encodeLastSplit(partition));
     case "unknown":
       return reply(answer.status);
   }
 }
 
 /** Encodes the last split, for the response to a request with an older epoch (packages/cluster, dispatch.ts). */
-function splitTold({ descriptor: { epoch }, statistics: { lastSplit } }: Partition): Uint8Array {
+function encodeLastSplit({ descriptor: { epoch }, statistics: { lastSplit } }: Partition): Uint8Array {
   return lastSplit === undefined ? empty : encodeBody({ epoch, ...lastSplit } as unknown as Plain);
 }
 

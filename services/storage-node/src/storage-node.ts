@@ -51,9 +51,9 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { Files } from "@azimuth/storage/files.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import {
-  askForNode, copiesOfNodes, type NodeAnswer, type NodeCopies, type NodeRequest,
-} from "./ask-for-node.ts";
-import { askForSplit, type SplitAnswer, type SplitRequest } from "./ask-for-split.ts";
+  requestNodeAction, copiesOfNodes, type NodeResponse, type NodeCopies, type NodeRequest,
+} from "./node-request.ts";
+import { requestSplit, type SplitResponse, type SplitRequest } from "./split-request.ts";
 import { createControl, type Control } from "./control.ts";
 import { createControlMembership, type ControlMembership } from "./control-membership.ts";
 import { createDiskGuard, spaceTopic, type DiskGuard } from "./disk-guard.ts";
@@ -128,9 +128,9 @@ export interface StorageNode {
   /** Returns what the partitions of all nodes served in the last hours, if this node has a replica of group 0. */
   heat(table: string | undefined): NodeHeat;
   /** Asks the control plane to split a partition, wherever its replicas are. */
-  split(request: SplitRequest, done: (answer: SplitAnswer) => void): void;
+  split(request: SplitRequest, done: (response: SplitResponse) => void): void;
   /** Sends the control plane an operator's action on a node, this one or another. */
-  wish(request: NodeRequest, done: (answer: NodeAnswer) => void): void;
+  action(request: NodeRequest, done: (response: NodeResponse) => void): void;
   /** Whether the conversion of the archive is complete, by this node's map. */
   isArchiveEncrypted(): boolean;
   /** Records in the control plane that the archive is encrypted. `done` gets the reason if that failed. */
@@ -266,8 +266,8 @@ class NodeProcess implements StorageNode {
       replicas: () => this.#opened?.replicas,
       followTables: () => this.#opened?.housekeeping.followTables(),
       send: (report) => {
-        const told = notice(nodeReportTopic, report as unknown as Plain);
-        for (const node of this.#names.controlNodes()) this.#sendToNode(node, told);
+        const message = notice(nodeReportTopic, report as unknown as Plain);
+        for (const node of this.#names.controlNodes()) this.#sendToNode(node, message);
       },
     });
     const control = this.#createControlMembership(host);
@@ -296,10 +296,10 @@ class NodeProcess implements StorageNode {
     return disk && createDiskGuard({
       clock, log, disk, node, nameOf,
       status: (group) => host.status(group),
-      looked: createReclaimer(engine, this.#partitions),
-      tell: (room) => {
-        const told = notice(spaceTopic, room as unknown as Plain);
-        for (const { number } of this.#follower.nodes()) if (number !== node) this.#sendToNode(number, told);
+      measured: createReclaimer(engine, this.#partitions),
+      broadcast: (room) => {
+        const message = notice(spaceTopic, room as unknown as Plain);
+        for (const { number } of this.#follower.nodes()) if (number !== node) this.#sendToNode(number, message);
       },
     });
   }
@@ -355,7 +355,7 @@ class NodeProcess implements StorageNode {
         random: random.split("capacity"), ceiling, heatWindowMs, isEnforced: (table) => isEnforced(table, capacity),
       },
       indexes: createIndexSender({ clock, dispatcher, routes: this.#routes, lag }),
-      fullDisks: (partition, growth) => this.#opened?.diskGuard?.refusal(partition, growth),
+      fullDisks: (partition, growth) => this.#opened?.diskGuard?.rejection(partition, growth),
       changed: () => reporter.soon(),
     });
   }
@@ -421,7 +421,7 @@ class NodeProcess implements StorageNode {
     control.follow();
     replicas.reconcile(this.#follower);
     housekeeping.followTables();
-    this.#heat.rangesAre(this.#follower.map().partitions);
+    this.#heat.setRanges(this.#follower.map().partitions);
   }
 
   #register(): void {
@@ -430,8 +430,8 @@ class NodeProcess implements StorageNode {
     const { incarnation, number } = this.#identity;
     const command = { operation: "RegisterNode", name, zone, endpoint, incarnation, founder: number } as const;
     const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
-    this.#connection.controlClient.send(command, options, (answer) => {
-      const { node: registered, refused } = answer.status === "ok" ? answer.outcome : {};
+    this.#connection.controlClient.send(command, options, (response) => {
+      const { node: registered, refused } = response.status === "ok" ? response.outcome : {};
       if (refused?.type === "NodeNotFound") {
         return log.error("this node was removed; with an empty data directory it can join again", { number });
       }
@@ -457,14 +457,14 @@ class NodeProcess implements StorageNode {
   #handleNotice({ topic, body }: NoticeMessage): void {
     try {
       if (topic === nodeReportTopic) {
-        this.#hearReport(nodeReportIn(body));
+        this.#receiveReport(nodeReportIn(body));
       } else if (topic === reportAllTopic) {
-        this.#opened?.reporter.tellAll();
+        this.#opened?.reporter.reportAll();
       } else if (topic === instructionTopic && this.#opened !== undefined && !this.#draining) {
         const { host, replicas } = this.#opened;
         executeInstruction(host, instructionIn(body), (split) => replicas.get(split.group)?.split(split) === true);
       } else if (topic === spaceTopic) {
-        this.#opened?.diskGuard?.heard(spaceNoticeIn(body));
+        this.#opened?.diskGuard?.received(spaceNoticeIn(body));
       }
     } catch (error) {
       if (!(error instanceof MalformedBody)) throw error;
@@ -472,11 +472,11 @@ class NodeProcess implements StorageNode {
     }
   }
 
-  #hearReport(sent: NodeReport): void {
+  #receiveReport(sent: NodeReport): void {
     const report = this.#reports.complete(sent);
     if (report === undefined) return this.#sendToNode(sent.node, notice(reportAllTopic, {}));
     this.#opened?.control.current()?.plane.report(report);
-    this.#heat.hear(report);
+    this.#heat.record(report);
   }
 
   #peerUp(peer: string): void {
@@ -515,8 +515,8 @@ class NodeProcess implements StorageNode {
     return heatOf(this.#heat, this.#follower, { table, ceiling: this.#config.partitionUnits ?? partitionCeiling });
   }
 
-  split(request: SplitRequest, done: (answer: SplitAnswer) => void): void {
-    askForSplit({ controlClient: this.#connection.controlClient, follower: this.#follower }, request, done);
+  split(request: SplitRequest, done: (response: SplitResponse) => void): void {
+    requestSplit({ controlClient: this.#connection.controlClient, follower: this.#follower }, request, done);
   }
 
   isArchiveEncrypted(): boolean {
@@ -525,12 +525,12 @@ class NodeProcess implements StorageNode {
 
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void {
     const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
-    this.#connection.controlClient.send({ operation: "ArchiveEncrypted" }, options, (answer) =>
-      done(answer.status === "ok" ? undefined : answer.reason));
+    this.#connection.controlClient.send({ operation: "ArchiveEncrypted" }, options, (response) =>
+      done(response.status === "ok" ? undefined : response.reason));
   }
 
-  wish(request: NodeRequest, done: (answer: NodeAnswer) => void): void {
-    askForNode(this.#connection.controlClient, request, done);
+  action(request: NodeRequest, done: (response: NodeResponse) => void): void {
+    requestNodeAction(this.#connection.controlClient, request, done);
   }
 
   copies(): readonly NodeCopies[] {

@@ -4,7 +4,7 @@
 import { listArchive, tableOfKey } from "@azimuth/archive/archive-names.ts";
 import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { isOfOtherCluster, withOwners } from "@azimuth/archive/owners.ts";
-import { unneededIn, type KeptMoments } from "@azimuth/archive/unneeded.ts";
+import { obsoleteObjectsIn, type RestorePoints } from "@azimuth/archive/obsolete-objects.ts";
 import type { ControlPlane } from "@azimuth/control-plane/control-plane.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -27,26 +27,26 @@ export interface TableArchives extends ArchiveDeps {
 }
 
 /** The minimum time between two log lines about archive failures. */
-const toldAgainAfterMs = 60_000;
+const logAgainAfterMs = 60_000;
 const askedForMs = 5000;
 
 export function createTableArchives(deps: TableArchivesDeps): TableArchives {
   const { clock, log, metrics, store, follower } = deps;
   const bytes = metrics.counter("azimuth_archive_bytes_total", "Bytes that this node wrote to archives of tables");
   const failures = metrics.counter("azimuth_archive_failures_total", "Times that an archive could not be used");
-  let toldAt = -Infinity;
+  let loggedAt = -Infinity;
   let isSweeping = false;
 
   const failed = (problem: StoreProblem): void => {
     failures.increment();
-    if (clock.now() - toldAt < toldAgainAfterMs) return;
-    toldAt = clock.now();
-    log.warn("the archive of tables cannot be used; it is tried again", { reason: problem.message });
+    if (clock.now() - loggedAt < logAgainAfterMs) return;
+    loggedAt = clock.now();
+    log.warn("the archive of tables cannot be used; it will be retried", { reason: problem.message });
   };
 
-  const keptOf = (table: string): Promise<KeptMoments> => new Promise((resolve, reject) => {
+  const keptOf = (table: string): Promise<RestorePoints> => new Promise((resolve, reject) => {
     const limit = clock.after(askedForMs, () =>
-      reject(new StoreProblem("Unavailable", "the control plane did not answer")));
+      reject(new StoreProblem("Unavailable", "the control plane did not respond")));
     deps.controlPlane()?.archives((archives) => {
       limit.cancel();
       resolve(archives.find((each) => each.table === table) ?? { moments: [] });
@@ -60,7 +60,7 @@ export function createTableArchives(deps: TableArchivesDeps): TableArchives {
       if (table === undefined || await isOfOtherCluster(store, table, follower.clusterId)) continue;
       // List first and ask the control plane afterwards, so that objects written in between are not deleted.
       const archive = await listArchive(store, table);
-      for (const key of unneededIn(archive, await keptOf(table))) await store.delete(key);
+      for (const key of obsoleteObjectsIn(archive, await keptOf(table))) await store.delete(key);
     }
   };
 

@@ -1,4 +1,4 @@
-// Tests nodes whose disks fill up and get room again: whole clusters on virtual time.
+// Tests nodes whose disks fill up and get space again: whole clusters on virtual time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -9,8 +9,8 @@ const megabyte = 2 ** 20;
 const totalBytes = 10_000 * megabyte;
 const reserve = 256 * megabyte;
 const nodes = ["node-1", "node-2", "node-3"];
-const full = "This attempt changed nothing and may be repeated: the disks of node-1, node-2 and node-3 have no room for new " +
-  "data; reads and deletions go on.";
+const full = "This attempt changed nothing and may be repeated: the disks of node-1, node-2 and node-3 have no space for new " +
+  "data; reads and deletions still work.";
 
 interface Answer {
   readonly status: number;
@@ -26,7 +26,7 @@ class Cluster {
     trace: (line) => void this.lines.push(line),
   });
 
-  /** Long enough for every node to look and to hear of it. */
+  /** Leaves this share of the disks free, and waits until every node has measured and been notified. */
   async leave(share: number, on: readonly string[] = nodes): Promise<void> {
     for (const node of on) this.#freeByNode.set(node, share * reserve);
     await this.pass(2500);
@@ -73,7 +73,7 @@ async function startCluster(): Promise<Cluster> {
 
 const item = (id: string) => ({ TableName: "items", Key: { id: { S: id } } });
 
-test("while all disks are nearly full, what adds data is refused at once and the rest goes on", async () => {
+test("while all disks are nearly full, writes that add data are rejected immediately and the rest continues", async () => {
   const cluster = await startCluster();
   await cluster.leave(0.9);
   const update = { UpdateExpression: "SET more = :more", ExpressionAttributeValues: { ":more": { S: "more" } } };
@@ -95,7 +95,7 @@ test("while all disks are nearly full, what adds data is refused at once and the
   assert.equal((await cluster.ask("DeleteTable", { TableName: "items" })).status, 200);
 });
 
-test("each node says once that its disk is nearly full, and once that it has room again; then writes go on", async () => {
+test("each node logs once that its disk is nearly full, and once that it has space again; then writes resume", async () => {
   const cluster = await startCluster();
   await cluster.leave(0.9);
   await cluster.leave(0.6);
@@ -103,24 +103,24 @@ test("each node says once that its disk is nearly full, and once that it has roo
   assert.equal((await cluster.put("b")).status, 500, "a little more than the reserve is not enough yet");
   await cluster.leave(1.6);
   assert.equal((await cluster.put("b")).status, 200);
-  assert.deepEqual([cluster.told("the disk is nearly full"), cluster.told("the disk has room again")], [3, 3]);
+  assert.deepEqual([cluster.told("the disk is nearly full"), cluster.told("the disk has space again")], [3, 3]);
 });
 
-test("one full disk stops nobody, until another node is needed that is away", async () => {
+test("one full disk stops no writes, until another node is down", async () => {
   const cluster = await startCluster();
   await cluster.leave(0.1, ["node-1"]);
   assert.equal((await cluster.put("b")).status, 200);
   cluster.world.crashNode("node-2");
   await cluster.pass(5000);
   const { status, body } = await cluster.put("c");
-  const reason = "the disk of node-1 has no room for new data; reads and deletions go on";
+  const reason = "the disk of node-1 has no space for new data; reads and deletions still work";
   assert.deepEqual([status, body["message"]], [500, `This attempt changed nothing and may be repeated: ${reason}.`]);
   cluster.world.startNode("node-2");
   await cluster.pass(5000);
   assert.equal((await cluster.put("c")).status, 200);
 });
 
-test("a retry of a write that was carried out before the disks were full is answered like the first attempt", async () => {
+test("a retry of a write that was executed before the disks were full gets the first attempt's response", async () => {
   const cluster = await startCluster();
   const more = { ConditionExpression: "attribute_not_exists(id)" };
   const send = (attempt: number) => cluster.world.request("router-1", "PutItem",

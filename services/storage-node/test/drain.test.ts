@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 
-test("a node that leads on after it was drained does what the control plane asks for", async () => {
+test("a node that still leads after it was drained follows the control plane's instructions", async () => {
   const random = createSeededRandom("drain").split("world");
   const world = new World({ random, zones: 1, nodesPerZone: 1, routers: 1, partitionsPerTable: 1 });
   const operator = world.startOperator();

@@ -14,7 +14,7 @@ function workOf(periods: HousekeepingPeriods): Readonly<Record<string, number>> 
     expireRecords: count("records"), sweepExpired: count("items"), followTables: count("indexes"),
   } as unknown as Partition;
   const partitions = () => [partition, partition];
-  const deps = { clock, recovery: { look: count("transactions") }, partitions, sweepArchives: count("archives") };
+  const deps = { clock, recovery: { poll: count("transactions") }, partitions, sweepArchives: count("archives") };
   const housekeeping = createHousekeeping(deps, periods);
   housekeeping.start();
   clock.advance(999);
@@ -25,11 +25,11 @@ function workOf(periods: HousekeepingPeriods): Readonly<Record<string, number>> 
   return counts;
 }
 
-test("each piece of housekeeping comes round by its own period, for every partition, until the node stops", () => {
+test("each housekeeping task runs with its own period, for every partition, until the node stops", () => {
   assert.deepEqual(workOf({}), { transactions: 70, records: 14, items: 2 });
   assert.deepEqual(workOf({ recordSweepMs: 35_000, ttlSweepMs: 10_000 }), { transactions: 70, records: 4, items: 14 });
 });
 
-test("a node that is told to delete no expired items does not look for any", () => {
+test("a node with TTL sweeps turned off runs none", () => {
   assert.deepEqual(workOf({ ttlSweepMs: 0 }), { transactions: 70, records: 14 });
 });

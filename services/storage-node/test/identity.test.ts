@@ -2,22 +2,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Member } from "@azimuth/foundation/members.ts";
-import { decideFounding, type IdentifyAnswer, type Identity } from "../src/identity.ts";
+import { decideFounding, type IdentifyResponse, type Identity } from "../src/identity.ts";
 
 const members: readonly Member[] = [1, 2, 3].map((number) => ({
   name: `node-${number}`, zone: `az-${number}`, endpoint: `127.0.0.1:${number}`,
 }));
 const own: Identity = { cluster: "c", name: "node-2", incarnation: "mine", number: 0, foundedWith: {} };
 
-function blank(name: string): IdentifyAnswer {
+function blank(name: string): IdentifyResponse {
   return { cluster: "c", name, incarnation: `of ${name}`, number: 0, foundedWith: {} };
 }
 
-function formed(name: string, number: number, foundedWith: Record<string, string>): IdentifyAnswer {
+function formed(name: string, number: number, foundedWith: Record<string, string>): IdentifyResponse {
   return { cluster: "c", name, incarnation: `of ${name}`, number, foundedWith };
 }
 
-function answers(...given: readonly IdentifyAnswer[]): ReadonlyMap<string, IdentifyAnswer> {
+function answers(...given: readonly IdentifyResponse[]): ReadonlyMap<string, IdentifyResponse> {
   return new Map(given.map((answer) => [answer.name, answer]));
 }
 
@@ -30,7 +30,7 @@ test("a node founds when all other initial members are as new as itself, under i
   });
 });
 
-test("a node waits while an initial member has not answered", () => {
+test("a node waits while an initial member has not responded", () => {
   assert.deepEqual(decideFounding(own, members, answers(blank("node-1"))), { kind: "wait" });
 });
 

@@ -5,7 +5,7 @@ import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createIndexLag } from "../src/index-lag.ts";
 
-test("changes wait while the fault lasts, and go on when it ends", () => {
+test("changes wait while the fault lasts, and are sent when it ends", () => {
   const clock = new ManualClock();
   const faults = new ActiveFaults(clock);
   const lag = createIndexLag(clock, faults);

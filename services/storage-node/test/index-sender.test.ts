@@ -1,4 +1,4 @@
-// Tests how changes find the partitions of an index, with nodes that answer as the test says.
+// Tests how changes find the partitions of an index, with nodes that respond as the test says.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@azimuth/foundation/clock.ts";

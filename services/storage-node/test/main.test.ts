@@ -27,7 +27,7 @@ function startNode(data: string) {
   ], { stdio: ["ignore", "pipe", "pipe"] });
 }
 
-/** Names and contents of what lies in the log's directory. */
+/** Returns the names and contents of the files in the log's directory. */
 function contentOf(directory: string): readonly string[] {
   return readdirSync(directory).map((name) => `${name} ${readFileSync(join(directory, name)).toString("base64")}`);
 }
@@ -55,7 +55,7 @@ test("a node started on the directory of a live one ends without touching its lo
   rmSync(data, { recursive: true });
 });
 
-test("a node that is told to end vouches for the last record of its log", async () => {
+test("a node that shuts down gracefully writes the clean-close marker for its log", async () => {
   const data = mkdtempSync(join(tmpdir(), "azimuth-node-"));
   const directory = join(data, "log");
   const open = () => createLogStore({ files: createRealFiles({ directory, onFatal }), log: silentLogger, onFatal });
@@ -85,7 +85,7 @@ function mountDisk(context: TestContext, size: string): string | undefined {
   return undefined;
 }
 
-test("a node says whose disk is full, and starts when there is room again", async (context) => {
+test("a node says whose disk is full, and starts when there is space again", async (context) => {
   const disk = mountDisk(context, "8m");
   if (disk === undefined) return;
   const data = join(disk, "node-1");
@@ -101,7 +101,7 @@ test("a node says whose disk is full, and starts when there is room again", asyn
   assert.deepEqual(await once(again, "exit"), [0, null]);
 });
 
-test("a node sees its disk get full and get room again, and lives", { timeout: 120_000 }, async (context) => {
+test("a node sees its disk fill up and get space again, and keeps running", { timeout: 120_000 }, async (context) => {
   const disk = mountDisk(context, "120m");
   if (disk === undefined) return;
   const rest = join(disk, "something-else");
@@ -117,7 +117,7 @@ test("a node sees its disk get full and get room again, and lives", { timeout: 1
       while (freeBytes() > 13 * 2 ** 20) appendFileSync(rest, Buffer.alloc(2 ** 20));
     }],
     ["the disk is nearly full", () => rmSync(rest)],
-    ["the disk has room again", () => void node.kill("SIGTERM")],
+    ["the disk has space again", () => void node.kill("SIGTERM")],
   ];
   let step = 0;
   node.stdout.on("data", (lines) => {

@@ -1,4 +1,4 @@
-// The node's part in forgetting answered writes: it looks now and then whether their records may go.
+// Tests that a node periodically expires idempotency records.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -13,7 +13,7 @@ import { walkRange } from "@azimuth/storage/walk-range.ts";
 const limitMs = 60_000;
 const slackMs = 20_000;
 
-test("the records of answered writes go from every node when their time is over, and not before", async () => {
+test("idempotency records are deleted from every node when they expire, and not before", async () => {
   const random = createSeededRandom("old records");
   const world = new World({ random, zones: 3, nodesPerZone: 1, routers: 1 });
   world.startAll();

@@ -23,43 +23,43 @@ function nodeWith(bytesByPartition: Record<number, number>) {
   const partitions = (): Partition[] => Object.entries(bytesByPartition).map(([id, bytes]) => ({
     descriptor: { partition: Number(id), tableId: Number(id), firstToken, lastToken, epoch: 1 }, statistics: { bytes },
   }) as unknown as Partition);
-  const looked = createReclaimer(engine, partitions);
-  const look = (room: SpaceLevel, times = 1): void => {
+  const measured = createReclaimer(engine, partitions);
+  const poll = (room: SpaceLevel, times = 1): void => {
     const status: DiskStatus = { room, freeBytes: 1000, totalBytes: 10_000, reserveBytes: 1000 };
-    for (let each = 0; each < times; each++) looked(status);
+    for (let each = 0; each < times; each++) measured(status);
   };
-  return { bytesByPartition, compacted, look, finish: () => underWay.shift()?.() };
+  return { bytesByPartition, compacted, poll, finish: () => underWay.shift()?.() };
 }
 
-test("a partition that has lost much is compacted while room is short, once, and one after the other", () => {
-  const { bytesByPartition, compacted, look, finish } = nodeWith({ 1: 900, 2: 900 });
-  look("enough");
+test("partitions that have shrunk much are compacted while space is short, once each and one at a time", () => {
+  const { bytesByPartition, compacted, poll, finish } = nodeWith({ 1: 900, 2: 900 });
+  poll("enough");
   Object.assign(bytesByPartition, { 1: 400, 2: 300 });
-  look("enough", 3);
+  poll("enough", 3);
   assert.deepEqual(compacted, []);
-  look("short", 3);
+  poll("short", 3);
   assert.deepEqual(compacted, [1]);
   finish();
-  look("short", 3);
+  poll("short", 3);
   finish();
-  look("short", 3);
+  poll("short", 3);
   assert.deepEqual(compacted, [1, 2]);
 });
 
-test("nothing is compacted that has lost little, or of which more is left than there is room for", () => {
-  const { bytesByPartition, compacted, look } = nodeWith({ 1: 400, 2: 5000 });
-  look("enough");
+test("a partition is not compacted if it shrank little, or if there is no space for what is left", () => {
+  const { bytesByPartition, compacted, poll } = nodeWith({ 1: 400, 2: 5000 });
+  poll("enough");
   Object.assign(bytesByPartition, { 1: 390, 2: 2000 });
-  look("spent", 10);
+  poll("spent", 10);
   assert.deepEqual(compacted, []);
 });
 
-test("what a deleted table held is compacted whatever that was, a little later", () => {
-  const { bytesByPartition, compacted, look } = nodeWith({ 1: 5000, 2: 10 });
-  look("short");
+test("a deleted table's range is compacted whatever its size, a little later", () => {
+  const { bytesByPartition, compacted, poll } = nodeWith({ 1: 5000, 2: 10 });
+  poll("short");
   delete bytesByPartition[1];
-  look("short");
+  poll("short");
   assert.deepEqual(compacted, []);
-  look("short", 10);
+  poll("short", 10);
   assert.deepEqual(compacted, [1]);
 });

@@ -93,7 +93,7 @@ test("a replica that the log has lost is not founded again, in this run or a lat
   assert.deepEqual(bench.created, [founders[0], successor]);
 });
 
-test("a replica that was destroyed and is in the log again, by damage, goes again and is in nobody's way", () => {
+test("a destroyed replica that log damage brings back is destroyed again and blocks nothing", () => {
   const bench = new Bench();
   bench.inLog.set(group, founders[0] as number);
   const successor = replicaIdOf(2, node);
@@ -234,7 +234,7 @@ test("a child waits until its parent's replica has been split here, and then beg
   assert.equal(bench.created.length, 1);
 });
 
-test("a child that the process did not come to create is created after the restart, not fetched by a snapshot", () => {
+test("a child that the process did not get to create is created after the restart, not fetched by a snapshot", () => {
   const bench = new SplitBench();
   const descriptor = {
     partition: 6, tableId: 7, firstToken: second.firstToken, lastToken: second.lastToken, epoch: 2,
@@ -251,7 +251,7 @@ test("a child that the process did not come to create is created after the resta
   assert.equal(left, 0);
 });
 
-test("a parent's replica that cannot look at its state leaves a child alone that was born here", () => {
+test("a parent's replica that cannot read its state does not touch a child that was created here", () => {
   const bench = new SplitBench();
   const descriptor = { partition: 6, tableId: 7, firstToken: second.firstToken, lastToken: second.lastToken, epoch: 2 };
   bench.engine.write([{ kind: "put", key: pendingChildKey(6), value: encodePendingChild({ descriptor, voters: founders }) }], () => {});
@@ -308,7 +308,7 @@ test("a parent's replica that leaves in the middle of its split takes along what
 const moved = { ...parent, configEpoch: 1, voters: [replicaIdOf(1, 4), ...founders.slice(1)] };
 const { tableId, firstToken, lastToken } = before;
 
-test("what is left of a replica that the log has lost goes when another has taken its place elsewhere", () => {
+test("the data of a replica that the log has lost is deleted when another has replaced it elsewhere", () => {
   const bench = new SplitBench();
   bench.held.clear();
   const { start: key } = partitionRange(tableId, firstToken, lastToken);
@@ -346,7 +346,7 @@ test("what is left of a replica that the log has lost stays where a child of it 
   }
 });
 
-test("what is left of a replica that the log has lost waits for one whose state may reach into it, and then goes", () => {
+test("the data of a replica that the log has lost is deleted only when no other state may overlap it", () => {
   const bench = new SplitBench();
   bench.alsoListed = [{ ...second, replica: founders[0] }];
   const { start: key } = partitionRange(tableId, second.firstToken, lastToken);

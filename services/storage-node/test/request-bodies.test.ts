@@ -1,4 +1,4 @@
-// Tests that malformed bodies of messages are refused before they reach the rest of a node.
+// Tests that malformed bodies of messages are rejected before they reach the rest of a node.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -101,19 +101,19 @@ function md5Of(bytes: Uint8Array): Buffer {
 
 /** Cuts content into parts; each but the last has `partBytes`. */
 async function* partsOf(content: Content): AsyncGenerator<Uint8Array, undefined> {
-  let gathered: Uint8Array[] = [];
+  let buffered: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of chunksOf(content)) {
     let rest = chunk;
     while (bytes + rest.length >= partBytes) {
-      yield joined([...gathered, rest.subarray(0, partBytes - bytes)]);
+      yield joined([...buffered, rest.subarray(0, partBytes - bytes)]);
       rest = rest.subarray(partBytes - bytes);
-      gathered = [];
+      buffered = [];
       bytes = 0;
     }
     // The source may use the memory of a chunk again.
-    if (rest.length > 0) gathered.push(Uint8Array.from(rest));
+    if (rest.length > 0) buffered.push(Uint8Array.from(rest));
     bytes += rest.length;
   }
-  if (bytes > 0) yield joined(gathered);
+  if (bytes > 0) yield joined(buffered);
 }

@@ -2,7 +2,7 @@
 // registration from nodes, and the changes that the autoadmin decides on. They are plain data for MessagePack.
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
-import type { Draw, Grants } from "@azimuth/capacity/draw.ts";
+import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
 import type { TableCommand, TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { SplitDone } from "../map/halves.ts";
 import type { AccountEntry, CredentialRecord, NodeRecord, NodeState } from "../map/cluster-map.ts";
@@ -176,7 +176,7 @@ export interface ScaleCommand {
 export interface DrawCapacityCommand {
   readonly operation: "DrawCapacity";
   readonly router: string;
-  readonly draws: readonly Draw[];
+  readonly draws: readonly LeaseRequest[];
 }
 
 export type ControlCommand =

@@ -1,7 +1,7 @@
 // Sends control commands to the leader of group 0. It tries the process that responded last, then each node that holds
 // group 0, and follows their leader hints. Until the deadline it retries commands that certainly were not executed. A
 // command with an unknown outcome is retried only if it is idempotent, or if the control plane can deduplicate it by
-// its request token (control-plane, decide/once.ts).
+// its request token (control-plane, decide/idempotency.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";

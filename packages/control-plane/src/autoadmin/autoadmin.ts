@@ -26,7 +26,7 @@ export type { AutoadminOptions } from "./observations.ts";
 export interface AutoadminDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  run(command: ControlCommand, done: (answer: ControlAnswer) => void): void;
+  run(command: ControlCommand, done: (response: ControlAnswer) => void): void;
   instruct(node: number, instruction: Instruction): void;
 }
 
@@ -58,13 +58,13 @@ interface Memory extends Observations {
 export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions): Autoadmin {
   const blankAt = (now: number): Memory => blank(now, options);
   let memory = blankAt(0);
-  let commandsUnderWay = 0;
+  let commandsInFlight = 0;
 
-  const carryOut = (action: Action): void => {
+  const execute = (action: Action): void => {
     if (action.kind === "command") {
-      commandsUnderWay++;
+      commandsInFlight++;
       logCommand(deps.log, action.command);
-      deps.run(action.command, () => commandsUnderWay--);
+      deps.run(action.command, () => commandsInFlight--);
       return;
     }
     const { node, instruction } = action;
@@ -93,12 +93,12 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
     },
     run(state) {
       // Its own commands change what the next plan should see: wait for them.
-      if (commandsUnderWay > 0) return;
+      if (commandsInFlight > 0) return;
       const now = deps.clock.now();
       memory.missingSince = noteMissing(viewCluster(state, memory, options, now));
       const view = viewCluster(state, memory, options, now, deps.clock.wallNow());
       if (isBusy(view)) memory.lastBusyAt = now;
-      for (const action of plan(view)) carryOut(action);
+      for (const action of plan(view)) execute(action);
     },
     restorableTo(state, table) {
       const { clock } = deps;

@@ -111,12 +111,12 @@ export function viewCluster(
 ): ClusterView {
   const silence = (node: number): number =>
     now - (observations.reports.get(node)?.receivedAt ?? observations.leadingSince);
-  const isHeard = (node: number): boolean =>
+  const isReporting = (node: number): boolean =>
     observations.reports.has(node) && silence(node) < options.nodeLiveWithinMs;
   const liveNodes = [...state.nodes.values()].filter(
-    (node) => node.state === "up" && !node.retired && isHeard(node.number));
+    (node) => node.state === "up" && !node.retired && isReporting(node.number));
   const live = new Set(liveNodes.map((node) => node.number));
-  const groups = groupViews(observations, isHeard);
+  const groups = groupViews(observations, isReporting);
   return {
     state, options, now, wallNow, observations, liveNodes,
     isLive: (node) => live.has(node),
@@ -131,7 +131,7 @@ export function viewCluster(
   };
 }
 
-function groupViews(observations: Observations, isHeard: (node: number) => boolean): Map<number, GroupView> {
+function groupViews(observations: Observations, isReporting: (node: number) => boolean): Map<number, GroupView> {
   const groups = new Map<number, GroupView>();
   for (const { report } of observations.reports.values()) {
     for (const replica of report.groups) {
@@ -140,16 +140,16 @@ function groupViews(observations: Observations, isHeard: (node: number) => boole
         view = { leader: undefined, freshest: undefined, byReplica: new Map() };
         groups.set(replica.group, view);
       }
-      addReplica(view, replica, isHeard(report.node));
+      addReplica(view, replica, isReporting(report.node));
     }
   }
   return groups;
 }
 
-function addReplica(view: GroupView, replica: GroupReport, isHeard: boolean): void {
+function addReplica(view: GroupView, replica: GroupReport, isReporting: boolean): void {
   view.byReplica.set(replica.replica, replica);
   if (replica.corrupted || !replica.initialised) return;
-  const leads = replica.role === "leader" && isHeard;
+  const leads = replica.role === "leader" && isReporting;
   if (leads && (view.leader === undefined || replica.term > view.leader.term)) view.leader = replica;
   if (replica.joint) return;
   if (view.freshest === undefined || replica.applied > view.freshest.applied) view.freshest = replica;

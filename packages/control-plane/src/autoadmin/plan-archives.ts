@@ -48,7 +48,7 @@ function planBackup(
   }
   const leaders = leadersOf(view, source);
   if (leaders === undefined || !isArchivedThrough(view, source, time)) return [];
-  const sum = (figure: "items" | "bytes"): number => leaders.reduce((total, report) => total + report[figure], 0);
+  const sum = (field: "items" | "bytes"): number => leaders.reduce((total, report) => total + report[field], 0);
   return [{ event: "backup-made", backup: id, itemCount: sum("items"), bytes: sum("bytes") }];
 }
 

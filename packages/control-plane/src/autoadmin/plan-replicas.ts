@@ -30,14 +30,14 @@ export function planReplicas(view: ClusterView): readonly Action[] {
   const records = view.state.groups();
   const replaced = records.filter((record) => record.replacing !== undefined);
   // A group without a quorum may never finish its change, so it does not count against the limit.
-  let underWay = replaced.filter((record) => view.group(record.partition).leader !== undefined).length;
+  let inProgress = replaced.filter((record) => view.group(record.partition).leader !== undefined).length;
   const ring = createRing(view.liveNodes);
   for (const record of records) {
     const action = record.replacing === undefined
-      ? planSettled(view, record, ring, underWay < view.options.replacementsMax)
+      ? planSettled(view, record, ring, inProgress < view.options.replacementsMax)
       : planReplacement(view, record, record.replacing);
     if (action === undefined) continue;
-    if (isStart(action)) underWay++;
+    if (isStart(action)) inProgress++;
     actions.push(action);
   }
   if (replaced.length === 0 && !actions.some(isStart)) actions.push(...planRebalance(view, ring));
@@ -56,8 +56,8 @@ function planSettled(
   const hasChanged = freshest !== undefined && !sameMembers(freshest.voters, record.voters);
   if (hasChanged) return recordMembership(view, record, freshest);
   if (leader === undefined || leader.joint) return undefined;
-  const stray = leader.learners[0];
-  if (stray !== undefined) return change(leader, [{ kind: "remove", replica: stray }]);
+  const orphan = leader.learners[0];
+  if (orphan !== undefined) return change(leader, [{ kind: "remove", replica: orphan }]);
   return mayStart ? planRepair(view, record, ring, leader) : undefined;
 }
 

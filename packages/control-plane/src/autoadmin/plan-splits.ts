@@ -12,12 +12,12 @@ import { planGrowth } from "./plan-growth.ts";
 
 export function planSplits(view: ClusterView): readonly Action[] {
   const records = [...view.state.partitions.values()];
-  const underWay = records.filter((record) => record.splitting !== undefined);
+  const inProgress = records.filter((record) => record.splitting !== undefined);
   // A split that waits for an index, a replica or a leader may wait forever, so it does not count against the limit.
-  const active = underWay.filter((record) => isGoingOn(view, record));
+  const active = inProgress.filter((record) => isProgressing(view, record));
   const starts = [...records.flatMap((record) => planStart(view, record)), ...planGrowth(view)]
     .slice(0, Math.max(0, view.options.splitsMax - active.length));
-  return [...starts, ...underWay.flatMap((record) => planNext(view, record))];
+  return [...starts, ...inProgress.flatMap((record) => planNext(view, record))];
 }
 
 function planStart(view: ClusterView, { partition, epoch, splitting, replacing }: PartitionRecord): readonly Action[] {
@@ -37,7 +37,7 @@ function planNext(view: ClusterView, { partition, splitting, replacing }: Partit
   return [{ kind: "instruct", node: nodeOfReplica(leader.replica), instruction }];
 }
 
-function isGoingOn(view: ClusterView, { partition, replacing }: PartitionRecord): boolean {
+function isProgressing(view: ClusterView, { partition, replacing }: PartitionRecord): boolean {
   const { leader } = view.group(partition);
   return leader !== undefined && leader.splitRests !== true && replacing === undefined;
 }

@@ -29,7 +29,7 @@ export function planTables(view: ClusterView): readonly Action[] {
       const event = { operation: "TableEvent", tableId, event: "partitions-ready" } as const;
       actions.push(command(stream === undefined ? event : { ...event, stream }));
     }
-    if (status === "DELETING" && isGone(view, tableId) && hasLetGo(view, table)) {
+    if (status === "DELETING" && isGone(view, tableId) && hasDroppedItems(view, table)) {
       actions.push(command({ operation: "TableEvent", tableId, event: "replicas-gone" }));
     }
     const isOver = status === "ACTIVE" && table.formerName !== undefined && table.archiving?.isOn !== true
@@ -42,19 +42,19 @@ export function planTables(view: ClusterView): readonly Action[] {
 function planIndex(view: ClusterView, { tableId, status }: TableDefinition, index: IndexDefinition): readonly Action[] {
   const { indexId } = index;
   if (status === "DELETING" || index.kind === "local") return [];
-  const tell = (event: "allocated" | "built" | "gone"): readonly Action[] =>
+  const eventCommand = (event: "allocated" | "built" | "gone"): readonly Action[] =>
     [command({ operation: "IndexEvent", tableId, indexId, event })];
-  if (index.status === "DELETING") return isGone(view, indexId) ? tell("gone") : [];
+  if (index.status === "DELETING") return isGone(view, indexId) ? eventCommand("gone") : [];
   // A clock that was set back must not delay the index by that much.
   const ageMs = index.addedAt === undefined ? Number.POSITIVE_INFINITY : Math.abs(view.wallNow - index.addedAt);
   if (ageMs < (index.backfilling ? 2 : 1) * vectorPhaseMs) return [];
-  if (!index.backfilling) return hasLeaders(view, indexId) ? tell("allocated") : [];
+  if (!index.backfilling) return hasLeaders(view, indexId) ? eventCommand("allocated") : [];
   const isBuilt = view.state.partitionsOf(tableId).every(({ partition, splitting }) => {
     const { builtIndexes = [], lastSplit } = view.group(partition).leader ?? {};
     // While a split is done but not recorded, no report covers the second half.
     return builtIndexes.includes(indexId) && (splitting === undefined || lastSplit?.child !== splitting.child);
   });
-  return isBuilt ? tell("built") : [];
+  return isBuilt ? eventCommand("built") : [];
 }
 
 /** Returns whether every partition has opened the stream being enabled, or closed the one being disabled. */
@@ -70,7 +70,7 @@ function isStreamSettled(view: ClusterView, table: TableDefinition): boolean {
 }
 
 /** For a deleted table whose partitions are kept for its streams, returns whether all have dropped their items. */
-function hasLetGo(view: ClusterView, { tableId, uuid }: TableDefinition): boolean {
+function hasDroppedItems(view: ClusterView, { tableId, uuid }: TableDefinition): boolean {
   const kept = [...view.state.tables.values()].find((table) => table.uuid === uuid && table.tableId !== tableId);
   if (kept?.formerName === undefined) return true;
   return view.state.partitionsOf(kept.tableId).every(({ partition, voters }) => {

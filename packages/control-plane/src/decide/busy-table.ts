@@ -19,7 +19,7 @@ export function busyProblem(table: TableDefinition, { change, indexUpdate }: Cha
     const inUse = problemOfIndex(table, table.indexes?.find((index) => index.name === name));
     if (inUse !== undefined) return inUse;
   }
-  const under = indexesUnderWay(table);
+  const under = indexesInProgress(table);
   if (change.billingMode !== undefined || [change, ...changes].some(({ throughput }) => throughput !== undefined)) {
     return problemOfUnits(table, under);
   }
@@ -44,20 +44,20 @@ export function problemOfIndex(table: TableDefinition, index: IndexDefinition | 
   return `Index is being created but is not backfilling yet. ${subject}`;
 }
 
-interface IndexesUnderWay {
+interface IndexesInProgress {
   readonly isCreated: boolean;
   readonly names: string;
 }
 
 /** Returns the indexes that keep the table UPDATING; undefined if a change of units does. */
-function indexesUnderWay({ indexes = [] }: TableDefinition): IndexesUnderWay | undefined {
+function indexesInProgress({ indexes = [] }: TableDefinition): IndexesInProgress | undefined {
   const waited = indexes.filter(({ kind, status, backfilling }) =>
     kind === "global" && (status === "DELETING" || (status === "CREATING" && !backfilling)));
   if (waited.length === 0) return undefined;
   return { isCreated: waited[0]?.status === "CREATING", names: waited.map(({ name }) => name).join(", ") };
 }
 
-function problemOfUnits({ name }: TableDefinition, under: IndexesUnderWay | undefined): string {
+function problemOfUnits({ name }: TableDefinition, under: IndexesInProgress | undefined): string {
   if (under === undefined) return `Table IOPS are currently being updated. Table: ${name}`;
   const done = under.isCreated ? "created" : "deleted";
   return `Can't change table IOPS when an index is being ${done}. Table: ${name} Indexes: [${under.names}]`;

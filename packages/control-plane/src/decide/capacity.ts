@@ -16,7 +16,7 @@ import type { CapacityChange, IndexCapacityChange, UpdateTableCommand } from "@a
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { countedToday, decreaseProblem, unitChangesAfter, type Provisioned } from "./unit-changes.ts";
 
-type Refusal = NonNullable<ControlOutcome["refused"]>;
+type Rejection = NonNullable<ControlOutcome["refused"]>;
 type TableChange = UpdateTableCommand["change"];
 type BillingMode = TableDefinition["billingMode"];
 
@@ -31,7 +31,7 @@ const noUnits: Throughput = { readUnits: 0, writeUnits: 0 };
 /** Returns why the change is not allowed; undefined if it is. */
 export function capacityProblem(
   table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[], now: number,
-): Refusal | undefined {
+): Rejection | undefined {
   const mode = change.billingMode ?? table.billingMode;
   if (mode === "PAY_PER_REQUEST" && change.throughput !== undefined && change.billingMode === undefined) {
     return invalidBecause(
@@ -92,7 +92,7 @@ export function describedAt(table: TableDefinition, now: number): TableDefinitio
  * Returns the table for UpdateTable's response. A maximum that was removed is shown as the -1 of the request. An index
  * that gets new units is UPDATING and shows its old ones, and so does a warm throughput that is raised.
  */
-export function answeredCapacity(
+export function capacityInResponse(
   before: TableDefinition, table: TableDefinition, change: TableChange, indexChanges: readonly IndexCapacityChange[],
 ): TableDefinition {
   const isSameMode = before.billingMode === table.billingMode;
@@ -160,7 +160,7 @@ function withMaximum<Owner extends Capacity>(owner: Owner, maximum: OnDemandMaxi
 /** Checks which settings an index accepts in each billing mode. */
 function problemOfIndexMode(
   mode: BillingMode, { name, throughput, onDemandMaximum, warmThroughput }: IndexCapacityChange,
-): Refusal | undefined {
+): Rejection | undefined {
   const further = onDemandMaximum ?? warmThroughput;
   if (mode === "PAY_PER_REQUEST" && (throughput !== undefined || further === undefined)) {
     return invalidBecause(`The only Updates for index: ${name} when TableThroughputMode is PAY_PER_REQUEST ` +
@@ -178,7 +178,7 @@ function problemOfOne(
   mode: BillingMode,
   table: TableDefinition,
   whose: Whose,
-): Refusal | undefined {
+): Rejection | undefined {
   if (mode === "PROVISIONED" && onDemandMaximum !== undefined) {
     const direction = onDemandMaximum.readUnits === undefined ? "Write" : "Read";
     const owner = whose.index === undefined ? "" : ` for index : ${whose.index}`;
@@ -204,7 +204,7 @@ function problemOfOne(
   return undefined;
 }
 
-function willNotChange({ readUnits, writeUnits }: Throughput, { index }: Whose): Refusal {
+function willNotChange({ readUnits, writeUnits }: Throughput, { index }: Whose): Rejection {
   const [subject, owner] = index === undefined ? ["the table", "the table"] : [`the index ${index}`, `index ${index}`];
   return {
     type: "ValidationException",
@@ -220,11 +220,11 @@ function globalIndexes(table: TableDefinition): readonly IndexDefinition[] {
   return (table.indexes ?? []).filter(({ kind, status }) => kind === "global" && status !== "DELETING");
 }
 
-export function indexNotFound(name: string, table: string): Refusal {
+export function indexNotFound(name: string, table: string): Rejection {
   const message = `Requested resource not found: Index ${name} for table ${table}`;
   return { type: "ResourceNotFoundException", message };
 }
 
-function invalidBecause(why: string): Refusal {
+function invalidBecause(why: string): Rejection {
   return { type: "ValidationException", message: `${invalidParameterText}${why}` };
 }

@@ -49,16 +49,16 @@ export interface PartitionHints {
 
 /** Creates the first partitions of a table or an index, numbered from `firstPartition` on. */
 export function newPartitions(
-  placer: Placer, wishes: PartitionHints, firstPartition: number,
+  placer: Placer, hints: PartitionHints, firstPartition: number,
 ): readonly ControlEffect[] {
-  const count = wishes.count ?? initialPartitionCount(wishes);
+  const count = hints.count ?? initialPartitionCount(hints);
   assert(count >= 1 && count <= partitionsPerTableMax, `a table cannot start with ${count} partitions`);
   return splitTokenRange(firstToken, lastToken, count).map((range, position) => {
-    const nodes = placer.place(wishes.id, range.first);
+    const nodes = placer.place(hints.id, range.first);
     const voters = nodes.map((node) => newReplicaId(initialConfigEpoch, node.number));
     return putPartition({
       partition: firstPartition + position,
-      tableId: wishes.id,
+      tableId: hints.id,
       firstToken: range.first,
       lastToken: range.last,
       epoch: 1,
@@ -75,8 +75,8 @@ export function dropPartitions(
   const records = [id, ...alsoOf].flatMap((each) => state.partitionsOf(each));
   const partitions = records.map(({ partition }) => partition);
   // A split in progress may have created replicas of a partition that has no record yet.
-  const unborn = records.flatMap(({ splitting }) => (splitting === undefined ? [] : [splitting.child]));
-  const value = { tableId: id, partitions: [...partitions, ...unborn], voters: records.flatMap(memberships) };
+  const pendingChildren = records.flatMap(({ splitting }) => (splitting === undefined ? [] : [splitting.child]));
+  const value = { tableId: id, partitions: [...partitions, ...pendingChildren], voters: records.flatMap(memberships) };
   return [
     { kind: "put", record: "dropping", id: String(id), value },
     ...partitions.map((partition): ControlEffect =>

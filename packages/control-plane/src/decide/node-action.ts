@@ -9,12 +9,12 @@ import type { ControlState } from "../state/control-state.ts";
 import { refused, type ControlDecision, type DecisionContext } from "./decision.ts";
 
 export function decideNodeAction(
-  state: ControlState, { name, wish }: NodeActionCommand, { options }: DecisionContext,
+  state: ControlState, { name, wish: action }: NodeActionCommand, { options }: DecisionContext,
 ): ControlDecision {
   const node = state.nodeByName(name);
   if (node === undefined) return refused("NodeNotFound", `There is no node ${name}.`);
-  if (wish === "remove") return remove(state, node);
-  if (wish === "use") return node.state === "draining" ? become(node, "up") : unchanged(node);
+  if (action === "remove") return remove(state, node);
+  if (action === "use") return node.state === "draining" ? become(node, "up") : unchanged(node);
   if (node.state === "draining") return unchanged(node);
   const blocker = findBlocker(state, node, options.replicas);
   return blocker === undefined ? become(node, "draining") : refused("NodeNeeded", blocker);

@@ -70,9 +70,9 @@ export function decideArchiveMoment(
   if (moment < (earliestOf(recovery, now) ?? Infinity) || moment > latest) {
     return refused("InvalidExportTimeException", "Export Time is invalid");
   }
-  const wished = withArchivedThrough(table, moment);
+  const requested = withArchivedThrough(table, moment);
   const isArchived = (archivedThrough?.(table) ?? 0) >= moment;
-  const effects = wished === table ? [] : [putTable(wished)];
+  const effects = requested === table ? [] : [putTable(requested)];
   return { effects, outcome: { table, moment: { time: moment, isArchived } } };
 }
 

@@ -28,7 +28,7 @@ export function decideRestoreTable(
 ): ControlDecision {
   const { source, target, overrides } = command;
   if (!context.options.hasArchive) return noArchive;
-  const found = "backup" in source ? backupSource(state, source) : momentSource(state, source, context);
+  const found = "backup" in source ? backupSource(state, source) : pointInTimeSource(state, source, context);
   if ("effects" in found) return found;
   const ofKey = command.refusalByKey?.[found.table.encryptionKey ?? ""];
   if (ofKey !== undefined) return refused(ofKey.type, ofKey.message);
@@ -66,7 +66,7 @@ function backupSource(
   return { table, partitions, restored };
 }
 
-function momentSource(
+function pointInTimeSource(
   state: ControlState, { table: name, time }: { readonly table: string; readonly time?: number | undefined },
   { now, restorableTo }: DecisionContext,
 ): Source | ControlDecision {

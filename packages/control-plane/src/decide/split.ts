@@ -46,12 +46,12 @@ export function decideRecordSplit(state: ControlState, command: RecordSplitComma
 }
 
 /** Returns an error message with the tokens that `--at` accepts. */
-function whereItSplits({ partition, firstToken, lastToken }: PartitionRecord, wished: string | undefined): string {
+function whereItSplits({ partition, firstToken, lastToken }: PartitionRecord, requested: string | undefined): string {
   const second = nextToken(firstToken);
   if (second === undefined || second > lastToken) {
     return `partition ${partition} has a single token and cannot be split`;
   }
-  return `partition ${partition} cannot be split at ${wished}, only at a token from ${second} to ${lastToken}`;
+  return `partition ${partition} cannot be split at ${requested}, only at a token from ${second} to ${lastToken}`;
 }
 
 /** Returns the middle token of a range; undefined for a range of one token. */

@@ -20,14 +20,14 @@ export type TableTransition =
   | { readonly kind: "become"; readonly status: TableStatus }
   | { readonly kind: "vanish" }
   /** The table is busy; `because` gives DynamoDB's message for a table name. */
-  | { readonly kind: "refuse"; readonly because: (table: string) => string }
+  | { readonly kind: "reject"; readonly because: (table: string) => string }
   /** An event that came late or twice. */
   | { readonly kind: "ignore" };
 
 const ignore: TableTransition = { kind: "ignore" };
 const become = (status: TableStatus): TableTransition => ({ kind: "become", status });
 const isBeing = (done: "created" | "deleted"): TableTransition =>
-  ({ kind: "refuse", because: (table) => `Table is being ${done}: ${table}` });
+  ({ kind: "reject", because: (table) => `Table is being ${done}: ${table}` });
 
 const transitions: Readonly<Record<TableStatus, Readonly<Record<TableEvent, TableTransition>>>> = {
   CREATING: {
@@ -45,7 +45,7 @@ const transitions: Readonly<Record<TableStatus, Readonly<Record<TableEvent, Tabl
   UPDATING: {
     "partitions-ready": become("ACTIVE"),
     "replicas-gone": ignore,
-    delete: { kind: "refuse", because: (table) => `Table: ${table} is in the process of being updated.` },
+    delete: { kind: "reject", because: (table) => `Table: ${table} is in the process of being updated.` },
     update: become("UPDATING"),
   },
   DELETING: {

@@ -19,7 +19,7 @@ import { changingStream } from "@azimuth/streams/table-streams.ts";
 import { busyProblem, stillInUse } from "./busy-table.ts";
 import { putBackup, putMeta, putTable, type ControlEffect } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
-import { answeredCapacity, capacityProblem, describedAt, withCapacity } from "./capacity.ts";
+import { capacityInResponse, capacityProblem, describedAt, withCapacity } from "./capacity.ts";
 import { decideIndexUpdate, dropPartitions, newPartitions, withIds } from "./index.ts";
 import { encryptionProblem, tableClassProblem, withSettings } from "./settings.ts";
 import { ignored, refused, tableNotFound, type ControlDecision, type DecisionContext } from "./decision.ts";
@@ -60,13 +60,13 @@ export function decideCreateTable(
     status: "CREATING",
     createdAt: context.now,
   };
-  const wishes = [
+  const specs = [
     { id: table.tableId, billingMode, throughput, count: command.partitions ?? partitionsPerTable },
     ...indexes.filter((index) => index.kind === "global").map((index) =>
       ({ id: index.indexId, billingMode, throughput: index.throughput, count: partitionsPerTable })),
   ];
   const partitions: ControlEffect[] = [];
-  for (const wish of wishes) partitions.push(...newPartitions(placer, wish, meta.nextPartition + partitions.length));
+  for (const spec of specs) partitions.push(...newPartitions(placer, spec, meta.nextPartition + partitions.length));
   const counters = {
     ...meta,
     nextTable: meta.nextTable + 1 + indexes.length,
@@ -97,8 +97,8 @@ export function decideDeleteTable(
   // A restore that is stuck on a failing archive must not hold the name forever.
   const isRestoring = table.status === "CREATING" && table.restored?.isDone === false;
   const transition = tableTransition(isGivenUp || isRestoring ? "ACTIVE" : table.status, "delete");
-  if (transition.kind === "refuse") return inUse(transition.because(command.name));
-  assert(transition.kind === "become", "deleting a table changes its status or is refused");
+  if (transition.kind === "reject") return inUse(transition.because(command.name));
+  assert(transition.kind === "become", "deleting a table changes its status or is rejected");
   const deleted = { ...table, status: transition.status };
   const indexIds = (table.indexes ?? []).map((index) => index.indexId);
   const backup = systemBackup(state, table, context);
@@ -165,8 +165,8 @@ export function decideUpdateTable(
   const table = state.tableByName(command.name);
   if (table === undefined || isBeingRestored(table)) return tableNotFound(command.name);
   const transition = tableTransition(table.status, "update");
-  if (transition.kind === "refuse") return inUse(transition.because(command.name));
-  assert(transition.kind === "become", "updating a table changes its status or is refused");
+  if (transition.kind === "reject") return inUse(transition.because(command.name));
+  assert(transition.kind === "become", "updating a table changes its status or is rejected");
   const busy = busyProblem(table, command);
   if (busy !== undefined) return inUse(busy);
   const { change } = command;
@@ -179,10 +179,10 @@ export function decideUpdateTable(
   }
   const problem = capacityProblem(table, change, indexChanges, context.now);
   if (problem !== undefined) return { effects: [], outcome: { refused: problem } };
-  const classRefused = tableClassProblem(table, change, context.now);
-  if (classRefused !== undefined) return refused("LimitExceededException", classRefused);
-  const streamRefused = change.stream && streamProblem(table, change.stream);
-  if (streamRefused !== undefined) return refused("ValidationException", streamRefused);
+  const classProblem = tableClassProblem(table, change, context.now);
+  if (classProblem !== undefined) return refused("LimitExceededException", classProblem);
+  const streamError = change.stream && streamProblem(table, change.stream);
+  if (streamError !== undefined) return refused("ValidationException", streamError);
   const shown = withShownUnits(table, change);
   const sized = withSettings(withCapacity(shown, change, indexChanges, context.now), change, context.now);
   const changed = change.stream === undefined ? sized : withStream(sized, change.stream, context.now);
@@ -193,10 +193,10 @@ export function decideUpdateTable(
   const takesTime = changed.billingMode !== table.billingMode || change.stream !== undefined
     || change.throughput !== undefined;
   const updated = { ...changed, status: takesTime ? transition.status : table.status };
-  const answered = answeredCapacity(table, describedAt(updated, context.now), change, indexChanges);
+  const described = capacityInResponse(table, describedAt(updated, context.now), change, indexChanges);
   // The response to a billing mode or a table class says UPDATING, even if the value is what it was.
   const status = (change.billingMode ?? change.tableClass) === undefined ? updated.status : transition.status;
-  return { effects: [putTable(updated)], outcome: { table: { ...answered, status } } };
+  return { effects: [putTable(updated)], outcome: { table: { ...described, status } } };
 }
 
 /** Records the units that clients keep seeing until the table is ACTIVE again. */

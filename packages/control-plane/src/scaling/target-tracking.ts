@@ -18,17 +18,17 @@ export function scaledUnits(
 ): number {
   const bounded = (units: number): number => Math.min(target.maxUnits, Math.max(target.minUnits, units));
   if (bounded(provisioned) !== provisioned) return bounded(provisioned);
-  const wishes = target.policies.map((policy) => wishOf(policy, target, provisioned, perSecond, now));
+  const proposals = target.policies.map((policy) => proposedUnits(policy, target, provisioned, perSecond, now));
   // With several policies, the one that asks for the most wins.
-  const highest = Math.max(...wishes.filter((wish) => wish !== undefined), 0);
+  const highest = Math.max(...proposals.filter((units) => units !== undefined), 0);
   if (highest > provisioned) return bounded(highest);
-  const mayLower = wishes.filter((_wish, at) => !target.policies[at]!.isInDisabled);
-  const allLower = mayLower.length > 0 && mayLower.every((wish) => wish !== undefined && wish < provisioned);
+  const mayLower = proposals.filter((_units, at) => !target.policies[at]!.isInDisabled);
+  const allLower = mayLower.length > 0 && mayLower.every((units) => units !== undefined && units < provisioned);
   return allLower ? bounded(highest) : provisioned;
 }
 
 /** Returns the units that one policy asks for; undefined to keep the current ones. */
-function wishOf(
+function proposedUnits(
   policy: ScalingPolicy, target: ScalableTarget, provisioned: number, perSecond: readonly (number | undefined)[],
   now: number,
 ): number | undefined {

@@ -31,7 +31,7 @@ export interface DroppingRecord {
 }
 
 /** The recorded response to a table command, for later retries. */
-export interface AnswerRecord {
+export interface ResponseRecord {
   /** Identity of the command over all its attempts, in hex. */
   readonly token: string;
   /** Records are numbered in log order; the oldest are deleted. */
@@ -49,7 +49,7 @@ export interface RecordByKind {
   readonly partition: PartitionRecord;
   readonly credential: CredentialRecord;
   readonly account: AccountEntry;
-  readonly answer: AnswerRecord;
+  readonly answer: ResponseRecord;
   readonly backup: BackupRecord;
 }
 

@@ -15,7 +15,7 @@ import {
   controlGroup, type AccountEntry, type CredentialRecord, type NodeRecord, type PartitionRecord,
 } from "@azimuth/cluster/map/cluster-map.ts";
 import type {
-  AnswerRecord, ClusterMeta, ControlEffect, DroppingRecord, PutEffect, RecordKind,
+  ResponseRecord, ClusterMeta, ControlEffect, DroppingRecord, PutEffect, RecordKind,
 } from "./control-records.ts";
 
 export class ControlState {
@@ -29,7 +29,7 @@ export class ControlState {
   readonly credentials = new Map<string, CredentialRecord>();
   readonly account = new Map<string, AccountEntry>();
   /** Recorded responses, by command token. */
-  readonly answers = new Map<string, AnswerRecord>();
+  readonly responses = new Map<string, ResponseRecord>();
   readonly backups = new Map<string, BackupRecord>();
   readonly #tableIdByName = new Map<string, number>();
 
@@ -46,7 +46,7 @@ export class ControlState {
     for (const records of [this.nodes, this.tables, this.dropping, this.partitions]) records.clear();
     this.credentials.clear();
     this.account.clear();
-    this.answers.clear();
+    this.responses.clear();
     this.backups.clear();
     this.#tableIdByName.clear();
   }
@@ -61,7 +61,7 @@ export class ControlState {
     for (const [id, record] of this.partitions) copy.partitions.set(id, record);
     for (const [id, record] of this.credentials) copy.credentials.set(id, record);
     for (const [id, record] of this.account) copy.account.set(id, record);
-    for (const [token, record] of this.answers) copy.answers.set(token, record);
+    for (const [token, record] of this.responses) copy.responses.set(token, record);
     for (const [id, record] of this.backups) copy.backups.set(id, record);
     for (const [name, id] of this.#tableIdByName) copy.#tableIdByName.set(name, id);
     return copy;
@@ -121,7 +121,7 @@ export class ControlState {
         this.account.set(effect.id, effect.value);
         return;
       case "answer":
-        this.answers.set(effect.value.token, effect.value);
+        this.responses.set(effect.value.token, effect.value);
         return;
       case "backup":
         this.backups.set(effect.value.id, effect.value);
@@ -157,7 +157,7 @@ export class ControlState {
         this.account.delete(id);
         return;
       case "answer":
-        this.answers.delete(id);
+        this.responses.delete(id);
         return;
       case "backup":
         this.backups.delete(id);
@@ -225,7 +225,7 @@ function checkReplicas(state: ControlState, partition: PartitionRecord): void {
   const awaited = replacing === undefined || replacing.add === 0 ? [] : [replacing.add];
   assert(sameMembers(learners, awaited), `${label} has other learners than the one that is awaited`);
   if (replacing !== undefined) {
-    assert(replacing.remove === 0 || voters.includes(replacing.remove), `${label} replaces a stranger`);
+    assert(replacing.remove === 0 || voters.includes(replacing.remove), `${label} replaces a non-voter`);
     assert(replacing.add !== 0 || replacing.remove !== 0, `${label} replaces nothing by nothing`);
   }
   if (partition.partition === controlGroup) return;

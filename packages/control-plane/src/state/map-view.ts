@@ -21,7 +21,7 @@ interface Change {
 export class ChangeHistory {
   #changes: Change[] = [];
   /** Changes at or below this revision are not remembered. */
-  #floor = 0;
+  #compactedThrough = 0;
   #revision = 0;
 
   get revision(): number {
@@ -31,7 +31,7 @@ export class ChangeHistory {
   /** Starts again from a state whose changes are not known one by one. */
   reset(revision: number): void {
     this.#changes = [];
-    this.#floor = revision;
+    this.#compactedThrough = revision;
     this.#revision = revision;
   }
 
@@ -40,12 +40,12 @@ export class ChangeHistory {
     for (const effect of effects) this.#changes.push({ revision, record: effect.record, id: effect.id });
     if (this.#changes.length <= changesMax) return;
     const forgotten = this.#changes.splice(0, this.#changes.length - changesMax / 2);
-    this.#floor = (forgotten.at(-1) as Change).revision;
+    this.#compactedThrough = (forgotten.at(-1) as Change).revision;
   }
 
   /** Returns the changes above a revision; undefined if `since` is too old. */
   since(since: number): readonly Change[] | undefined {
-    if (since < this.#floor) return undefined;
+    if (since < this.#compactedThrough) return undefined;
     let first = this.#changes.length;
     while (first > 0 && (this.#changes[first - 1] as Change).revision > since) first--;
     return this.#changes.slice(first);

@@ -45,7 +45,7 @@ export class Archiver {
   readonly #writes: WritePath;
   readonly #busy = new Set<"table" | "changes" | "items">();
   /** The end of the backoff after a failure, in Clock.now time. */
-  #restsUntil = 0;
+  #backoffUntil = 0;
   readonly #backoff = new Backoff();
   #sentAt = 0;
 
@@ -57,11 +57,11 @@ export class Archiver {
 
   /** Whether the last attempt to reach the object store failed. */
   get isFailing(): boolean {
-    return this.#restsUntil > 0;
+    return this.#backoffUntil > 0;
   }
 
   /** Starts the work that is due. Call it periodically and when the map changes. */
-  look(): void {
+  poll(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
     const { archive: deps, findTable, clock } = this.#deps;
     const table = findTable(tableId);
@@ -71,7 +71,7 @@ export class Archiver {
     if (archiving === undefined) return;
     const work = this.#wantedBy(archiving);
     if (work !== undefined) this.#run("table", () => this.#propose(() => work()));
-    if (!archive.isOpen || clock.now() < this.#restsUntil) return;
+    if (!archive.isOpen || clock.now() < this.#backoffUntil) return;
     if (this.#areChangesDue(archiving)) this.#run("changes", () => this.#archiveChanges(deps, uuid));
     if (this.#areItemsDue()) this.#run("items", () => this.#archiveItems(deps, uuid));
   }
@@ -81,10 +81,10 @@ export class Archiver {
     this.#busy.add(what);
     work().then(() => {
       if (what === "table") return;
-      this.#restsUntil = 0;
+      this.#backoffUntil = 0;
       this.#backoff.reset();
     }, (problem: unknown) => {
-      this.#restsUntil = this.#deps.clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
+      this.#backoffUntil = this.#deps.clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
     }).finally(() => this.#busy.delete(what));
   }
 
@@ -232,8 +232,8 @@ export class Archiver {
   }
 
   /** Calls `read` once every applied entry is visible in the engine, and returns its result. */
-  #visible<Seen>(look: () => Seen): Promise<Seen> {
-    return new Promise((resolve) => this.#state.whenVisible(() => resolve(look())));
+  #visible<Seen>(read: () => Seen): Promise<Seen> {
+    return new Promise((resolve) => this.#state.whenVisible(() => resolve(read())));
   }
 
   #propose(work: () => ArchiveWork): Promise<boolean> {

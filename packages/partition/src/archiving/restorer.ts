@@ -15,7 +15,7 @@ import {
 import type { ReplicaState } from "../replica-state.ts";
 import { collectionKeyOf, followDecision } from "../writes/item-changes.ts";
 import type { WritePath } from "../writes/write-path.ts";
-import { nothingToDo, ownTask, type Look, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
+import { nothingToDo, ownTask, type Lookup, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
 import { pauseAfterFailure } from "./archive-failure.ts";
 
 export class Restorer {
@@ -26,7 +26,7 @@ export class Restorer {
   readonly #backoff = new Backoff();
   #isBusy = false;
   /** The end of the backoff after a failure, in Clock.now time. */
-  #restsUntil = 0;
+  #backoffUntil = 0;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
     this.#deps = deps;
@@ -36,16 +36,16 @@ export class Restorer {
   }
 
   /** Starts loading if a restore is pending. Call it periodically. */
-  look(): void {
+  poll(): void {
     const { archive, descriptor: { tableId }, readyTerm } = this.#state;
     const { archive: deps, clock } = this.#deps;
     const table = this.#deps.findTable(tableId);
     const restore = table?.tableId === tableId ? table.restored : undefined;
     if (deps === undefined || readyTerm === 0 || this.#isBusy || archive.restored === "all") return;
-    if (restore?.isReady !== true || restore.isDone || clock.now() < this.#restsUntil) return;
+    if (restore?.isReady !== true || restore.isDone || clock.now() < this.#backoffUntil) return;
     this.#isBusy = true;
     this.#load(deps, restore).catch((problem: unknown) => {
-      this.#restsUntil = clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
+      this.#backoffUntil = clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
     }).finally(() => {
       this.#isBusy = false;
     });
@@ -81,12 +81,12 @@ export class Restorer {
     }));
     const keys = found.flatMap(({ key, collection }) => (collection === undefined ? [key] : [key, collection]));
     const upTo = (items.at(-1) as ArchivedItem).key;
-    return ownTask(descriptor, keys, (look, table) => {
+    return ownTask(descriptor, keys, (lookup, table) => {
       const latest = new Map<string, Uint8Array | undefined>();
-      const lookAgain: Look = (key) => (latest.has(bytesName(key)) ? latest.get(bytesName(key)) : look(key));
+      const lookupLatest: Lookup = (key) => (latest.has(bytesName(key)) ? latest.get(bytesName(key)) : lookup(key));
       const decisions = found.map(({ key, collection, after }) => {
-        const item = { key, collection, before: lookAgain(key) };
-        const decision = followDecision(table, item, { after, outcome: {} }, lookAgain, "weighed");
+        const item = { key, collection, before: lookupLatest(key) };
+        const decision = followDecision(table, item, { after, outcome: {} }, lookupLatest, "prechecked");
         for (const effect of decision.effects) {
           latest.set(bytesName(effect.key), effect.kind === "put" ? effect.value : undefined);
         }
@@ -120,8 +120,8 @@ function* piecesOf(page: readonly ArchivedItem[]): Generator<readonly ArchivedIt
 
 /** Merges decisions into one, in order. */
 function together(decisions: readonly TaskDecision[]): TaskDecision {
-  const sum = (figure: "itemCountDelta" | "itemBytesDelta"): number =>
-    decisions.reduce((total, decision) => total + decision[figure], 0);
+  const sum = (field: "itemCountDelta" | "itemBytesDelta"): number =>
+    decisions.reduce((total, decision) => total + decision[field], 0);
   const [first] = decisions;
   const { indexWork } = first as TaskDecision;
   return {

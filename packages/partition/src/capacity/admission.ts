@@ -50,12 +50,12 @@ export class Admission {
     this.#pass(command, true, done, submit);
   }
 
-  #pass(command: Command, mayRefuse: boolean, done: Done, submit: Submit): void {
+  #pass(command: Command, mayThrottle: boolean, done: Done, submit: Submit): void {
     const meter = this.#meter;
     if (meter === undefined || !isCharged(command)) return submit(done);
     const direction = command.kind === "write" ? "write" : "read";
     const isOver = !meter.admits(direction);
-    if (isOver && mayRefuse) {
+    if (isOver && mayThrottle) {
       const { capacity, findTable } = this.#deps;
       const table = findTable(command.tableId);
       if (table !== undefined && capacity?.isEnforced(table) === true) {

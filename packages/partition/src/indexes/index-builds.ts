@@ -34,7 +34,7 @@ export class IndexBuilds {
   }
 
   /** Starts a backfill if an index needs one. Call it periodically. */
-  look(): void {
+  poll(): void {
     const { readyTerm } = this.#state;
     if (readyTerm === 0 || this.#building) return;
     const index = this.#toBuild();
@@ -72,8 +72,8 @@ export class IndexBuilds {
     const { descriptor } = this.#state;
     const current = this.#deps.findTable(descriptor.tableId);
     if (current === undefined || entryOf(current, indexId, found) === undefined) return undefined;
-    const task = ownTask(descriptor, [key], (look, table): TaskDecision => {
-      const item = look(key);
+    const task = ownTask(descriptor, [key], (lookup, table): TaskDecision => {
+      const item = lookup(key);
       const entry = item && entryOf(table, indexId, item);
       if (entry === undefined) return nothingToDo({});
       const changes = [{ indexId, token: entry.token, key: entry.key, value: entry.value }];
@@ -95,7 +95,7 @@ export class IndexBuilds {
   }
 
   #submit(work: Partial<IndexWork>, done: (ok: boolean) => void): void {
-    const task = ownTask(this.#state.descriptor, [], (_look, table) =>
+    const task = ownTask(this.#state.descriptor, [], (_lookup, table) =>
       ({ ...nothingToDo({}), indexWork: indexWork(table, work) }));
     this.#writes.submitTask(task, ({ status }) => done(status === "ok"));
   }

@@ -169,7 +169,7 @@ export class IndexQueue {
     const keys = this.#toRemove;
     this.#toRemove = [];
     this.#removing = true;
-    const removal = ownTask(this.#state.descriptor, [], (_look, table) => ({
+    const removal = ownTask(this.#state.descriptor, [], (_lookup, table) => ({
       effects: [],
       unseen: keys.map((key) => ({ kind: "delete", key })),
       itemCountDelta: 0,

@@ -56,8 +56,8 @@ export function indexWrite(
     epoch, requestToken: noToken, attempt: 0, token: firstToken,
     keys: [markKey, ...keyed.map(({ whole }) => whole)],
     grows: changes.some(({ value }) => value !== null) ? "acknowledged" : undefined,
-    decide(look): TaskDecision {
-      const stored = look(markKey);
+    decide(lookup): TaskDecision {
+      const stored = lookup(markKey);
       const mark = stored && decodeIndexMark(stored);
       const fresh = keyed.filter(({ change }) => mark === undefined || isAfter(change, mark));
       const last = fresh.at(-1);
@@ -67,7 +67,7 @@ export function indexWrite(
       let itemBytesDelta = 0;
       const effects: EntryEffect[] = [];
       for (const { whole, value } of finalByKey.values()) {
-        const before = look(whole);
+        const before = lookup(whole);
         itemCountDelta += (value === null ? 0 : 1) - (before === undefined ? 0 : 1);
         itemBytesDelta += (value?.length ?? 0) - (before?.length ?? 0);
         effects.push(value === null ? { kind: "delete", key: whole } : { kind: "put", key: whole, value });

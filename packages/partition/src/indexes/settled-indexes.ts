@@ -10,18 +10,18 @@ import type { IndexQueue } from "./index-queue.ts";
 export const settleIndexesMethod = "settle-indexes";
 export const settleWithinMs = 1_000;
 /** The median delay until a change reaches its index is about 9 ms. */
-const lookPeriodMs = 3;
+const pollPeriodMs = 3;
 
 export function settleIndexes(
   clock: Clock, state: ReplicaState, queue: IndexQueue, done: (reply: PartitionReply) => void,
 ): void {
   const written = state.visibleIndex;
   const deadline = clock.now() + settleWithinMs;
-  const look = (): void => {
+  const poll = (): void => {
     if (state.readyTerm === 0) return done({ status: "not-leader", leader: state.leaderNode });
     const isOver = queue.isThrough(written) || queue.isFailing || clock.now() >= deadline;
     if (isOver) done({ status: "ok", outcome: {} });
-    else clock.after(lookPeriodMs, look);
+    else clock.after(pollPeriodMs, poll);
   };
-  look();
+  poll();
 }

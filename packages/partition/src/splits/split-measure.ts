@@ -98,7 +98,7 @@ export class SplitMeasure {
   }
 
   #lookUp(done: () => void): void {
-    assert(this.#snapshot !== undefined, "what was not walked over cannot be summed up");
+    assert(this.#snapshot !== undefined, "a measurement cannot finish before its walk");
     if (this.#unknown.length === 0) return done();
     const touched = this.#unknown.splice(0, lookUpMax);
     this.#snapshot.get(touched.map(({ key }) => key), (found) => {

@@ -16,7 +16,7 @@ import { walkRange } from "@azimuth/storage/walk-range.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { encodeEntry, type EntryEffect } from "../entry-codec.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
-import { queuedChangesForSplitMax, rangeChunkBytes, sealedInVainPauseMs, sealedMsMax } from "../limits.ts";
+import { queuedChangesForSplitMax, rangeChunkBytes, sealTimeoutPauseMs, sealedMsMax } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { isSettled, isWithin } from "./split.ts";
 import { SplitMeasure } from "./split-measure.ts";
@@ -44,7 +44,7 @@ export class Splitter {
   readonly #indexQueue: IndexQueue;
   #run: Run | undefined;
   /** The end of the backoff after an attempt timed out, in Clock.now time. */
-  #restsUntil = 0;
+  #backoffUntil = 0;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
     this.#deps = deps;
@@ -57,13 +57,13 @@ export class Splitter {
    * Starts a split. Returns false if another is in progress, this replica does not lead, the range has changed, the
    * membership is changing, or the indexes are too far behind.
    */
-  begin(wish: SplitRequest): boolean {
+  begin(request: SplitRequest): boolean {
     const { descriptor, readyTerm } = this.#state;
-    if (readyTerm === 0 || this.#run !== undefined || !isWithin(descriptor, wish.at)) return false;
-    if (!this.#isMembershipSettled() || this.rests) return false;
+    if (readyTerm === 0 || this.#run !== undefined || !isWithin(descriptor, request.at)) return false;
+    if (!this.#isMembershipSettled() || this.isBackingOff) return false;
     const { tableId, localIndexes = [], lastToken } = descriptor;
-    const measure = new SplitMeasure([tableId, ...localIndexes], wish.at, lastToken);
-    const run: Run = { ...wish, measure, proposing: false };
+    const measure = new SplitMeasure([tableId, ...localIndexes], request.at, lastToken);
+    const run: Run = { ...request, measure, proposing: false };
     this.#run = run;
     this.#state.whenVisible(() => {
       if (this.#run === run) measure.walk(this.#deps.engine, () => this.#seal(run));
@@ -72,8 +72,8 @@ export class Splitter {
   }
 
   /** Whether the indexes are too far behind, or a wait for them has just timed out. */
-  get rests(): boolean {
-    return this.#deps.clock.now() < this.#restsUntil || this.#isIndexBehind();
+  get isBackingOff(): boolean {
+    return this.#deps.clock.now() < this.#backoffUntil || this.#isIndexBehind();
   }
 
   /** Must be called with every applied effect. */
@@ -106,7 +106,7 @@ export class Splitter {
     clock.after(sealedMsMax, () => {
       if (this.#run !== run || run.proposing) return;
       probe("a split waited for an index in vain");
-      this.#restsUntil = clock.now() + sealedInVainPauseMs;
+      this.#backoffUntil = clock.now() + sealTimeoutPauseMs;
       this.reset();
     });
     this.#writes.seal(() => {

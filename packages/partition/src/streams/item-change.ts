@@ -10,7 +10,7 @@ import { isKeyOfTable } from "@azimuth/storage/keys/item-key.ts";
 import { patchOf } from "@azimuth/streams/image-patch.ts";
 import { showsBefore } from "@azimuth/streams/stream-record.ts";
 import type { EntryEffect } from "../entry-codec.ts";
-import type { Look } from "../writes/write-task.ts";
+import type { Lookup } from "../writes/write-task.ts";
 import type { Shard } from "./stream-state.ts";
 import type { StreamWork } from "./stream-work.ts";
 
@@ -23,12 +23,12 @@ export interface Circumstances {
 
 /** Returns the stream work for a change, or undefined if nothing changed. `open` is the shard that receives it. */
 export function changeOf(
-  open: Pick<Shard, "stream" | "view">, effects: readonly EntryEffect[], look: Look,
+  open: Pick<Shard, "stream" | "view">, effects: readonly EntryEffect[], lookup: Lookup,
   { tableId, time, isExpiry }: Circumstances,
 ): StreamWork | undefined {
   const effect = changedItem(effects, tableId);
   if (effect === undefined) return undefined;
-  const before = look(effect.key);
+  const before = lookup(effect.key);
   if (isSame(before, effect.kind === "put" ? effect.value : undefined)) return undefined;
   const shown = showsBefore(open.view) ? before : undefined;
   const patch = shown && effect.kind === "put" ? patchOf(shown, effect.value) : undefined;

@@ -29,7 +29,7 @@ export class StreamManager {
   }
 
   /** Reconciles with the map. Call it periodically and when the map changes. */
-  look(): void {
+  poll(): void {
     const work = this.#state.readyTerm === 0 || this.#isBusy ? undefined : this.#wanted();
     if (work !== undefined) this.#submit(work);
   }

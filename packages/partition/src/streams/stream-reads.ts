@@ -14,12 +14,12 @@ import type { ShardPosition } from "@azimuth/streams/shard-iterator.ts";
 import { timeOfRecord, wholeBytesOfRecord } from "@azimuth/streams/stream-record.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { rangeChunkBytes } from "../limits.ts";
-import { refusalOf } from "../refusal.ts";
+import { errorOutcomeOf } from "../error-outcome.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { PartitionReply, ReadRequest } from "../requests.ts";
 import type { Shard } from "./stream-state.ts";
 
-type Answer = (outcome: Outcome) => void;
+type Respond = (outcome: Outcome) => void;
 
 export class StreamReads {
   readonly #deps: PartitionDeps;
@@ -36,7 +36,7 @@ export class StreamReads {
     if (isElsewhere()) return done({ status: "wrong-epoch" });
     const { readyTerm, loads, leaderNode } = state;
     if (readyTerm === 0) return done({ status: "not-leader", leader: leaderNode });
-    const answer: Answer = (outcome) => {
+    const respond: Respond = (outcome) => {
       // A read that overlaps the deletion of the state may miss records that exist.
       if (state.isClosed || state.loads !== loads) done({ status: "unavailable", reason: "this replica has no state" });
       else done({ status: "ok", outcome });
@@ -47,29 +47,29 @@ export class StreamReads {
       state.whenVisible(() => {
         if (isElsewhere()) return done({ status: "wrong-epoch" });
         try {
-          this.#serve(command, answer);
+          this.#serve(command, respond);
         } catch (error) {
-          answer(refusalOf(error, this.#deps.log));
+          respond(errorOutcomeOf(error, this.#deps.log));
         }
       });
     });
   }
 
-  #serve(command: StreamReadCommand, answer: Answer): void {
-    if (command.operation === "DescribeStream") return this.#describe(command.stream, answer);
+  #serve(command: StreamReadCommand, respond: Respond): void {
+    if (command.operation === "DescribeStream") return this.#describe(command.stream, respond);
     const { shards } = this.#state.streams;
     const shard = shards.find(({ id, stream }) => id === command.shard && stream === command.stream);
     if (shard === undefined) throw noShard();
-    if (command.operation === "GetRecords") this.#read(shard, command.position, command.limit, answer);
-    else this.#begin(shard, command.start, answer);
+    if (command.operation === "GetRecords") this.#read(shard, command.position, command.limit, respond);
+    else this.#begin(shard, command.start, respond);
   }
 
-  #describe(stream: number, answer: Answer): void {
+  #describe(stream: number, respond: Respond): void {
     const shards = this.#state.streams.shards.filter((shard) => shard.stream === stream);
     const described: ShardsOutcome["shards"][number][] = [];
     const next = (): void => {
       const shard = shards[described.length];
-      if (shard === undefined) return answer({ shards: described } satisfies ShardsOutcome);
+      if (shard === undefined) return respond({ shards: described } satisfies ShardsOutcome);
       const { id, parent, epoch, after, closed, view } = shard;
       const first = { id, view, ...(parent === undefined ? {} : { parent }), starts: { epoch, index: after } };
       const add = (ends?: { readonly epoch: number; readonly index: number }): void => {
@@ -92,8 +92,8 @@ export class StreamReads {
     });
   }
 
-  #begin(shard: Shard, start: StreamStart, answer: Answer): void {
-    const begins = (position: ShardPosition): void => answer({ position } satisfies ShardPositionOutcome);
+  #begin(shard: Shard, start: StreamStart, respond: Respond): void {
+    const begins = (position: ShardPosition): void => respond({ position } satisfies ShardPositionOutcome);
     const applied = this.#deps.host.status(this.#state.descriptor.partition)?.applied ?? 0;
     const last = shard.closed?.through ?? applied;
     switch (start.type) {
@@ -109,7 +109,7 @@ export class StreamReads {
           throw validationException("Invalid SequenceNumber");
         }
         const position = type === "AT_SEQUENCE_NUMBER" ? index : index + 1;
-        this.#refuseTrimmed(shard, position);
+        this.#rejectTrimmed(shard, position);
         return begins(position);
       }
     }
@@ -129,9 +129,9 @@ export class StreamReads {
     });
   }
 
-  #read(shard: Shard, position: ShardPosition, limit: number, answer: Answer): void {
+  #read(shard: Shard, position: ShardPosition, limit: number, respond: Respond): void {
     const { trimmed } = this.#state.streams;
-    if (position !== "oldest") this.#refuseTrimmed(shard, position);
+    if (position !== "oldest") this.#rejectTrimmed(shard, position);
     const first = Math.max(position === "oldest" ? trimmed + 1 : position, shard.after + 1);
     const records: StreamRecordsOutcome["records"][number][] = [];
     let bytes = 0;
@@ -149,12 +149,12 @@ export class StreamReads {
       const last = records.at(-1);
       const next = last === undefined ? position : last.index + 1;
       const isReadOut = shard.closed !== undefined && !isFull;
-      answer({ epoch: shard.epoch, records, ...(isReadOut ? {} : { next }) } satisfies StreamRecordsOutcome);
+      respond({ epoch: shard.epoch, records, ...(isReadOut ? {} : { next }) } satisfies StreamRecordsOutcome);
     });
   }
 
   /** Throws if a record that the reader has not seen was trimmed. */
-  #refuseTrimmed({ after }: Shard, position: number): void {
+  #rejectTrimmed({ after }: Shard, position: number): void {
     if (this.#state.streams.trimmed < Math.max(position, after + 1)) return;
     throw new DynamoDbException("TrimmedDataAccessException",
       "The operation attempted to read past the oldest stream record in a shard.");

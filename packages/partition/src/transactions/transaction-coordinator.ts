@@ -121,9 +121,9 @@ async function prepareAndCommit(
   const now = deps.clock.now();
   const prepareBy = now + (deadline - now) * prepareShare;
   const age = `${String(deps.clock.wallNow()).padStart(ageDigits, "0")}/${run}`;
-  const patience = deadline - now > coordinatorMs ? { patienceMs: Math.ceil(deadline - now) } : {};
+  const timeout = deadline - now > coordinatorMs ? { patienceMs: Math.ceil(deadline - now) } : {};
   const results = await Promise.all(parts.map((part) => {
-    const command = { ...itemCommand("TransactionPrepare", transaction, run, part), part, age, ...patience };
+    const command = { ...itemCommand("TransactionPrepare", transaction, run, part), part, age, ...timeout };
     return prepareItem(deps, transaction, command, prepareBy);
   }));
   const answers = results.map(answerOf);
@@ -132,7 +132,7 @@ async function prepareAndCommit(
   switch (committed.state) {
     case "committed":
       if (buggify("a coordinator leaves what it has committed to others")) {
-        return { kind: "unknown", reason: "mischief of the simulator" };
+        return { kind: "unknown", reason: "a fault injected by the simulator" };
       }
       return complete(deps, transaction, committed.record, false);
     case "done":

@@ -13,7 +13,7 @@ import type { Plain } from "@azimuth/rpc/messages.ts";
 import { isLockKey, lockKey } from "@azimuth/storage/keys/lock-key.ts";
 import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import type { EntryEffect } from "../entry-codec.ts";
-import type { Look } from "../writes/write-task.ts";
+import type { Lookup } from "../writes/write-task.ts";
 import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 
 /** How long a coordinator may take to commit before it is presumed dead, unless the lock gives it more time. */
@@ -108,8 +108,8 @@ export class LockTable {
 }
 
 /** Throws a conflict if a transaction holds the item. `itemKey` is a full engine key. */
-export function refuseLocked(look: Look, itemKey: Uint8Array): void {
-  if (look(lockKey(itemKey)) === undefined) return;
+export function rejectLocked(lookup: Lookup, itemKey: Uint8Array): void {
+  if (lookup(lockKey(itemKey)) === undefined) return;
   throw new DynamoDbException(conflictError.type, conflictError.message);
 }
 

@@ -65,10 +65,10 @@ export function createLockedReads(deps: PartitionDeps, state: ReplicaState): Loc
       const itemKey = itemKeyOf(command);
       withLock(itemKey, (lock) => {
         if (lock === undefined || ended.has(lock.run)) return fetch(itemKey, found);
-        deps.transactions.stateOf(lock, (fate) => {
-          if (fate === "unknown") return undecided();
-          if (fate === "pending") return fetch(itemKey, found);
-          if (fate === "committed") return afterCommit(lock, itemKey, found);
+        deps.transactions.stateOf(lock, (runState) => {
+          if (runState === "unknown") return undecided();
+          if (runState === "pending") return fetch(itemKey, found);
+          if (runState === "committed") return afterCommit(lock, itemKey, found);
           // The run was aborted, or committed and applied here by now, so read again. A lock that is still there then
           // belongs to a run that ended without it.
           if (ended.size >= watchesMax) ended.clear();

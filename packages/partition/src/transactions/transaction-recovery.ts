@@ -40,7 +40,7 @@ const asksMax = 100;
 
 export interface TransactionRecovery extends TransactionDeps {
   /** Runs one round of recovery. Call it about once a second. */
-  look(): void;
+  poll(): void;
 }
 
 export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecovery {
@@ -50,7 +50,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   const settling = new Set<string>();
   let sweptAt = clock.now();
 
-  function look(): void {
+  function poll(): void {
     endLocks();
     const isEarly = buggify("a ledger is swept early");
     if (!isEarly && clock.now() - sweptAt < recordSweepMs) return;
@@ -77,8 +77,8 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     }
     const lastAsked = (held: HeldLock): number => askedAt.get(held) ?? 0;
     due.sort((one, other) => lastAsked(one.held) - lastAsked(other.held));
-    const room = asksMax - asked.size;
-    for (const { partition, held, isEarly } of due.slice(0, room)) void endLock(partition, held, isEarly);
+    const slots = asksMax - asked.size;
+    for (const { partition, held, isEarly } of due.slice(0, slots)) void endLock(partition, held, isEarly);
   }
 
   /** Resolves one lock. A pending run is aborted only after its coordinator's timeout, unless `isEarly`. */
@@ -87,16 +87,16 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     askedAt.set(held, clock.now());
     const lock = decodeLock(held.value);
     const force = isEarly || clock.now() - held.seenAt >= (lock.patienceMs ?? coordinatorMs);
-    const answer = await ask(lock, { event: "settle", run: lock.run, force });
-    if (answer !== undefined && answer.state !== "pending") {
+    const response = await ask(lock, { event: "settle", run: lock.run, force });
+    if (response !== undefined && response.state !== "pending") {
       if (clock.now() - held.seenAt >= askAfterMs) {
-        if (answer.state === "over") probe("a lock was ended whose transaction nobody had committed");
+        if (response.state === "over") probe("a lock was ended whose transaction nobody had committed");
         else probe("a lock was ended whose transaction another had committed");
       }
       const key = held.key.subarray(tablePrefixBytes);
       const item = { tableId: partition.descriptor.tableId, position: { token: readToken(key, 0), key } };
-      const command = answer.state === "committed"
-        ? commitCommand(lock, answer.record, item)
+      const command = response.state === "committed"
+        ? commitCommand(lock, response.record, item)
         : itemCommand("TransactionAbort", lock, lock.run, item);
       await deps.deliver(command, clock.now() + askWithinMs);
     }
@@ -141,15 +141,15 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   }
 
   return {
-    look,
+    poll,
     stateOf(lock, done) {
-      void ask(lock, { event: "settle", run: lock.run, force: false }).then((answer) => {
-        switch (answer?.state) {
+      void ask(lock, { event: "settle", run: lock.run, force: false }).then((response) => {
+        switch (response?.state) {
           case "pending":
           case "committed":
-            return done(answer.state);
+            return done(response.state);
           default:
-            return done(answer === undefined ? "unknown" : "over");
+            return done(response === undefined ? "unknown" : "over");
         }
       });
     },

@@ -21,12 +21,12 @@ import { conflictError, type PartOutcome } from "@azimuth/operations/transact-pl
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
-import { refusalOf } from "../refusal.ts";
+import { errorOutcomeOf } from "../error-outcome.ts";
 import type { WriteRequest } from "../requests.ts";
 import { growthOf, writeOperationOf } from "../writes/client-write.ts";
 import { collectionKeyOf, followDecision } from "../writes/item-changes.ts";
 import { committedItem, decodeLock, encodeLock, lockedEffects, type Lock } from "./transaction-locks.ts";
-import { nothingToDo, type Look, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
+import { nothingToDo, type Lookup, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
 
 export interface TransactionCommand extends WriteCommand {
   readonly operation: "TransactionPrepare" | "TransactionCommit" | "TransactionAbort";
@@ -97,17 +97,17 @@ export function transactionWrite(
     case "TransactionPrepare":
       return {
         ...task, requestToken: noToken, keys: [...all, ...records], grows: command.part && growthOf(command.part),
-        decide: (look, current) => prepare({ clock, log, timeNow, command, keys, records }, current, look),
+        decide: (lookup, current) => prepare({ clock, log, timeNow, command, keys, records }, current, lookup),
       };
     case "TransactionCommit":
       return {
         ...task, requestToken: command.marker, keys: all, committedAt: command.committedAt,
-        decide: (look, current) => commit(command, current, keys, look),
+        decide: (lookup, current) => commit(command, current, keys, lookup),
       };
     case "TransactionAbort":
       return {
         ...task, requestToken: command.marker, keys: [...all, ...records],
-        decide: (look) => abort(command, keys, records, look),
+        decide: (lookup) => abort(command, keys, records, lookup),
       };
   }
 }
@@ -130,10 +130,10 @@ interface Prepare {
 }
 
 function prepare(
-  { clock, log, timeNow, command, keys, records }: Prepare, table: TableDefinition, look: Look,
+  { clock, log, timeNow, command, keys, records }: Prepare, table: TableDefinition, lookup: Lookup,
 ): TaskDecision {
-  if (records.some((record) => look(record) !== undefined)) return nothingToDo({ state: "over" });
-  const held = look(keys.lock);
+  if (records.some((record) => lookup(record) !== undefined)) return nothingToDo({ state: "over" });
+  const held = lookup(keys.lock);
   if (held !== undefined) {
     const lock = decodeLock(held);
     if (!isOf(lock, command)) {
@@ -146,10 +146,11 @@ function prepare(
   assert(part !== undefined && equalBytes(part.position.key, command.position.key), "a prepare brings its part");
   const operation = writeOperationOf(part);
   try {
-    const before = look(keys.item);
+    const before = lookup(keys.item);
     const decision = operation.decide(before, part, { table, now: clock.wallNow() });
     if (decision.outcome.refused !== undefined) return nothingToDo(decision.outcome);
-    const { outcome } = followDecision(table, { key: keys.item, collection: keys.collection, before }, decision, look);
+    const { outcome } =
+      followDecision(table, { key: keys.item, collection: keys.collection, before }, decision, lookup);
     const answer = { ...outcome, itemBytes: largerImage(decision, before) } as PartOutcome;
     const { id, run, ledger, age = "", patienceMs } = command;
     const lock: Lock = {
@@ -159,7 +160,7 @@ function prepare(
     const effects = [{ kind: "put" as const, key: keys.lock, value: encodeLock(lock) }];
     return { ...nothingToDo({ state: "prepared", answer, ...dated(lock.since) }), effects };
   } catch (error) {
-    return nothingToDo(refusalOf(error, log));
+    return nothingToDo(errorOutcomeOf(error, log));
   }
 }
 
@@ -172,24 +173,24 @@ function largerImage({ after }: Decision, before: Uint8Array | undefined): numbe
   return Math.max(before === undefined ? 0 : encodedItemSize(before), after ? encodedItemSize(after) : 0);
 }
 
-function commit(command: TransactionCommand, table: TableDefinition, keys: Keys, look: Look): TaskDecision {
-  const held = look(keys.lock);
+function commit(command: TransactionCommand, table: TableDefinition, keys: Keys, lookup: Lookup): TaskDecision {
+  const held = lookup(keys.lock);
   const lock = held && decodeLock(held);
   if (lock === undefined || !isOf(lock, command)) return nothingToDo({ state: "ended" });
   // The prepare already checked the size limits, so they cannot stop the commit.
-  const found = { key: keys.item, collection: keys.collection, before: look(keys.item) };
-  const done = followDecision(table, found, { after: committedItem(lock), outcome: {} }, look, "weighed");
-  return end({ ...done, outcome: { state: "ended" } }, command, keys, look);
+  const found = { key: keys.item, collection: keys.collection, before: lookup(keys.item) };
+  const done = followDecision(table, found, { after: committedItem(lock), outcome: {} }, lookup, "prechecked");
+  return end({ ...done, outcome: { state: "ended" } }, command, keys, lookup);
 }
 
-function abort(command: TransactionCommand, keys: Keys, records: readonly Uint8Array[], look: Look): TaskDecision {
-  const decision = end(nothingToDo({ state: "ended" }), command, keys, look);
-  return { ...decision, isRecorded: !records.some((record) => look(record) !== undefined) };
+function abort(command: TransactionCommand, keys: Keys, records: readonly Uint8Array[], lookup: Lookup): TaskDecision {
+  const decision = end(nothingToDo({ state: "ended" }), command, keys, lookup);
+  return { ...decision, isRecorded: !records.some((record) => lookup(record) !== undefined) };
 }
 
 /** Adds the release of the lock to `decision`. Does nothing at all if this run does not hold the lock. */
-function end(decision: TaskDecision, command: TransactionCommand, keys: Keys, look: Look): TaskDecision {
-  const held = look(keys.lock);
+function end(decision: TaskDecision, command: TransactionCommand, keys: Keys, lookup: Lookup): TaskDecision {
+  const held = lookup(keys.lock);
   if (held === undefined || !isOf(decodeLock(held), command)) return nothingToDo({ state: "ended" });
   return { ...decision, effects: [...decision.effects, { kind: "delete", key: keys.lock }] };
 }

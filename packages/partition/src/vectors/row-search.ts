@@ -37,7 +37,7 @@ export function* searchRows(
   if (walked?.length === search.topK && !gauge.wantsCheck()) return { way: "graph", nearest: walked };
   const filtersFirst = range !== undefined || search.definition.dimensions >= filteredFirstFrom;
   const nearest = new Nearest(search.topK);
-  for (let from = 0; from < rows.length; from += rows.atOnce) {
+  for (let from = 0; from < rows.length; from += rows.rowsPerSlice) {
     if (from > 0) yield;
     compareFrom(rows, from, wanted, filtersFirst, nearest);
   }
@@ -62,10 +62,10 @@ function* walkGraph(
   // Copied first: a row that is linked while the walk pauses may be linked where the walk has already been.
   const candidates = new Set(graph.unlinked);
   const walk = graph.walk(wanted);
-  for (let pauseAt = rows.atOnce; walk.step();) {
+  for (let pauseAt = rows.rowsPerSlice; walk.step();) {
     if (walk.compared > walkedShareMax * rows.length && !rows.insistsOnGraph) return undefined;
     if (walk.compared < pauseAt) continue;
-    pauseAt += rows.atOnce;
+    pauseAt += rows.rowsPerSlice;
     yield;
   }
   for (const { row } of walk.finish()) candidates.add(row);
@@ -73,13 +73,13 @@ function* walkGraph(
   let compared = 0;
   for (const row of candidates) {
     if (wanted.accepts(row)) nearest.offer({ rank: wanted.rank(row), key: rows.keyOf(row) });
-    if (++compared % rows.atOnce === 0) yield;
+    if (++compared % rows.rowsPerSlice === 0) yield;
   }
   return nearest.all();
 }
 
 function compareFrom(rows: VectorRows, from: number, wanted: Wanted, filtersFirst: boolean, nearest: Nearest): void {
-  const to = Math.min(from + rows.atOnce, rows.length);
+  const to = Math.min(from + rows.rowsPerSlice, rows.length);
   for (let row = from; row < to; row++) {
     if (filtersFirst && !wanted.accepts(row)) continue;
     const rank = wanted.rank(row);

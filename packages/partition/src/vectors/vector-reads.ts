@@ -43,7 +43,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
   const { clock, vectors } = deps;
   let whenFilled: (() => void)[] = [];
   let isLinking = false;
-  let searchesUnderWay = 0;
+  let searchesRunning = 0;
 
   function search(
     command: SearchCommand, table: TableDefinition, engine: EngineReader, range: RowRange,
@@ -68,7 +68,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     if (!isPresent) return findInEngine(opened, engine, range, found);
     keep(opened, () => {
       const rows = state.vectors;
-      if (rows === undefined || !hasRoom(rows.bytes)) return findInEngine(opened, engine, range, found);
+      if (rows === undefined || !hasMemory(rows.bytes)) return findInEngine(opened, engine, range, found);
       maybeLink();
       findInRows(opened, rows, isWhole(range) ? undefined : range, found);
     });
@@ -88,7 +88,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
       for (const callback of waiting) callback();
     };
     const count = state.statistics.items + spareRows;
-    if (!hasRoom(bytesOfRows(definition, count))) return finish();
+    if (!hasMemory(bytesOfRows(definition, count))) return finish();
     const { tableId, firstToken, lastToken } = state.descriptor;
     const rows = new VectorRows(definition, tablePrefix(tableId), count);
     state.vectors = rows;
@@ -101,7 +101,7 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     });
   }
 
-  function hasRoom(bytes: number): boolean {
+  function hasMemory(bytes: number): boolean {
     return vectors?.memory.grant(state, bytes, clock.now()) === true;
   }
 
@@ -112,9 +112,9 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     const graph = rows.graph ?? rows.startGraph();
     if (graph.unlinked.size === 0) return;
     isLinking = true;
-    clock.after(searchesUnderWay > 0 ? linkingPauseInSearchMs : linkingPauseMs, () => {
+    clock.after(searchesRunning > 0 ? linkingPauseInSearchMs : linkingPauseMs, () => {
       isLinking = false;
-      graph.linkNext(rows.atOnce);
+      graph.linkNext(rows.rowsPerSlice);
       maybeLink();
     });
   }
@@ -130,11 +130,11 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
 
   function findInRows(opened: VectorSearch, rows: VectorRows, range: RowRange | undefined, found: Found): void {
     const searching = searchRows(rows, opened, range);
-    searchesUnderWay++;
+    searchesRunning++;
     const goOn = (): void => {
       const step = searching.next();
       if (step.done !== true) return clock.defer(goOn);
-      searchesUnderWay--;
+      searchesRunning--;
       if (step.value.way === "graph") probe("a search was answered by a graph");
       vectors?.searched(step.value.way);
       found(step.value.nearest);

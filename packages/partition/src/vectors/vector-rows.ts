@@ -13,7 +13,7 @@ import { normOf, rankerOf, type Ranker } from "@azimuth/operations/vectors/dista
 import { packedVector, type VectorSearch } from "@azimuth/operations/vectors/vector-search.ts";
 import { bytesPerDimension } from "@azimuth/operations/vectors/vector-values.ts";
 import type { EntryEffect } from "../entry-codec.ts";
-import { comparedAtOnce } from "../limits.ts";
+import { comparedPerSlice } from "../limits.ts";
 import type { RowRanker } from "./graph-walk.ts";
 import { RecallGauge } from "./recall-gauge.ts";
 import { VectorGraph } from "./vector-graph.ts";
@@ -38,7 +38,7 @@ export class VectorRows {
   /** Forces a graph search, however few rows there are. */
   readonly insistsOnGraph = buggify("a small vector index has a graph");
   /** Rows that are compared between two pauses. */
-  readonly atOnce: number;
+  readonly rowsPerSlice: number;
   #graph: VectorGraph | undefined;
   readonly #definition: VectorDefinition;
   /** The key prefix of the index's entries; the log has other keys, too. */
@@ -57,7 +57,7 @@ export class VectorRows {
   constructor(definition: VectorDefinition, prefix: Uint8Array, expected: number) {
     this.#definition = definition;
     this.#prefix = prefix;
-    this.atOnce = Math.ceil(comparedAtOnce / (definition.dimensions + dimensionsPerVisit));
+    this.rowsPerSlice = Math.ceil(comparedPerSlice / (definition.dimensions + dimensionsPerVisit));
     this.#vectors = new Float32Array(expected * definition.dimensions);
   }
 

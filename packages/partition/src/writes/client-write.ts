@@ -7,9 +7,9 @@ import type { WriteCommand, WriteOperation } from "@azimuth/operations/operation
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import { wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDeps } from "../deps.ts";
-import { refusalOf } from "../refusal.ts";
+import { errorOutcomeOf } from "../error-outcome.ts";
 import type { WriteRequest } from "../requests.ts";
-import { refuseLocked, type LockTable } from "../transactions/transaction-locks.ts";
+import { rejectLocked, type LockTable } from "../transactions/transaction-locks.ts";
 import { collectionKeyOf, followDecision } from "./item-changes.ts";
 import { nothingToDo, type Growth, type WriteTask } from "./write-task.ts";
 
@@ -26,15 +26,15 @@ export function clientWrite(
     token: command.position.token,
     keys: collection === undefined ? [key] : [key, collection],
     grows: growthOf(command),
-    decide(look, current) {
+    decide(lookup, current) {
       const operation = writeOperationOf(command);
       try {
-        if (locks.inUse) refuseLocked(look, key);
-        const before = look(key);
+        if (locks.inUse) rejectLocked(lookup, key);
+        const before = lookup(key);
         const decision = operation.decide(before, command, { table: current, now: clock.wallNow() });
-        return followDecision(current, { key, collection, before }, decision, look);
+        return followDecision(current, { key, collection, before }, decision, lookup);
       } catch (error) {
-        return nothingToDo(refusalOf(error, log));
+        return nothingToDo(errorOutcomeOf(error, log));
       }
     },
   };

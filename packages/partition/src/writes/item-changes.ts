@@ -17,7 +17,7 @@ import { collectionKey, decodeCollectionSize, encodeCollectionSize } from "@azim
 import { decodeKeyAttribute, wholeKey } from "@azimuth/storage/keys/item-key.ts";
 import type { EntryEffect, QueuedChange } from "../entry-codec.ts";
 import { collectionBytesMax } from "../limits.ts";
-import { nothingToDo, type Look, type TaskDecision } from "./write-task.ts";
+import { nothingToDo, type Lookup, type TaskDecision } from "./write-task.ts";
 import { tokenBytes } from "@azimuth/storage/keys/token-bytes.ts";
 
 /** An item as a decision found it. Keys are full engine keys. */
@@ -33,8 +33,8 @@ export function followDecision(
   table: TableDefinition,
   { key, collection, before }: FoundItem,
   decision: Decision,
-  look: Look,
-  limits: "checked" | "weighed" = "checked",
+  lookup: Lookup,
+  limits: "checked" | "prechecked" = "checked",
 ): TaskDecision {
   const { outcome } = decision;
   if (decision.after === undefined) return nothingToDo(outcome);
@@ -52,7 +52,7 @@ export function followDecision(
   if (limits === "checked") checkSizeWithLocalEntries(after, maintenance);
   const { localBytesBefore, localBytesAfter } = maintenance;
   const collectionDelta = sizeOf(after) + localBytesAfter - sizeOf(before) - localBytesBefore;
-  return addIndexes(table, plain, maintenance, collection && grown(look, collection, collectionDelta, limits));
+  return addIndexes(table, plain, maintenance, collection && grown(lookup, collection, collectionDelta, limits));
 }
 
 function addIndexes(
@@ -98,8 +98,8 @@ export function collectionKeyOf(table: TableDefinition, itemKey: Uint8Array): Ui
   return collectionKey(table.tableId, itemKey.subarray(0, end));
 }
 
-function grown(look: Look, key: Uint8Array, delta: number, limits: "checked" | "weighed") {
-  const stored = look(key);
+function grown(lookup: Lookup, key: Uint8Array, delta: number, limits: "checked" | "prechecked") {
+  const stored = lookup(key);
   const bytes = (stored === undefined ? 0 : decodeCollectionSize(stored)) + delta;
   if (limits === "checked") checkCollectionSize(bytes, delta);
   const effect: EntryEffect = bytes <= 0

@@ -32,7 +32,7 @@ import { openShard } from "../streams/stream-state.ts";
 import type { StreamWork } from "../streams/stream-work.ts";
 import { clientWrite } from "./client-write.ts";
 import { isTransactionCommand, transactionWrite } from "../transactions/transaction-writes.ts";
-import { isNothing, type Look, type TaskDecision, type WriteTask } from "./write-task.ts";
+import { isNothing, type Lookup, type TaskDecision, type WriteTask } from "./write-task.ts";
 
 export interface WritePath {
   submit(request: WriteRequest<WriteCommand>, done: (reply: PartitionReply) => void): void;
@@ -139,11 +139,11 @@ class LeaderWritePath implements WritePath {
       return done({ status: "unavailable", reason: "too many writes are waiting" });
     }
     this.#inFlight++;
-    const answer = (reply: PartitionReply): void => {
+    const respond = (reply: PartitionReply): void => {
       this.#inFlight--;
       done(reply);
     };
-    this.#queue.push({ task, recordKeys: [], done: answer });
+    this.#queue.push({ task, recordKeys: [], done: respond });
     this.#schedule();
   }
 
@@ -239,7 +239,7 @@ class LeaderWritePath implements WritePath {
   }
 
   /** Returns true if a retry of this first attempt was decided after its keys were read, so its record must be read. */
-  #mustLookAfterAll({ task, recordKeys }: Pending): boolean {
+  #needsRecordLookup({ task, recordKeys }: Pending): boolean {
     return recordKeys.length === 0 && task.requestToken.length > 0 && this.#state.retried.has(task.requestToken);
   }
 
@@ -263,37 +263,37 @@ class LeaderWritePath implements WritePath {
     if ((table.indexVersion ?? 0) < statistics.indexVersion) {
       return pending.done({ status: "unavailable", reason: "this node's map does not know the table's indexes yet" });
     }
-    if (this.#mustLookAfterAll(pending)) {
+    if (this.#needsRecordLookup(pending)) {
       probe("a first attempt was decided after its retry");
       this.#queue.unshift(pending);
       return;
     }
     let seenIndex = 0;
-    const look: Look = (key) => {
+    const lookup: Lookup = (key) => {
       const name = bytesName(key);
       const decided = this.#overlay.get(name);
       if (decided === undefined) {
         if (isLockKey(key)) return this.#state.locks.get(key);
-        assert(found.has(name), "decide looked at a key that was not read");
+        assert(found.has(name), "decide looked up a key that was not read");
         return found.get(name);
       }
       seenIndex = Math.max(seenIndex, decided.index);
       return decided.value;
     };
     for (const recordKey of pending.recordKeys) {
-      const recorded = look(recordKey);
+      const recorded = lookup(recordKey);
       if (recorded === undefined) continue;
       probe("a retry was answered from the record of an earlier attempt");
-      return this.#answerFromRecord(seenIndex, decodeBody<Outcome>(recorded), pending);
+      return this.#respondFromRecord(seenIndex, decodeBody<Outcome>(recorded), pending);
     }
-    const decision = task.decide(look, table);
+    const decision = task.decide(lookup, table);
     if (isNothing(decision) && task.attempt === 0) {
-      return this.#answerWithoutEntry(seenIndex, decision.outcome, pending);
+      return this.#respondWithoutEntry(seenIndex, decision.outcome, pending);
     }
     const fullDisks = task.grows && !isNothing(decision) && this.#deps.fullDisks?.(descriptor.partition, task.grows);
     if (fullDisks) return pending.done({ status: "full", reason: fullDisks });
     const open = this.#opening ?? openShard(this.#state.streams);
-    const streamWork = decision.streamWork ?? (open && changeOf(open, decision.effects, look, {
+    const streamWork = decision.streamWork ?? (open && changeOf(open, decision.effects, lookup, {
       tableId: descriptor.tableId, time: this.#deps.clock.wallNow(), isExpiry: task.isExpiry === true,
     }));
     const archiveWork = decision.archiveWork ?? this.#recordedChange(task, decision);
@@ -349,7 +349,7 @@ class LeaderWritePath implements WritePath {
   }
 
   /** Responds to a retry with the outcome of its earlier attempt, once that is applied. */
-  #answerFromRecord(seenIndex: number, outcome: Outcome, pending: Pending): void {
+  #respondFromRecord(seenIndex: number, outcome: Outcome, pending: Pending): void {
     if (seenIndex <= this.#applied()) return pending.done({ status: "ok", outcome });
     probe("a retry met an earlier attempt that is not applied yet");
     this.#whenSettled(seenIndex, (result) => pending.done(replyToProposal(result, outcome)));
@@ -360,7 +360,7 @@ class LeaderWritePath implements WritePath {
    * Both are needed: a replica that has lost its leadership also learns that the entry was committed, perhaps after its
    * successor has changed the item again.
    */
-  #answerWithoutEntry(seenIndex: number, outcome: Outcome, pending: Pending): void {
+  #respondWithoutEntry(seenIndex: number, outcome: Outcome, pending: Pending): void {
     const { partition } = this.#state.descriptor;
     let conditions = 2;
     const met = (): void => {

@@ -9,7 +9,7 @@ import type { EntryEffect, IndexWork } from "../entry-codec.ts";
 import type { StreamWork } from "../streams/stream-work.ts";
 
 /** Returns the latest decided value of one of the task's keys (full engine keys). */
-export type Look = (key: Uint8Array) => Uint8Array | undefined;
+export type Lookup = (key: Uint8Array) => Uint8Array | undefined;
 
 /**
  * How a write makes a partition larger: with new data, or with data derived from acknowledged writes. As disks fill up,
@@ -34,7 +34,7 @@ export interface WriteTask {
   readonly isExpiry?: boolean;
   /** For a part of a transaction, the commit time. If absent, the change has the time of its decision. */
   readonly committedAt?: number | undefined;
-  decide(look: Look, table: TableDefinition): TaskDecision;
+  decide(lookup: Lookup, table: TableDefinition): TaskDecision;
 }
 
 export interface TaskDecision {

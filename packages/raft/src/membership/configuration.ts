@@ -40,7 +40,7 @@ export function members(config: ConfigState): ReplicaId[] {
 }
 
 /** Returns why `change` cannot follow `config`; undefined if it can. */
-export function refusalOf(config: ConfigState, change: ConfigChange): string | undefined {
+export function validateConfigChange(config: ConfigState, change: ConfigChange): string | undefined {
   if (change.kind === "leave") {
     if (!isJoint(config)) return "there is no joint configuration to leave";
     return change.steps.length > 0 ? "leaving has no steps" : undefined;
@@ -55,8 +55,8 @@ export function refusalOf(config: ConfigState, change: ConfigChange): string | u
 
 /** The configuration after `change`. The same on every replica, since changes are applied in log order. */
 export function changedConfig(config: ConfigState, change: ConfigChange): ConfigState {
-  const refusal = refusalOf(config, change);
-  assert(refusal === undefined, `a committed configuration change is invalid: ${refusal}`);
+  const problem = validateConfigChange(config, change);
+  assert(problem === undefined, `a committed configuration change is invalid: ${problem}`);
   if (change.kind === "leave") return afterLeaving(config);
   return afterSteps(config, change.steps, change.steps.length > 1);
 }

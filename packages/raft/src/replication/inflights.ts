@@ -28,7 +28,7 @@ export class Inflights {
   }
 
   add(lastIndex: number, bytes: number): void {
-    assert(!this.full, "more appends under way than allowed");
+    assert(!this.full, "more appends in flight than allowed");
     this.#appends.push({ lastIndex, bytes });
     this.#bytes += bytes;
   }

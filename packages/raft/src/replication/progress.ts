@@ -47,7 +47,7 @@ export class Progress {
   }
 
   /** Whether it responded since the check before last. Unlike `active`, this does not drop to false at each check. */
-  get heardLately(): boolean {
+  get recentlyActive(): boolean {
     return this.active || this.#wasActive;
   }
 

@@ -21,12 +21,12 @@ export class Blocks {
   }
 
   /** Returns a buffer for the caller to fill. It holds old content, and is valid until the next call. */
-  room(bytes: number): DataView {
+  scratch(bytes: number): DataView {
     return bytes <= scratchBytes ? this.#scratch : new DataView(new ArrayBuffer(bytes));
   }
 
-  encrypt(room: DataView, bytes: number): Buffer {
-    return this.#cipher.update(new Uint8Array(room.buffer, room.byteOffset, bytes));
+  encrypt(input: DataView, bytes: number): Buffer {
+    return this.#cipher.update(new Uint8Array(input.buffer, input.byteOffset, bytes));
   }
 
   decrypt(blocks: Uint8Array): Buffer {

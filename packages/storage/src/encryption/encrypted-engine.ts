@@ -10,19 +10,19 @@ import type { Engine, EngineReader } from "../engine.ts";
 import { BufferedWrites } from "../write-buffer/buffered-writes.ts";
 import type { TakesBuffered } from "../write-buffer/buffering-engine.ts";
 import { EngineCipher } from "./engine-cipher.ts";
-import { assertBounds, type Form } from "./key-cipher.ts";
+import { assertBounds, type FormatVersion } from "./key-cipher.ts";
 import { pairSpacing } from "./pair-cipher.ts";
 
 export interface EngineEncryption {
-  readonly form: Form;
+  readonly version: FormatVersion;
   readonly clock: Clock;
   readonly random: Random;
 }
 
 export function encryptEngine(
-  engine: Engine, dataKey: Uint8Array, { form, clock, random }: EngineEncryption,
+  engine: Engine, dataKey: Uint8Array, { version, clock, random }: EngineEncryption,
 ): Engine & TakesBuffered {
-  const cipher = new EngineCipher(dataKey, form, random);
+  const cipher = new EngineCipher(dataKey, version, random);
   const range = (start: Uint8Array, end: Uint8Array) => {
     assertBounds(start, end);
     return cipher.encryptKeys([start, end]) as [Uint8Array, Uint8Array];

@@ -6,7 +6,7 @@ import type { KeyValue, WriteOperation } from "../engine.ts";
 import type { BufferedWrites } from "../write-buffer/buffered-writes.ts";
 import { blockBytes, copyBlock } from "./blocks.ts";
 import { subkey } from "./envelope.ts";
-import { assertBounds, KeyCipher, type Form } from "./key-cipher.ts";
+import { assertBounds, KeyCipher, type FormatVersion } from "./key-cipher.ts";
 import { KeyList } from "./key-list.ts";
 import { mixOutcome, outcomeBytesMax, OutcomeCipher } from "./outcome-cipher.ts";
 import { PairCipher } from "./pair-cipher.ts";
@@ -27,8 +27,8 @@ export class EngineCipher {
   readonly #ofOutcomes: OutcomeCipher;
   #spare: Uint8Array | undefined;
 
-  constructor(dataKey: Uint8Array, form: Form, random: Random) {
-    this.#ofKeys = new KeyCipher(dataKey, form);
+  constructor(dataKey: Uint8Array, version: FormatVersion, random: Random) {
+    this.#ofKeys = new KeyCipher(dataKey, version);
     this.#ofPairs = new PairCipher(subkey(dataKey, "values"), random);
     this.#ofOutcomes = new OutcomeCipher(subkey(dataKey, "outcomes"));
   }

@@ -13,15 +13,15 @@ import { subkey } from "./envelope.ts";
 import { KeyList } from "./key-list.ts";
 import { OrderedCipher } from "./ordered-cipher.ts";
 
-export type Form = 1 | 2 | 3;
+export type FormatVersion = 1 | 2 | 3;
 
 export class KeyCipher {
-  readonly #form: Form;
+  readonly #version: FormatVersion;
   readonly #ordered: OrderedCipher;
   readonly #ofTokens: Blocks;
 
-  constructor(dataKey: Uint8Array, form: Form) {
-    this.#form = form;
+  constructor(dataKey: Uint8Array, version: FormatVersion) {
+    this.#version = version;
     this.#ordered = new OrderedCipher(subkey(dataKey, "keys"));
     this.#ofTokens = new Blocks(subkey(dataKey, "request tokens"));
   }
@@ -29,18 +29,18 @@ export class KeyCipher {
   /** Adds a key to the list. A key with a tail is short: `decrypt` can recover it, so its value needs no copy. */
   add(keys: KeyList, start: number, end: number): void {
     const isRecord = end - start === requestTokenAt + requestTokenBytes && keys.memory[start] === idempotencySpace;
-    keys.add(start, end, isRecord && this.#form > 1 ? requestTokenBytes : 0);
+    keys.add(start, end, isRecord && this.#version > 1 ? requestTokenBytes : 0);
   }
 
   encrypt(keys: KeyList, codes: DataView): void {
     this.#ordered.encrypt(keys, codes);
-    const [plain, room] = [viewOf(keys.memory), this.#ofTokens.room(keys.count * blockBytes)];
+    const [plain, scratch] = [viewOf(keys.memory), this.#ofTokens.scratch(keys.count * blockBytes)];
     let at = 0;
     for (let key = 0; key < keys.count; key++) {
-      if (keys.hasTail(key)) copyBlock(plain, keys.keyAt(key) + requestTokenAt, room, blockBytes * at++);
+      if (keys.hasTail(key)) copyBlock(plain, keys.keyAt(key) + requestTokenAt, scratch, blockBytes * at++);
     }
     if (at === 0) return;
-    const tokens = viewOf(this.#ofTokens.encrypt(room, blockBytes * at));
+    const tokens = viewOf(this.#ofTokens.encrypt(scratch, blockBytes * at));
     at = 0;
     for (let key = 0; key < keys.count; key++) {
       if (keys.hasTail(key)) copyBlock(tokens, blockBytes * at++, codes, keys.codesAt(key) + 2 * requestTokenAt);

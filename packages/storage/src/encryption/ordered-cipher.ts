@@ -69,11 +69,11 @@ export class OrderedCipher {
   decrypt(encrypted: readonly Uint8Array[], length: number): readonly Uint8Array[] {
     const keys = encrypted.map(() => Buffer.allocUnsafe(length));
     const prefixes = Buffer.alloc(encrypted.length * blockBytes);
-    const room = viewOf(prefixes);
+    const scratch = viewOf(prefixes);
     for (let place = 0; place < length; place++) {
       const count = place % stepBytes;
-      if (count === 0 && place > 0) prefixes.set(this.#blocks.encrypt(room, prefixes.length));
-      const macs = viewOf(this.#blocks.encrypt(room, prefixes.length));
+      if (count === 0 && place > 0) prefixes.set(this.#blocks.encrypt(scratch, prefixes.length));
+      const macs = viewOf(this.#blocks.encrypt(scratch, prefixes.length));
       for (let each = 0, at = 0; each < keys.length; each++, at += blockBytes) {
         const code = encrypted[each]![2 * place]! << 8 | encrypted[each]![2 * place + 1]!;
         const byte = code - offsetOf(macs.getInt32(at, true));

@@ -62,10 +62,10 @@ export class PairCipher {
     if (values.length === 0) return [];
     const views = values.map(viewOf);
     const bytes = values.reduce((sum, { length }) => sum + inWholeBlocks(length - blockBytes), 0);
-    const room = this.#blocks.room(bytes);
+    const scratch = this.#blocks.scratch(bytes);
     let at = 0;
-    for (const stored of views) at = writeCounters(stored, room, at);
-    const stream = viewOf(this.#blocks.encrypt(room, bytes));
+    for (const stored of views) at = writeCounters(stored, scratch, at);
+    const stream = viewOf(this.#blocks.encrypt(scratch, bytes));
     at = 0;
     for (const stored of views) at = applyStream(stored, stream, at);
     free(stream);
@@ -82,14 +82,14 @@ function inWholeBlocks(bytes: number): number {
 }
 
 /** Writes a value's counter blocks, and returns the offset of their end. */
-function writeCounters(stored: DataView, room: DataView, start: number): number {
+function writeCounters(stored: DataView, scratch: DataView, start: number): number {
   const [first, second, third] = [stored.getInt32(0, true), stored.getInt32(4, true), stored.getInt32(8, true)];
   const end = start + inWholeBlocks(stored.byteLength - blockBytes);
   for (let at = start, number = stored.getUint32(nonceBytes); at < end; at += blockBytes, number++) {
-    room.setInt32(at, first, true);
-    room.setInt32(at + 4, second, true);
-    room.setInt32(at + 8, third, true);
-    room.setUint32(at + nonceBytes, number);
+    scratch.setInt32(at, first, true);
+    scratch.setInt32(at + 4, second, true);
+    scratch.setInt32(at + 8, third, true);
+    scratch.setUint32(at + nonceBytes, number);
   }
   return end;
 }

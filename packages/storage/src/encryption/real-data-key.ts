@@ -8,17 +8,17 @@ import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { saltedName } from "./encrypted-files.ts";
 import { keyBytes, seal, unseal } from "./envelope.ts";
-import type { Form } from "./key-cipher.ts";
+import type { FormatVersion } from "./key-cipher.ts";
 import { KeyProblem, replaceFile, type ClusterKey } from "./real-cluster-key.ts";
 
 export interface DataKey {
   readonly key: Uint8Array;
-  readonly form: Form;
+  readonly version: FormatVersion;
 }
 
 const fileName = "data-key";
-const labelWithForm = "data-key with form";
-const newestForm = 3;
+const labelWithVersion = "data-key with form";
+const newestVersion = 3;
 
 export function hasDataKey(directory: string): boolean {
   return existsSync(join(directory, fileName));
@@ -33,15 +33,15 @@ export function readDataKey(directory: string, clusterKey: ClusterKey | undefine
   }
   if (clusterKey === undefined) throw new KeyProblem(`${directory} is encrypted: name its key with --key-file.`);
   const envelope = readFileSync(join(directory, fileName));
-  const ofFirstForm = unseal(envelope, { key: clusterKey.key, label: fileName });
-  if (ofFirstForm !== undefined) return { key: ofFirstForm, form: 1 };
-  const content = unseal(envelope, { key: clusterKey.key, label: labelWithForm });
+  const firstVersionKey = unseal(envelope, { key: clusterKey.key, label: fileName });
+  if (firstVersionKey !== undefined) return { key: firstVersionKey, version: 1 };
+  const content = unseal(envelope, { key: clusterKey.key, label: labelWithVersion });
   if (content === undefined) {
     throw new KeyProblem(`The key in ${clusterKey.file} is not the one that ${directory} is encrypted with.`);
   }
-  const [form] = content;
-  if (form !== 2 && form !== 3) throw new KeyProblem(`${directory} was encrypted by a newer version of Azimuth.`);
-  return { key: content.subarray(1), form };
+  const [version] = content;
+  if (version !== 2 && version !== 3) throw new KeyProblem(`${directory} was encrypted by a newer version of Azimuth.`);
+  return { key: content.subarray(1), version };
 }
 
 /**
@@ -50,9 +50,9 @@ export function readDataKey(directory: string, clusterKey: ClusterKey | undefine
  */
 export function settleDataKey(directory: string, clusterKey: ClusterKey, random: Random): DataKey {
   const found = readDataKey(directory, clusterKey);
-  if (found !== undefined && found.form !== 2) return found;
+  if (found !== undefined && found.version !== 2) return found;
   const dataKey = found?.key ?? random.forSecrets().bytes(keyBytes);
-  const content = Uint8Array.of(newestForm, ...dataKey);
-  replaceFile(join(directory, fileName), seal(content, { key: clusterKey.key, label: labelWithForm }, random));
-  return { key: dataKey, form: newestForm };
+  const content = Uint8Array.of(newestVersion, ...dataKey);
+  replaceFile(join(directory, fileName), seal(content, { key: clusterKey.key, label: labelWithVersion }, random));
+  return { key: dataKey, version: newestVersion };
 }

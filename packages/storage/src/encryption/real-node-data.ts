@@ -9,7 +9,7 @@ import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Engine, KeyValue } from "../engine.ts";
 import type { Files } from "../files.ts";
-import type { EngineBehind } from "../write-buffer/buffering-engine.ts";
+import type { UnderlyingEngine } from "../write-buffer/buffering-engine.ts";
 import { durabilityOf, thisSystem } from "../real-durability.ts";
 import { openRocksDbEngine, type RocksDbEngineOptions } from "../rocksdb-engine.ts";
 import { encryptEngine } from "./encrypted-engine.ts";
@@ -24,7 +24,7 @@ export interface NodeDataOptions extends Omit<RocksDbEngineOptions, "path"> {
 }
 
 export interface NodeData {
-  readonly database: EngineBehind;
+  readonly database: UnderlyingEngine;
   readonly databasePath: string;
   /** Wraps the Files of the log's folder with encryption, if there is a key. */
   protect(files: Files): Files;
@@ -55,8 +55,8 @@ async function openEncrypted(options: NodeDataOptions, clusterKey: ClusterKey): 
   // Both databases are locked before the data key is created, because another process may be using either.
   const plain = existsSync(plainPath) ? await open(plainPath) : undefined;
   const stored = await open(databasePath);
-  const { key: dataKey, form } = settleDataKey(directory, clusterKey, random);
-  const database = encryptEngine(stored, dataKey, { ...options, form });
+  const { key: dataKey, version } = settleDataKey(directory, clusterKey, random);
+  const database = encryptEngine(stored, dataKey, { ...options, version });
   if (plain !== undefined) {
     log.info("encrypting this node's data");
     await copy({ from: plain, to: database });

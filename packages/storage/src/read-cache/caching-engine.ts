@@ -50,7 +50,7 @@ export class CachingEngine implements Engine {
     this.#keysRead += keys.length;
     const missing: Uint8Array[] = [];
     const known = keys.map((key) => {
-      const value = this.#values.recall(bytesName(key));
+      const value = this.#values.get(bytesName(key));
       if (value === undefined) missing.push(key);
       return value && copyInto(Buffer.allocUnsafe(value.length), value);
     });

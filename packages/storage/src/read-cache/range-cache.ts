@@ -3,7 +3,7 @@
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { EngineIterator, EngineReader, IterateOptions, KeyValue } from "../engine.ts";
 import { collectionOfRange } from "../keys/item-key.ts";
-import type { Asked, ReadCache } from "./read-cache.ts";
+import type { PendingRead, ReadCache } from "./read-cache.ts";
 
 /** The largest range that is cached; copying a longer one costs more than it saves. */
 const rangeBytesMax = 32 * 1024;
@@ -40,19 +40,19 @@ export class RangeCache {
     const collection = collectionOfRange(start, end);
     if (collection === undefined) return this.#engine.iterate(options);
     const name = `${options.reverse === true ? "<" : ">"}${start.length} ${start}${end}`;
-    const range = this.#known.recall(collection)?.get(name);
+    const range = this.#known.get(collection)?.get(name);
     if (range !== undefined) return iteratorOver(range.pairs);
     const asked = this.#known.beginRead(collection);
     const iterator = this.#engine.iterate(options);
     return asked === undefined ? iterator : this.#noting(iterator, asked, name);
   }
 
-  #noting(iterator: EngineIterator, asked: Asked, name: string): EngineIterator {
+  #noting(iterator: EngineIterator, asked: PendingRead, name: string): EngineIterator {
     let isOver = false;
     const end = (range: KnownRange | undefined): void => {
       if (isOver) return;
       isOver = true;
-      const known = range && this.#known.recall(asked.name);
+      const known = range && this.#known.get(asked.name);
       const others = known === undefined || known.size >= rangesMax ? [] : known;
       this.#known.endRead(asked, range && new Map([...others, [name, range]]));
     };

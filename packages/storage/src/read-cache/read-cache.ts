@@ -6,43 +6,43 @@ import { RecentMisses } from "./recent-misses.ts";
 import type { RecentValues } from "./recent-values.ts";
 
 /** One name of a read in flight. `isStale` means that it was written meanwhile. */
-export interface Asked {
+export interface PendingRead {
   readonly name: string;
-  isSpoilt: boolean;
+  isStale: boolean;
 }
 
 export class ReadCache<Value> {
   readonly #values: RecentValues<Value>;
-  readonly #asked = new BusyMap<string, Asked>();
+  readonly #asked = new BusyMap<string, PendingRead>();
   #misses: RecentMisses | undefined;
 
   constructor(values: RecentValues<Value>) {
     this.#values = values;
   }
 
-  recall(name: string): Value | undefined {
+  get(name: string): Value | undefined {
     return this.#values.get(name);
   }
 
   /** Returns a handle for `endRead`; undefined if the name is not hot, or another read in flight will cache it. */
-  beginRead(name: string): Asked | undefined {
+  beginRead(name: string): PendingRead | undefined {
     if (this.#asked.get(name) !== undefined) return undefined;
     if (this.#values.isFull && !(this.#misses ??= new RecentMisses()).isRepeated(name)) return undefined;
-    const asked = { name, isSpoilt: false };
+    const asked = { name, isStale: false };
     this.#asked.set(name, asked);
     return asked;
   }
 
   /** Ends a read, and caches its value if there is one and it is not stale. */
-  endRead({ name, isSpoilt }: Asked, value: Value | undefined): void {
+  endRead({ name, isStale }: PendingRead, value: Value | undefined): void {
     this.#asked.delete(name);
-    if (!isSpoilt && value !== undefined) this.#values.set(name, value);
+    if (!isStale && value !== undefined) this.#values.set(name, value);
   }
 
   /** Notes a write. If the name is cached, `replace` returns the new value, or undefined to evict it. */
   written(name: string, replace?: (before: Value) => Value | undefined): void {
     const asked = this.#asked.get(name);
-    if (asked !== undefined) asked.isSpoilt = true;
+    if (asked !== undefined) asked.isStale = true;
     const before = this.#values.get(name);
     if (before === undefined) return;
     const after = replace?.(before);
@@ -51,13 +51,13 @@ export class ReadCache<Value> {
   }
 
   forgetAll(): void {
-    for (const [, asked] of this.#asked) asked.isSpoilt = true;
+    for (const [, asked] of this.#asked) asked.isStale = true;
     this.#values.clear();
   }
 
   /** Invalidates all names in [first, beyond). */
   writtenBetween(first: string, beyond: string): void {
-    for (const [, asked] of this.#asked) asked.isSpoilt = true;
+    for (const [, asked] of this.#asked) asked.isStale = true;
     this.#values.deleteBetween(first, beyond);
   }
 }

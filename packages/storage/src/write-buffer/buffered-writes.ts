@@ -138,7 +138,7 @@ export class BufferedWrites {
     const keyAt = this.#spacing(this.#used);
     const valueAt = keyAt + key.length;
     this.#used = valueAt + value.length;
-    this.#makeRoom(this.#used);
+    this.#reserve(this.#used);
     this.#memory.set(key, keyAt);
     this.#memory.set(value, valueAt);
     this.#fields[place] = keyAt;
@@ -148,7 +148,7 @@ export class BufferedWrites {
     this.#end += stride;
   }
 
-  #makeRoom(bytes: number): void {
+  #reserve(bytes: number): void {
     if (bytes > this.#memory.length) {
       const grown = Buffer.allocUnsafeSlow(2 ** Math.ceil(Math.log2(bytes)));
       grown.set(this.#memory);

@@ -35,7 +35,7 @@ export interface TakesBuffered {
   writeBuffered(writes: BufferedWrites, done: () => void): void;
 }
 
-export type EngineBehind = Engine & Partial<TakesBuffered>;
+export type UnderlyingEngine = Engine & Partial<TakesBuffered>;
 
 interface Batch {
   readonly writes: BufferedWrites;
@@ -46,7 +46,7 @@ interface Batch {
 }
 
 export class BufferingEngine implements Engine {
-  readonly #engine: EngineBehind;
+  readonly #engine: UnderlyingEngine;
   readonly #clock: Clock;
   readonly #limits: WriteBufferLimits;
   /** Oldest first. The last is open for writes; the others are sealed. */
@@ -58,7 +58,7 @@ export class BufferingEngine implements Engine {
   #isWriting = false;
   #isClosed = false;
 
-  constructor(engine: EngineBehind, clock: Clock, limits = defaultLimits) {
+  constructor(engine: UnderlyingEngine, clock: Clock, limits = defaultLimits) {
     this.#engine = engine;
     this.#clock = clock;
     this.#limits = limits;
@@ -70,7 +70,7 @@ export class BufferingEngine implements Engine {
     if (this.#isClosed) return;
     const { writes } = this.#open();
     writes.add(operations);
-    if (this.#writers.push(done) === 1) this.#clock.defer(this.#tellWriters);
+    if (this.#writers.push(done) === 1) this.#clock.defer(this.#notifyWriters);
     if (writes.bytes >= this.#limits.batchBytes) this.#seal();
     else this.#sealing ??= this.#clock.after(this.#limits.batchMs, () => this.#seal());
   }
@@ -164,13 +164,13 @@ export class BufferingEngine implements Engine {
       for (const call of oldest.waiting) call();
       this.#isWriting = false;
       this.#writeNext();
-      this.#tellWriters();
+      this.#notifyWriters();
     };
     if (this.#engine.writeBuffered === undefined) this.#engine.write(oldest.writes.condensed(), written);
     else this.#engine.writeBuffered(oldest.writes, written);
   }
 
-  readonly #tellWriters = (): void => {
+  readonly #notifyWriters = (): void => {
     if (this.#batches.length - 1 > this.#limits.sealedBatchesMax) return;
     const writers = this.#writers;
     this.#writers = [];

@@ -37,7 +37,7 @@ export interface KinesisStream {
   readonly shardMetrics?: readonly string[];
 }
 
-const shardForm = /^(?:[^-]*-)?([0-9]+)$/;
+const shardPattern = /^(?:[^-]*-)?([0-9]+)$/;
 const shardNumberMax = 2 ** 31 - 1;
 
 export function shardIdOf(number: number): string {
@@ -46,7 +46,7 @@ export function shardIdOf(number: number): string {
 
 /** Parses a shard id; returns undefined if it is invalid. Kinesis accepts any word before the number, or none. */
 export function readShardId(id: string): number | undefined {
-  const number = Number(shardForm.exec(id)?.[1] ?? Number.NaN);
+  const number = Number(shardPattern.exec(id)?.[1] ?? Number.NaN);
   return number <= shardNumberMax ? number : undefined;
 }
 

@@ -20,7 +20,7 @@ export interface ShardOpening {
 
 const [timeDigits, placeDigits, shardDigits] = [14, 20, 12];
 const end = "00000002";
-const form = new RegExp(`^49([0-9]{${timeDigits}})([0-9]{${placeDigits}})([0-9]{${shardDigits}})${end}$`);
+const pattern = new RegExp(`^49([0-9]{${timeDigits}})([0-9]{${placeDigits}})([0-9]{${shardDigits}})${end}$`);
 
 export function placeOf(batch: number, position: number): number {
   assert(position >= 0 && position < recordsPerBatchMax, "not a position in a batch");
@@ -39,7 +39,7 @@ export function sequenceNumberAt({ number, openedAt }: ShardOpening, place: numb
 
 /** Parses a sequence number; returns undefined if it does not have the format that Azimuth issues. */
 export function readSequence(text: string): (ShardOpening & { readonly place: number }) | undefined {
-  const [, openedAt, place, number] = form.exec(text) ?? [];
+  const [, openedAt, place, number] = pattern.exec(text) ?? [];
   if (openedAt === undefined || !Number.isSafeInteger(Number(place))) return undefined;
   return { number: Number(number), openedAt: Number(openedAt), place: Number(place) };
 }

@@ -8,7 +8,7 @@
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
-import { drawPeriodMs } from "@azimuth/capacity/draw.ts";
+import { leasePeriodMs } from "@azimuth/capacity/lease.ts";
 import { isEnforced, type Enforcement } from "@azimuth/capacity/enforcement.ts";
 import type { Direction } from "@azimuth/capacity/partition-meter.ts";
 import { TableBudgets, type BucketKey } from "@azimuth/capacity/table-budgets.ts";
@@ -49,7 +49,7 @@ export class TableAdmission {
   }
 
   start(): void {
-    this.#timer = this.#deps.clock.every(drawPeriodMs, () => this.#draw());
+    this.#timer = this.#deps.clock.every(leasePeriodMs, () => this.#draw());
   }
 
   stop(): void {
@@ -138,14 +138,14 @@ export class TableAdmission {
 
   #draw(): void {
     if (this.#isDrawing) return;
-    const draws = this.#budgets.draws();
+    const draws = this.#budgets.leaseRequests();
     if (draws.length === 0) return;
     this.#isDrawing = true;
     const { controlClient, router } = this.#deps;
-    const options = { trace: "", deadlineMs: drawPeriodMs, repeatable: false };
+    const options = { trace: "", deadlineMs: leasePeriodMs, repeatable: false };
     controlClient.send({ operation: "DrawCapacity", router, draws }, options, (result) => {
       this.#isDrawing = false;
-      this.#budgets.answered(draws, result.status === "ok" ? result.outcome.grants : undefined);
+      this.#budgets.applyGrants(draws, result.status === "ok" ? result.outcome.grants : undefined);
     });
   }
 }

@@ -23,10 +23,10 @@ export class HeldReplicas {
   /** Whether a replica here holds part of this range, or may still turn out to. */
   isHeldByAnother({ partition, tableId, firstToken, lastToken }: Range): boolean {
     for (const held of [...this.partitions.values(), ...this.leaving.values()]) {
-      const { descriptor, reachesTo, unborn } = held;
+      const { descriptor, reachesTo, pendingChildren } = held;
       if (descriptor.partition === partition || descriptor.tableId !== tableId) continue;
       const isApart = reachesTo < firstToken || descriptor.firstToken > lastToken;
-      if (!isApart || unborn.length > 0) return true;
+      if (!isApart || pendingChildren.length > 0) return true;
     }
     return false;
   }

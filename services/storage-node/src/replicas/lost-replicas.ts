@@ -33,9 +33,9 @@ export class LostReplicas {
     return this.#replicaByGroup.has(group);
   }
 
-  keepAway(descriptor: Listed, replica: number): void {
+  quarantine(descriptor: Listed, replica: number): void {
     const { partition } = descriptor;
-    this.#parts.log.error("the log has lost a replica: it stays away until it is replaced", { partition, replica });
+    this.#parts.log.error("the log has lost a replica: it stays closed until it is replaced", { partition, replica });
     this.#parts.list.put({ ...descriptor, replica });
     this.#replicaByGroup.set(partition, replica);
   }

@@ -70,9 +70,9 @@ export class PendingChildren {
 
   /** Deletes the pending children of a destroyed replica; they will arrive by a snapshot instead. */
   abandon(parent: Partition, done: () => void): void {
-    if (parent.unborn.length === 0) return done();
+    if (parent.pendingChildren.length === 0) return done();
     const ranges = parent.pendingChildRanges().map((range): WriteOperation => ({ kind: "delete-range", ...range }));
-    const pendingChildren = parent.unborn.map(({ descriptor: { partition } }): WriteOperation =>
+    const pendingChildren = parent.pendingChildren.map(({ descriptor: { partition } }): WriteOperation =>
       ({ kind: "delete", key: pendingChildKey(partition) }));
     this.#parts.engine.write([...ranges, ...pendingChildren], done);
   }

@@ -52,13 +52,13 @@ export class Reconciler {
     if (!this.#isReady) return;
     const { held, list, lost, logStore, node, findTable } = this.#parts;
     const here = logStore.groups().map(({ group, replica }) => ({ group, replica }));
-    const fate = compare(map, node(), here, (group, replica) => logStore.wasRemoved(group, replica));
+    const changes = compare(map, node(), here, (group, replica) => logStore.wasRemoved(group, replica));
     // The control plane's replica is managed separately (control-membership.ts).
-    for (const { group } of fate.destroy) {
+    for (const { group } of changes.destroy) {
       if (group !== controlGroup && !held.busy.has(group)) this.#destroy(group);
     }
     lost.follow(map);
-    const missing = fate.create.filter(
+    const missing = changes.create.filter(
       ({ group, partition }) => group !== controlGroup && !held.busy.has(group)
         && !lost.has(group) && !held.isHeldByAnother(partition),
     );

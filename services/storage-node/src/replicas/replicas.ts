@@ -75,7 +75,7 @@ class NodeReplicas implements Replicas {
       const recovered = logStore.group(partition);
       if (recovered === undefined) {
         const wasThere = replica !== undefined && !logStore.wasRemoved(partition, replica);
-        if (wasThere) this.#lost.keepAway({ ...descriptor, range }, replica);
+        if (wasThere) this.#lost.quarantine({ ...descriptor, range }, replica);
         continue;
       }
       this.#list.put({ ...descriptor, replica: recovered.replica, range });

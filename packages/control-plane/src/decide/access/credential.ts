@@ -32,8 +32,8 @@ export function decideDeleteCredential(state: ControlState, command: DeleteCrede
 
 export function newCredential(userName: string, { now, random, options }: DecisionContext): CredentialRecord {
   return {
-    accessKeyId: `AKIA${draw(random, keyAlphabet, 16)}`,
-    secretAccessKey: draw(random.forSecrets(), secretAlphabet, 40),
+    accessKeyId: `AKIA${randomText(random, keyAlphabet, 16)}`,
+    secretAccessKey: randomText(random.forSecrets(), secretAlphabet, 40),
     accountId: options.accountId,
     userName,
     createdAt: now,
@@ -44,6 +44,6 @@ export function putCredential(value: CredentialRecord): ControlEffect {
   return { kind: "put", record: "credential", id: value.accessKeyId, value };
 }
 
-function draw(random: Random, alphabet: string, length: number): string {
+function randomText(random: Random, alphabet: string, length: number): string {
   return Array.from({ length }, () => alphabet[random.integer(alphabet.length)]).join("");
 }

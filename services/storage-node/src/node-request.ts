@@ -9,11 +9,11 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 
 export interface NodeRequest {
   readonly name: string;
-  readonly wish: NodeAction;
+  readonly action: NodeAction;
 }
 
 /** The HTTP response. `already` means that the node was in the requested state before. */
-export type NodeAnswer = { readonly status: number } & {
+export type NodeResponse = { readonly status: number } & {
   readonly json: { readonly name: string; readonly state: NodeState; readonly already: boolean }
     | { readonly error: string };
 };
@@ -36,21 +36,22 @@ export const unreadableNodeAction = failure(400, `Say which node, and one of ${n
 /** Parses the query; returns undefined if it is invalid. */
 export function nodeRequestIn(query: URLSearchParams): NodeRequest | undefined {
   const name = query.get("name") ?? "";
-  const wish = nodeActions.find((known) => known === query.get("wish"));
-  return name === "" || wish === undefined ? undefined : { name, wish };
+  // `wish` is the older name of the parameter, and its name in the control command.
+  const action = nodeActions.find((known) => known === (query.get("action") ?? query.get("wish")));
+  return name === "" || action === undefined ? undefined : { name, action };
 }
 
-export function askForNode(
-  controlClient: ControlClient, { name, wish }: NodeRequest, done: (answer: NodeAnswer) => void,
+export function requestNodeAction(
+  controlClient: ControlClient, { name, action }: NodeRequest, done: (response: NodeResponse) => void,
 ): void {
   // A removal is not retried, because a repeat would fail with "no such node".
-  const options = { trace: "", deadlineMs, repeatable: wish !== "remove" };
-  controlClient.send({ operation: "NodeWish", name, wish }, options, (answer) =>
-    done(answer.status === "ok" ? answerOf(name, answer.outcome)
-      : failure(503, `The control plane does not answer: ${answer.reason}. The wish may have been taken.`)));
+  const options = { trace: "", deadlineMs, repeatable: action !== "remove" };
+  controlClient.send({ operation: "NodeWish", name, wish: action }, options, (response) =>
+    done(response.status === "ok" ? responseOf(name, response.outcome)
+      : failure(503, `The control plane does not respond: ${response.reason}. The action may have been applied.`)));
 }
 
-function answerOf(name: string, { refused, node, ignored = false }: ControlOutcome): NodeAnswer {
+function responseOf(name: string, { refused, node, ignored = false }: ControlOutcome): NodeResponse {
   if (refused !== undefined) return failure(refused.type === "NodeNotFound" ? 404 : 409, refused.message);
   return { status: 200, json: { name, state: node?.state ?? "up", already: ignored } };
 }
@@ -69,6 +70,6 @@ export function copiesOfNodes(follower: MapFollower): readonly NodeCopies[] {
   });
 }
 
-function failure(status: number, error: string): NodeAnswer & { readonly json: { readonly error: string } } {
+function failure(status: number, error: string): NodeResponse & { readonly json: { readonly error: string } } {
   return { status, json: { error } };
 }

@@ -5,7 +5,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException, internalError } from "@azimuth/model/exceptions.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 
-export function refusalOf(error: unknown, log: Logger): Outcome {
+export function errorOutcomeOf(error: unknown, log: Logger): Outcome {
   if (!(error instanceof DynamoDbException)) log.unexpected("request", error);
   const { type, message } = error instanceof DynamoDbException ? error : internalError();
   return { refused: { type, message } };

@@ -15,7 +15,7 @@ export interface SplitRequest {
 }
 
 /** The HTTP response. `already` means that a split was in progress before, perhaps at another token. */
-export type SplitAnswer = { readonly status: number } & {
+export type SplitResponse = { readonly status: number } & {
   readonly json:
     | { readonly partition: number; readonly child: number; readonly at: string; readonly already: boolean }
     | { readonly error: string };
@@ -23,7 +23,7 @@ export type SplitAnswer = { readonly status: number } & {
 
 const deadlineMs = 5000;
 
-export const unreadableSplit: SplitAnswer =
+export const unreadableSplit: SplitResponse =
   failure(400, "Say which partition, by its number, and perhaps at which token: 1 to 16 hexadecimal digits.");
 
 /** Parses the query; returns undefined if it is invalid. */
@@ -35,30 +35,30 @@ export function splitRequestIn(query: URLSearchParams): SplitRequest | undefined
   return { partition: Number(partition), at: token };
 }
 
-export function askForSplit(
+export function requestSplit(
   deps: { readonly controlClient: ControlClient; readonly follower: MapFollower },
   { partition, at }: SplitRequest,
-  done: (answer: SplitAnswer) => void,
+  done: (response: SplitResponse) => void,
 ): void {
   const record = deps.follower.group(partition);
   if (record === undefined || partition === controlGroup) {
     return done(failure(404, `There is no partition ${partition}.`));
   }
   const command = { operation: "StartSplit", partition, at, epoch: record.epoch } as const;
-  deps.controlClient.send(command, { trace: "", deadlineMs, repeatable: true }, (answer) =>
-    done(answer.status === "ok" ? answerOf(partition, answer.outcome)
-      : failure(503, `Nothing may have happened: ${answer.reason}.`)));
+  deps.controlClient.send(command, { trace: "", deadlineMs, repeatable: true }, (response) =>
+    done(response.status === "ok" ? responseOf(partition, response.outcome)
+      : failure(503, `The split may not have started: ${response.reason}.`)));
 }
 
-function answerOf(partition: number, { refused, child, at, ignored = false }: ControlOutcome): SplitAnswer {
+function responseOf(partition: number, { refused, child, at, ignored = false }: ControlOutcome): SplitResponse {
   if (refused !== undefined) {
-    const sentence = `${refused.message.charAt(0).toUpperCase()}${refused.message.slice(1)}.`;
-    return failure(refused.type === "PartitionNotFound" ? 404 : 409, sentence);
+    const message = `${refused.message.charAt(0).toUpperCase()}${refused.message.slice(1)}.`;
+    return failure(refused.type === "PartitionNotFound" ? 404 : 409, message);
   }
   if (child !== undefined && at !== undefined) return { status: 200, json: { partition, child, at, already: ignored } };
-  return failure(409, `The range of partition ${partition} has just changed; look at it again.`);
+  return failure(409, `The range of partition ${partition} has just changed; check it and try again.`);
 }
 
-function failure(status: number, error: string): SplitAnswer {
+function failure(status: number, error: string): SplitResponse {
   return { status, json: { error } };
 }

@@ -2,9 +2,9 @@
 // leases its share twice a second and returns what it did not use. The wire format calls a lease a "draw".
 import type { Direction } from "./partition-meter.ts";
 
-export const drawPeriodMs = 500;
+export const leasePeriodMs = 500;
 
-export interface Draw {
+export interface LeaseRequest {
   readonly tableId: number;
   /** The id of the table or global index that owns the capacity. */
   readonly owner: number;

@@ -4,14 +4,14 @@ import { test } from "node:test";
 import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { ControlRequest } from "@azimuth/cluster/control/commands.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
-import { askForSplit, splitRequestIn, type SplitAnswer, type SplitRequest } from "../src/ask-for-split.ts";
+import { requestSplit, splitRequestIn, type SplitResponse, type SplitRequest } from "../src/split-request.ts";
 
 const at = "8".padEnd(16, "0");
 
-/** A node whose map has partition 7 with epoch 3, and a control plane that answers as it is told. */
+/** A node whose map has partition 7 with epoch 3, and a control plane with a scripted response. */
 function ask(
   request: SplitRequest, answer: ControlResult,
-): { readonly told: SplitAnswer; readonly asked: readonly ControlRequest[] } {
+): { readonly told: SplitResponse; readonly asked: readonly ControlRequest[] } {
   const asked: ControlRequest[] = [];
   const controlClient: ControlClient = {
     send(command, { repeatable }, done) {
@@ -30,13 +30,13 @@ function ask(
     nodes: [], tables: [], partitions: [record], credentials: [],
     deleted: { nodes: [], tables: [], partitions: [], credentials: [] },
   });
-  const answers: SplitAnswer[] = [];
-  askForSplit({ controlClient, follower }, request, (given) => answers.push(given));
+  const answers: SplitResponse[] = [];
+  requestSplit({ controlClient, follower }, request, (given) => answers.push(given));
   assert.equal(answers.length, 1);
-  return { told: answers[0] as SplitAnswer, asked };
+  return { told: answers[0] as SplitResponse, asked };
 }
 
-test("a wish names the partition and perhaps the beginning of a token", () => {
+test("a request names the partition and perhaps the beginning of a token", () => {
   const read = (text: string) => splitRequestIn(new URLSearchParams(text));
   assert.deepEqual(read("partition=7"), { partition: 7, at: undefined });
   assert.deepEqual(read("partition=7&at=8"), { partition: 7, at });
@@ -46,13 +46,13 @@ test("a wish names the partition and perhaps the beginning of a token", () => {
   for (const text of bad) assert.equal(read(text), undefined, text);
 });
 
-test("the control plane is asked for the range that this node knows, and its answer is told", () => {
+test("the control plane is asked for the range that this node knows, and its response is passed on", () => {
   const { told, asked } = ask({ partition: 7, at }, { status: "ok", outcome: { child: 8, at } });
   assert.deepEqual(asked, [{ operation: "StartSplit", partition: 7, at, epoch: 3 }]);
   assert.deepEqual(told, { status: 200, json: { partition: 7, child: 8, at, already: false } });
 });
 
-test("one that is under way is told with where it is", () => {
+test("a split that is already in progress is reported with its token", () => {
   const { told } = ask({ partition: 7, at: undefined }, { status: "ok", outcome: { child: 8, at, ignored: true } });
   assert.deepEqual(told, { status: 200, json: { partition: 7, child: 8, at, already: true } });
 });
@@ -60,7 +60,7 @@ test("one that is under way is told with where it is", () => {
 test("each reason not to split is one sentence", () => {
   const refusal = (type: string): ControlResult =>
     ({ status: "ok", outcome: { refused: { type, message: "partition 7 cannot be split there" } } });
-  const cases: readonly [SplitAnswer["status"], ControlResult][] = [
+  const cases: readonly [SplitResponse["status"], ControlResult][] = [
     [409, refusal("InvalidSplit")], [404, refusal("PartitionNotFound")],
     [409, { status: "ok", outcome: { ignored: true } }], [503, { status: "unavailable", reason: "no leader", mayHaveHappened: false }],
   ];

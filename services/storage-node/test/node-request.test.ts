@@ -1,23 +1,24 @@
-// Tests how a node passes on what an operator wishes for a node, and the copies that it tells of.
+// Tests how a node forwards an operator's action on a node, and the replica counts that it reports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { replicaIdOf } from "@azimuth/replication/host-api.ts";
-import { askForNode, copiesOfNodes, nodeRequestIn } from "../src/ask-for-node.ts";
+import { requestNodeAction, copiesOfNodes, nodeRequestIn } from "../src/node-request.ts";
 
-test("a wish names a node and what is to become of it", () => {
+test("a request names a node and an action, by the parameter action or its older name", () => {
   const read = (text: string) => nodeRequestIn(new URLSearchParams(text));
-  assert.deepEqual(read("name=node-2&wish=drain"), { name: "node-2", wish: "drain" });
-  for (const text of ["", "name=node-2", "wish=drain", "name=&wish=drain", "name=node-2&wish=delete"]) {
+  assert.deepEqual(read("name=node-2&action=drain"), { name: "node-2", action: "drain" });
+  assert.deepEqual(read("name=node-2&wish=drain"), { name: "node-2", action: "drain" });
+  for (const text of ["", "name=node-2", "action=drain", "name=&action=drain", "name=node-2&action=delete"]) {
     assert.equal(read(text), undefined, text);
   }
 });
 
-test("the control plane's answer is told, and its silence", () => {
+test("the control plane's response is passed on, and so is its absence", () => {
   const ask = (answer: ControlResult) => {
     let told: unknown;
-    askForNode({ send: (_command, _options, done) => done(answer) }, { name: "node-2", wish: "drain" }, (given) => {
+    requestNodeAction({ send: (_command, _options, done) => done(answer) }, { name: "node-2", action: "drain" }, (given) => {
       told = [given.status, ...Object.values(given.json)];
     });
     return told;
@@ -28,7 +29,7 @@ test("the control plane's answer is told, and its silence", () => {
   const refusal = (type: string) => ask({ status: "ok", outcome: { refused: { type, message: "No." } } });
   assert.deepEqual([refusal("NodeNotFound"), refusal("NodeNeeded")], [[404, "No."], [409, "No."]]);
   assert.deepEqual(ask({ status: "unavailable", reason: "no leader", mayHaveHappened: false }),
-    [503, "The control plane does not answer: no leader. The wish may have been taken."]);
+    [503, "The control plane does not respond: no leader. The action may have been applied."]);
 });
 
 test("copies are counted by the map, also those that are coming and going", () => {

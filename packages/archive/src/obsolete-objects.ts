@@ -3,14 +3,14 @@
 import type { TableArchive, WholeItems } from "./archive-names.ts";
 import { planTableAt } from "./plan-table-at.ts";
 
-export interface KeptMoments {
+export interface RestorePoints {
   /** Every time from this one on is kept (milliseconds since 1970). If absent, only those listed are. */
   readonly since?: number | undefined;
   readonly moments: readonly number[];
 }
 
 /** Returns the keys in deletion order: a set of items loses its completion marker first. */
-export function unneededIn(archive: TableArchive, { since, moments }: KeptMoments): readonly string[] {
+export function obsoleteObjectsIn(archive: TableArchive, { since, moments }: RestorePoints): readonly string[] {
   const needed = new Set<string>();
   for (const moment of moments) if (!keep(archive, moment, needed)) return [];
   if (since !== undefined && !keepFrom(archive, since, needed)) return [];

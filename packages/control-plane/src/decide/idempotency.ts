@@ -7,7 +7,7 @@
 // and a client that sends one invocation id with every request does not get old responses.
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
-import type { AnswerRecord, ControlEffect } from "../state/control-records.ts";
+import type { ResponseRecord, ControlEffect } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import { decide } from "./decide.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
@@ -23,14 +23,14 @@ export interface CommandIdentity {
  * The number of responses kept, regardless of age, because clocks may be wrong. Clients retry within seconds, and fewer
  * table commands than this run in that time.
  */
-export const answersKept = 500;
+export const responsesKept = 500;
 
 export function decideOnce(
   state: ControlState, command: ControlCommand, identity: CommandIdentity | undefined, context: DecisionContext,
 ): ControlDecision {
   if (identity === undefined) return decide(state, command, context);
   const { token, attempt } = identity;
-  const earlier = state.answers.get(token);
+  const earlier = state.responses.get(token);
   if (earlier !== undefined && (attempt > 0 || earlier.fromRetry)) {
     probe("a table command was answered with what an earlier attempt had done");
     return { effects: [], outcome: earlier.outcome };
@@ -41,16 +41,16 @@ export function decideOnce(
 }
 
 function remember(
-  { answers }: ControlState, { token, attempt }: CommandIdentity, outcome: ControlOutcome,
+  { responses }: ControlState, { token, attempt }: CommandIdentity, outcome: ControlOutcome,
 ): readonly ControlEffect[] {
-  let oldest: AnswerRecord | undefined;
+  let oldest: ResponseRecord | undefined;
   let newest = 0;
-  for (const answer of answers.values()) {
-    if (oldest === undefined || answer.number < oldest.number) oldest = answer;
-    newest = Math.max(newest, answer.number);
+  for (const response of responses.values()) {
+    if (oldest === undefined || response.number < oldest.number) oldest = response;
+    newest = Math.max(newest, response.number);
   }
-  const value: AnswerRecord = { token, number: newest + 1, fromRetry: attempt > 0, outcome };
+  const value: ResponseRecord = { token, number: newest + 1, fromRetry: attempt > 0, outcome };
   const kept: ControlEffect = { kind: "put", record: "answer", id: token, value };
-  if (oldest === undefined || answers.size < answersKept || oldest.token === token) return [kept];
+  if (oldest === undefined || responses.size < responsesKept || oldest.token === token) return [kept];
   return [kept, { kind: "delete", record: "answer", id: oldest.token }];
 }

@@ -27,9 +27,9 @@ export interface PartitionDeps {
   findTable(tableOrIndexId: number): TableDefinition | undefined;
   readonly indexes: IndexDeps;
   readonly transactions: TransactionDeps;
-  /** Absent if this node neither archives nor restores. */
+  /** The archive; absent if this node neither archives nor restores. */
   readonly archive?: ArchiveDeps | undefined;
-  /** Absent if nothing is metered. */
+  /** The capacity settings; absent if nothing is metered. */
   readonly capacity?: CapacityDeps;
   /** Returns why the replicas' disks have no space for this growth, or undefined. If absent, there is always space. */
   fullDisks?(partition: number, growth: Growth): string | undefined;

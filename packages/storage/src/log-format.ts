@@ -222,7 +222,7 @@ export type Scanned =
 
 export interface ScannedSection {
   readonly group: number;
-  /** Undefined when its checksum is wrong. */
+  /** The decoded section; undefined if its checksum is wrong. */
   readonly content: { readonly section: Section; readonly entries: readonly PlacedEntry[] } | undefined;
 }
 

@@ -24,7 +24,7 @@ declare module "rocksdb-native" {
 
   export interface BatchOptions {
     readonly capacity: number;
-    /** Frees the batch once it has run: a batch left alone would keep `close` waiting for ever. */
+    /** Frees the batch once it has run: a batch left alone would keep `close` waiting forever. */
     readonly autoDestroy: true;
   }
 

@@ -1,6 +1,7 @@
-// Starts one storage node: reads the flags, opens the real doors (files, RocksDB, gRPC, clock, chance), serves the
-// HTTP port for operators, and handles signals. A failed write or sync, or any broken invariant, ends the process
-// with one clear line: what was acknowledged is on the disks of a majority, and a restart recovers from the log.
+// Starts one storage node: reads the flags, opens the real dependencies (files, RocksDB, gRPC, clock, randomness),
+// serves the HTTP port for operators, and handles signals. A failed write or sync, or any broken invariant, ends the
+// process with one clear line: what was acknowledged is on the disks of a majority, and a restart recovers from the
+// log.
 import { join } from "node:path";
 import type { EncryptedStore } from "@azimuth/archive/encrypted-store.ts";
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
@@ -64,7 +65,7 @@ function main(): void {
   const opening = { directory: data, clusterKey: clusterKey(), clock, random, log, onFatal };
   openNodeData(opening, ({ database, databasePath, protect }) => {
     const engine = new CachingEngine(new BufferingEngine(database, clock));
-    // Only now: RocksDB's lock is what keeps a second process off the directory, and recovering the log cuts its end.
+    // Open the log only now: RocksDB's lock keeps a second process off the directory, and recovery truncates the log.
     const files =
       protect(withFileFaults(createRealFiles({ directory: join(data, "log"), onFatal }), { clock, faults }));
     const logStore = createLogStore({ files, log, onFatal });

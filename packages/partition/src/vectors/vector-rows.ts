@@ -70,7 +70,7 @@ export class VectorRows {
     return bytesOfRows(this.#definition, this.#vectors.length / this.#definition.dimensions);
   }
 
-  /** Undefined until `startGraph`. */
+  /** The graph; undefined until `startGraph`. */
   get graph(): VectorGraph | undefined {
     return this.#graph;
   }

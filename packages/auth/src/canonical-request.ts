@@ -10,7 +10,7 @@ export type QueryParameter = readonly [name: string, value: string];
 
 export interface CanonicalParts {
   readonly method: string;
-  /** As on the request line, without the query. */
+  /** The path as on the request line, without the query. */
   readonly path: string;
   readonly query: readonly QueryParameter[];
   readonly headers: RequestHeaders;
@@ -26,21 +26,21 @@ export function canonicalRequest(parts: CanonicalParts): string {
   const signedPath = parts.pathAsIs === true ? path : canonicalPath(path);
   let lines = `${method}\n${signedPath}\n${query.length === 0 ? "" : canonicalQuery(query)}\n`;
   for (const name of namesIn(signedHeaders)) {
-    // A client may list what every object has, such as "constructor".
+    // A client may list a name that every object inherits, such as "constructor".
     lines += `${name}:${canonicalHeader(Object.hasOwn(headers, name) ? headers[name] : undefined)}\n`;
   }
   return `${lines}\n${signedHeaders}\n${bodyHash}`;
 }
 
 /**
- * A client lists the same headers each time. Names that are kept are found in the request's headers at once, while
- * those cut out of a text have to be looked up first.
+ * A client lists the same headers each time. Cached names are interned strings, which are faster as property keys than
+ * fresh substrings.
  */
 const namesIn = remembering((signedHeaders): readonly string[] => signedHeaders.split(";"));
 
 const noParameters: readonly QueryParameter[] = [];
 
-/** Undefined when an escape in the query is malformed. */
+/** Returns undefined if an escape in the query is malformed. */
 export function parseQuery(query: string): readonly QueryParameter[] | undefined {
   if (query === "") return noParameters;
   try {
@@ -75,7 +75,7 @@ function canonicalHeader(value: string | readonly string[] | undefined): string 
   return trimmed.includes("  ") ? trimmed.replace(/ {2,}/g, " ") : trimmed;
 }
 
-/** RFC 3986: everything but the unreserved characters. */
+/** Percent-encodes everything but the unreserved characters of RFC 3986. */
 export function escape(text: string): string {
   return encodeURIComponent(text).replace(
     /[!'()*]/g,

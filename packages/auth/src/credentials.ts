@@ -1,6 +1,6 @@
-// Reads what a request says about its signature: from the Authorization header or, in a presigned request, from the
-// query. It does not verify the signature. If a part is missing it refuses the request with DynamoDB's message for
-// that part. Those messages quote a header by its hash, so that a secret in it does not come back and get into a log.
+// Parses a request's signature parameters, from the Authorization header or, in a presigned request, from the query. It
+// does not verify the signature. If a part is missing, it rejects the request with DynamoDB's message for that part.
+// Those messages quote a header by its hash, so that a secret in it is not echoed into a log.
 import { hash } from "node:crypto";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseQuery, type QueryParameter, type RequestHeaders } from "./canonical-request.ts";
@@ -13,7 +13,7 @@ export interface Claim {
   readonly credential: string;
   readonly signedHeaders: string;
   readonly signature: string;
-  /** Time of signing, in basic form if the client kept to it. */
+  /** The signing time, in basic form if the client is well-behaved. */
   readonly time: string;
   /** X-Amz-Expires of a presigned request, as given. */
   readonly expires: string | undefined;
@@ -35,7 +35,7 @@ export function readClaim(headers: RequestHeaders, query: readonly QueryParamete
   return readHeader(authorization, headers);
 }
 
-/** Empty: the request brings none. */
+/** Returns the request's session token, or an empty string if it has none. */
 export function sessionTokenOf(headers: RequestHeaders, query: string): string {
   return one(headers["x-amz-security-token"]) ??
     (query === "" ? "" : new Map(parseQuery(query)).get("X-Amz-Security-Token") ?? "");

@@ -1,5 +1,5 @@
-// Signs one request to the cluster as an SDK does, so that the command line and the loads of drills can send the same
-// requests as clients; and requests to stores of objects. Source: AWS Signature Version 4.
+// Signs a request as an SDK does, so that the command line and the workloads of drills can send the same requests as
+// clients. It also signs requests to object stores. Source: AWS Signature Version 4.
 import { createHash } from "node:crypto";
 import { allAwsApis, awsApis } from "@azimuth/model/aws-apis.ts";
 import { canonicalRequest, type CanonicalParts } from "./canonical-request.ts";
@@ -22,12 +22,12 @@ export interface RequestToSign {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Names a call. Signed, it gives equal calls of one second signatures of their own, as --strict-signatures needs. */
+/** The SDK's call id. Signing it makes equal requests in one second distinct, as --strict-signatures requires. */
 export const callHeader = "amz-sdk-invocation-id";
 
 const apiByOperation = new Map(allAwsApis.flatMap((api) => api.clientOperations?.map((name) => [name, api]) ?? []));
 
-/** All headers that it must be sent with, but for `host`. */
+/** Returns all headers that the request must be sent with, except `host`. */
 export function signedHeaders(request: RequestToSign, credentials: Credentials): Readonly<Record<string, string>> {
   const time = formatBasicTime(request.now);
   const { target, signingName: service } = apiByOperation.get(request.operation) ?? awsApis.dynamoDb;

@@ -3,7 +3,7 @@
 
 const basicForm = /^\d{8}T\d{6}Z$/;
 
-/** Milliseconds since 1970; undefined when the text is not a time in basic form. */
+/** Returns milliseconds since 1970, or undefined if the text is not a time in basic form. */
 export function parseBasicTime(text: string): number | undefined {
   if (!basicForm.test(text)) return undefined;
   const year = digits(text, 0, 4);

@@ -1,17 +1,17 @@
-// One signing key of Signature Version 4, prepared for signing. The router verifies a signature for each request, so it
+// One Signature Version 4 signing key, prepared for signing. The router verifies a signature for each request, so it
 // computes HMAC-SHA-256 (RFC 2104) as two one-shot hashes over buffers that begin with the padded key. That takes half
-// of the time of an Hmac object, which is made, asked and thrown away for each signature.
+// the time of creating an Hmac object for each signature.
 import { hash } from "node:crypto";
 import { assert } from "@azimuth/foundation/assert.ts";
 
-/** What SHA-256 hashes at a time, and what it returns. */
+/** The block size and digest size of SHA-256. */
 const blockBytes = 64;
 const digestBytes = 32;
 
 export class SigningKey {
-  /** The padded key, and behind it the text that is signed. */
+  /** The padded key, followed by the text to sign. */
   #inner: Buffer;
-  /** The same with the digest of `#inner`. */
+  /** The padded key, followed by the digest of `#inner`. */
   readonly #outer: Buffer;
 
   constructor(key: Uint8Array) {

@@ -1,6 +1,6 @@
-// Derives signing keys and remembers them. A signing key follows from a secret for one day, region and
-// service by four HMACs, and a client signs every request of a day with the same one. The memory is bounded;
-// when it is full it is emptied.
+// Derives and caches signing keys. A signing key is derived from a secret for one day, region and service by four
+// HMACs, and a client signs all requests of a day with the same one. The cache is bounded, and is cleared when it is
+// full.
 import { createHmac } from "node:crypto";
 import { SigningKey } from "./signing-key.ts";
 
@@ -16,7 +16,7 @@ export interface KeyScope {
 
 export class SigningKeys {
   readonly #byScope = new Map<string, { readonly secret: string; readonly key: SigningKey }>();
-  /** Most requests are signed like the one before, and comparing is cheaper than making a name. */
+  /** The last key used. Most requests use it again, and comparing scopes is cheaper than building a cache key. */
   #last: (KeyScope & { readonly secret: string; readonly key: SigningKey }) | undefined;
 
   key(scope: KeyScope, secret: string): SigningKey {

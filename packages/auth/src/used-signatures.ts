@@ -1,30 +1,33 @@
-// Remembers the signatures that a router has let in, so that none is let in twice. It is pure: times are arguments, in
-// milliseconds since 1970.
+// Replay protection: remembers the signatures that a router has accepted, so that none is accepted twice. It is pure:
+// times are arguments, in milliseconds since 1970.
 //
 // Invariants:
-// - a signature is let in only when its time has come, so all that an earlier process let in are older than the start;
-// - a signature that is older than the start, or than one that was forgotten, is not let in.
+// - a signature is accepted only once its time has come, so all that an earlier process accepted predate this one's
+//   start;
+// - a signature that predates the start, or an evicted signature, is not accepted.
 import { clockSkewMs } from "./verify-request.ts";
 
 export interface Moment {
   readonly now: number;
-  /** By the clock as it is set now. */
+  /** When the process started, according to the clock's current setting. */
   readonly startedAt: number;
 }
 
 export type UseVerdict =
   | { readonly kind: "new" }
-  /** It is used, or may be. Its client may be honest, because equal calls of one second have equal signatures. */
+  /**
+   * The signature may be used already. The client may be honest: equal requests in one second have equal signatures.
+   */
   | { readonly kind: "sign-again" }
-  /** To be asked again after so long. */
+  /** The signature's time has not come yet. Check again after `waitMs`. */
   | { readonly kind: "early"; readonly waitMs: number }
   | { readonly kind: "expired" | "not-yet-current"; readonly limit: number };
 
-/** Beyond so many, the oldest second is forgotten. */
+/** The maximum number of stored signatures. Beyond it, those of the oldest second are evicted. */
 const defaultSignaturesMax = 500_000;
-/** So near to the present a signature is neither forgotten nor refused for its time. */
+/** Within this distance from the current time, a signature is neither evicted nor rejected for its time. */
 const toleranceMs = 5_000;
-/** Of a signature's hex digits; 52 bits fit a number. */
+/** The number of a signature's hex digits that are stored; 52 bits fit in a number. */
 const keptDigits = 13;
 
 export class UsedSignatures {
@@ -42,20 +45,20 @@ export class UsedSignatures {
   use(signature: string, signedAt: number, { now, startedAt }: Moment): UseVerdict {
     if (!this.#bySignedAt.has(signedAt)) this.#forgetExpired(now);
     if (signedAt > now + toleranceMs) {
-      // Its client is told that it has failed, so it is used up. Such signatures must not crowd out the others.
+      // The client gets an error, so the signature must not be accepted later. These must not crowd out the others.
       if (this.#count < this.#signaturesMax / 2) this.#add(signature, signedAt);
       return { kind: "not-yet-current", limit: now + toleranceMs };
     }
     if (signedAt > now) return { kind: "early", waitMs: signedAt - now };
     if (!this.#makeRoom(now)) return { kind: "sign-again" };
-    // Only a clock that was set back is behind what was forgotten.
+    // The current time is before the eviction mark only if the clock was set back.
     this.#forgottenBefore = Math.min(this.#forgottenBefore, now);
     const limit = Math.max(this.#forgottenBefore, startedAt, now - clockSkewMs);
     if (signedAt < limit) return signedAt > now - toleranceMs ? { kind: "sign-again" } : { kind: "expired", limit };
     return { kind: this.#add(signature, signedAt) ? "new" : "sign-again" };
   }
 
-  /** False: it was there. */
+  /** Adds a signature, and returns false if it was already present. */
   #add(signature: string, signedAt: number): boolean {
     const name = Number.parseInt(signature.slice(0, keptDigits), 16);
     const names = this.#bySignedAt.get(signedAt) ?? new Set();
@@ -69,7 +72,7 @@ export class UsedSignatures {
     for (const signedAt of this.#bySignedAt.keys()) if (signedAt < now - clockSkewMs) this.#forget(signedAt);
   }
 
-  /** False: all that it holds is too fresh to be forgotten. */
+  /** Evicts signatures if necessary. Returns false if all are too recent to evict. */
   #makeRoom(now: number): boolean {
     if (this.#count < this.#signaturesMax) return true;
     const oldest = Math.min(...this.#bySignedAt.keys());

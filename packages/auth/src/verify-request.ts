@@ -1,10 +1,11 @@
-// Verifies the AWS Signature Version 4 of a request, in the Authorization header or presigned in the query, and
-// returns whose it is. It refuses with DynamoDB's exceptions, in the order in which DynamoDB looks: form, time,
-// headers, algorithm, scope, key, signature. It is pure but for the memory of derived keys: time and secrets are
-// arguments. The time of signing need not be among the signed headers, because it is part of what is signed anyway.
+// Verifies the AWS Signature Version 4 of a request, in the Authorization header or presigned in the query, and returns
+// its access key. It rejects with DynamoDB's exceptions, in DynamoDB's order: form, time, headers, algorithm, scope,
+// key, signature. It is pure except for the cache of derived keys: time and secrets are arguments. The signing time
+// need not be among the signed headers, because it is part of the string to sign anyway.
 //
-// Unless the caller calls a key strict, a signature for any region is accepted, because programs are configured for all
-// kinds of regions and there is only one here. Session tokens are left to the caller, who finds the secret by them.
+// Unless the caller marks a key as strict, a signature for any region is accepted, because programs are configured for
+// all kinds of regions and a cluster has only one. Session tokens are left to the caller, which uses them to find the
+// secret.
 import { hash, timingSafeEqual } from "node:crypto";
 import { remembering } from "@azimuth/foundation/remembering.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -15,11 +16,11 @@ import type { SigningKeys } from "./signing-keys.ts";
 
 export interface RequestToVerify {
   readonly method: string;
-  /** As on the request line, without the query. */
+  /** The path as on the request line, without the query. */
   readonly path: string;
-  /** What follows the question mark; empty when there is none. */
+  /** The query string without the question mark; empty if there is none. */
   readonly query: string;
-  /** Names in lower case. */
+  /** The headers, with names in lower case. */
   readonly headers: RequestHeaders;
   readonly body: Uint8Array;
 }
@@ -32,9 +33,9 @@ export interface VerifyContext {
   /** The only region accepted; undefined accepts every one. */
   readonly region?: string;
   readonly service?: string;
-  /** Asked after the key was found. With a region, the key has to sign for that one, and to sign the operation too. */
+  /** Called once the key is found. If it returns a region, the signature must be for it and cover the operation. */
   strictRegion?(): string | undefined;
-  /** Answers a wrong signature with the canonical string and the string to sign, as DynamoDB once did always. */
+  /** Whether a signature mismatch returns the canonical string and the string to sign, as DynamoDB formerly did. */
   readonly explainMismatch?: boolean;
 }
 
@@ -84,7 +85,7 @@ export function isSigned(name: string, { signedHeaders }: Claim): boolean {
   return lowerNamesIn(signedHeaders).has(name);
 }
 
-/** The words of DynamoDB for the host, used for other headers too. */
+/** Returns DynamoDB's message for an unsigned Host header, which is used for other headers too. */
 export function unsignedHeader(name: string): string {
   return `'${name}' must be a 'SignedHeader' in the AWS Authorization.`;
 }
@@ -207,7 +208,7 @@ function findScopeErrors(
   return errors;
 }
 
-/** Both sides of a comparison, whose time must not tell how much of a guess is right. */
+/** Buffers for a constant-time comparison, whose duration must not reveal how much of a guess is right. */
 const compared = [Buffer.alloc(signatureDigits), Buffer.alloc(signatureDigits)] as const;
 
 function equalSignature(expected: string, claimed: string): boolean {

@@ -1,9 +1,9 @@
-// Says which of several workers should read a shard, by rendezvous hashing: each worker draws a number for the shard,
-// and the highest wins. All come to the same answer without a word, and when a worker comes or goes only the shards
-// move that it wins or had.
+// Assigns a shard to one of several workers by rendezvous hashing: each worker has a hash for the shard, and the
+// highest wins. All workers agree without communicating. When a worker joins or leaves, only the shards that it wins or
+// held move.
 import { hash } from "node:crypto";
 
-/** Undefined when there is no worker. */
+/** Returns undefined if there is no worker. */
 export function chooseWorker(workers: readonly string[], shard: string): string | undefined {
   let [best, highest]: [string | undefined, string] = [undefined, ""];
   for (const worker of workers) {

@@ -1,12 +1,12 @@
-// The interface of a consumer: something that wants every change of a table, such as a function or another stream.
-// Workers (worker.ts) read for it. What is promised to it:
+// The interface of a consumer: something that receives every change of a table, such as a function or another stream.
+// Workers (worker.ts) read for it, with these guarantees:
 //
-//   - each record comes at least once; after a failure the last ones may come again;
-//   - records of one item come in the order of its changes, for a shard is read after its parent.
+//   - each record is delivered at least once; after a failure the last ones may be delivered again;
+//   - the records of one item are delivered in order, because a shard is read after its parent.
 import type { Entry, StreamSource } from "./stream-source.ts";
 
 export interface Consumer {
-  /** The name under which it is remembered how far it is. */
+  /** The name under which the consumer's checkpoints are stored. */
   readonly id: string;
   readonly source: StreamSource;
   /** Called when this process begins to read a shard. */
@@ -14,11 +14,12 @@ export interface Consumer {
 }
 
 export interface ShardHandler {
-  /** So many records should be given at a time, if there are as many. */
+  /** The preferred number of records per call of `take`. */
   readonly wanted: number;
   /**
-   * Handles records, at least one, and says how many of them are done with, from the first on. These are then noted as
-   * done and not given again; the others are, with newer ones behind them. 0: it waits for more, or tries again later.
+   * Handles one or more records, and returns how many of the first ones are finished. Those are checkpointed and not
+   * delivered again; the rest are redelivered, followed by newer ones. 0 means that the handler is waiting for more
+   * records or will retry later.
    */
   take(entries: readonly Entry[], given: Given): Promise<number>;
   /** Called when this process no longer reads the shard. */
@@ -26,8 +27,8 @@ export interface ShardHandler {
 }
 
 export interface Given {
-  /** Nothing comes after these. */
+  /** Whether these are the shard's last records. */
   readonly isEnd: boolean;
-  /** False when another worker may be reading the shard by now: nothing should be begun any more. */
+  /** Returns false if another worker may have taken the shard, in which case no new work should start. */
   isHeld(): boolean;
 }

@@ -1,11 +1,11 @@
-// Logs why a step of a background job failed. The job goes on, and repeats the step later.
+// Logs why a step of a background job failed. The job continues, and retries the step later.
 import type { LogFields, Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 
 export interface FailedJob {
   /** The label under which an unexpected exception is counted. */
   readonly source: string;
-  /** The line for a DynamoDbException, which is expected while the cluster has a fault. */
+  /** The log message for a DynamoDbException, which is expected while the cluster has a fault. */
   readonly warning: string;
   readonly fields?: LogFields;
 }

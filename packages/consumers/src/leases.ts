@@ -1,19 +1,19 @@
-// The leases of one consumer: for each shard of its stream who reads it, and from where the next reader goes on. Each
-// is an item of a table, changed only under a condition:
+// The leases of one consumer: for each shard of its stream, the worker that reads it and the checkpoint. Each is an
+// item in a table, and is changed only by conditional writes:
 //
-//   - a worker takes a lease from the owner that it has seen there, so of two that try only one succeeds;
-//   - only the owner moves the checkpoint, and never back. `moves` tells a late write from a newer one.
+//   - a worker takes a lease only from the owner that it last saw, so only one of two competing workers succeeds;
+//   - only the owner moves the checkpoint, and never back. `moves` distinguishes a delayed write from a newer one.
 //
-// So whatever a worker does that has lost its lease without knowing, it repeats at most one batch.
+// So a worker that has lost its lease without knowing it repeats at most one batch.
 import { conditionPassed, numberOf, textOf, type Attributes, type StateTable } from "./state-table.ts";
 import { oldest, type SourceShard, type StreamSource } from "./stream-source.ts";
 
 export interface Lease {
   readonly shard: string;
   readonly parent: string | undefined;
-  /** A worker; empty: nobody. */
+  /** The name of the owning worker; empty if there is none. */
   readonly owner: string;
-  /** Undefined: the shard was read to its end. */
+  /** The checkpoint; undefined once the shard has been read to its end. */
   readonly position: string | undefined;
   readonly moves: number;
 }
@@ -33,7 +33,7 @@ export class Leases {
     return (await this.#table.read(this.#of)).map(readLease);
   }
 
-  /** For the shards that have none: they are read from their beginning. */
+  /** Creates leases for the shards that have none. They are read from their beginning. */
   async add(shards: readonly SourceShard[], known: readonly Lease[]): Promise<void> {
     const has = new Set(known.map(({ shard }) => shard));
     for (const { id, parent } of shards) {
@@ -41,14 +41,14 @@ export class Leases {
     }
   }
 
-  /** For a consumer that wants only what comes from now on. */
+  /** Creates leases at the end of the stream, for a consumer that wants only new records. */
   async beginNewest(source: StreamSource): Promise<void> {
     for (const { id, parent, isClosed } of await source.shards() ?? []) {
       await this.#begin({ shard: id, parent, position: isClosed ? undefined : await source.newest(id) });
     }
   }
 
-  /** False: somebody else has it by now. */
+  /** Acquires a lease. Returns false if another worker took it first. */
   async take(lease: Lease, worker: string): Promise<boolean> {
     return this.#put({ ...lease, owner: worker }, {
       ConditionExpression: "#owner = :seen AND moves = :moves", ExpressionAttributeNames: { "#owner": "owner" },
@@ -56,7 +56,7 @@ export class Leases {
     });
   }
 
-  /** Notes how far the owner is. May be repeated after a failure. False: the lease is lost. */
+  /** Stores the owner's checkpoint. It is idempotent. Returns false if the lease is lost. */
   async move(lease: Lease): Promise<boolean> {
     return this.#put(lease, whileOwned(lease));
   }
@@ -78,7 +78,7 @@ export class Leases {
       ExpressionAttributeNames: { "#of": "of" } });
   }
 
-  /** False when the condition did not hold. */
+  /** Writes a lease, and returns false if the condition failed. */
   async #put({ shard, parent, owner, position, moves }: Lease, condition: object): Promise<boolean> {
     const attributes: Attributes = {
       owner: { S: owner }, moves: { N: String(moves) },

@@ -1,16 +1,16 @@
-// Times and sizes by which workers share the shards of a stream.
+// The intervals and timeouts with which workers share the shards of a stream.
 
-/** A worker shows that it lives so often, and looks so often at what there is to do. */
+/** The interval at which a worker writes its heartbeat and checks for work. */
 export const beatMs = 1000;
-/** Others take the shards of a worker that they have seen no sign of for so long. */
+/** Other workers take over a worker's shards after this long without a heartbeat. */
 export const deadAfterMs = 6000;
-/** A worker that could not show for so long that it lives stops by itself, before others take over. */
+/** A worker that could not write a heartbeat for this long stops reading, before others take over. */
 export const ownValidMs = 4500;
-/** Looks for new shards after so many beats, and at once when a shard has ended. */
+/** The number of heartbeats between checks for new shards. A check also runs immediately when a shard ends. */
 export const beatsPerDiscovery = 5;
-/** A reader asks again after so long when its shard has nothing new. */
+/** The polling interval of a reader whose shard has no new records. */
 export const pollMs = 250;
-/** After a call that failed. */
+/** The delay before retrying a failed request. */
 export const retryMs = 500;
-/** What a worker has written of itself is dropped after so many seconds. */
+/** The time to live of a worker's heartbeat item. */
 export const sessionKeptSeconds = 3600;

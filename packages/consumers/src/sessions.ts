@@ -1,13 +1,13 @@
-// Which workers live. Each writes a growing number once a second, with the consumers that it can serve. Another one
-// takes it for dead when it has seen no new number for a while, by its own clock, so no two clocks have to agree.
-// A worker that cannot write stops earlier than the others give it up.
+// Tracks which workers are alive. Once a second each writes a heartbeat: an increasing number, with the consumers that
+// it can serve. A worker considers another dead when it has seen no new number for a while, by its own clock, so clocks
+// need not be synchronised. A worker that cannot write stops before the others consider it dead.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { numberOf, textOf, type StateTable } from "./state-table.ts";
 import { deadAfterMs, ownValidMs, sessionKeptSeconds } from "./limits.ts";
 
 interface Seen {
   readonly beat: number;
-  /** By this process's clock, when the number was new. */
+  /** When the number last changed, by this process's clock. */
   readonly at: number;
   readonly serves: ReadonlySet<string>;
 }
@@ -28,14 +28,14 @@ export class Sessions {
     this.#self = self;
   }
 
-  /** Shows that this worker lives, and looks for the others. */
+  /** Writes this worker's heartbeat, and reads those of the others. */
   async beat(serves: readonly string[]): Promise<void> {
     const began = this.#clock.now();
     const expires = Math.floor(this.#clock.wallNow() / 1000) + sessionKeptSeconds;
     await this.#table.put(workersKey, this.#self, {
       beat: { N: String(++this.#beat) }, serves: { S: JSON.stringify(serves) }, expires: { N: String(expires) },
     });
-    // Not when the answer came: from that moment on the others count.
+    // Use the send time, not the response time: the others may start their timeouts as early as that.
     this.#shownAt = began;
     const items = await this.#table.read(workersKey);
     const now = this.#clock.now();
@@ -47,7 +47,7 @@ export class Sessions {
     }));
   }
 
-  /** Whether the others can be sure that this worker lives. */
+  /** Returns whether this worker's last heartbeat is recent enough that the others consider it alive. */
   isValid(): boolean {
     return this.#clock.now() - this.#shownAt < ownValidMs;
   }
@@ -57,7 +57,7 @@ export class Sessions {
     return seen !== undefined && this.#clock.now() - seen.at < deadAfterMs;
   }
 
-  /** Those that live and can serve it. */
+  /** Returns the live workers that can serve a consumer. */
   serving(consumer: string): readonly string[] {
     return [...this.#seen].filter(([name, { serves }]) => serves.has(consumer) && this.isAlive(name))
       .map(([name]) => name);

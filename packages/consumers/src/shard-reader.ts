@@ -1,5 +1,5 @@
-// Reads one shard for one consumer, as long as this worker has the lease: reads on, hands over, notes how far that
-// went, and only then hands over more. So whoever takes over begins at most one batch too early, and never too late.
+// Reads one shard for one consumer while this worker holds the lease: reads records, delivers them, stores a
+// checkpoint, and only then delivers more. So a worker that takes over repeats at most one batch, and never skips one.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -15,7 +15,7 @@ export interface ShardReaderDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly leases: Leases;
-  /** Whether the other workers know that this one lives. */
+  /** Returns whether the other workers still consider this one alive. */
   isValid(): boolean;
 }
 
@@ -24,9 +24,9 @@ export class ShardReader {
   readonly #consumer: Consumer;
   readonly #handler: ShardHandler;
   #lease: Lease;
-  /** Read and not done with. */
+  /** The records that have been read but not finished. */
   #waiting: Entry[] = [];
-  /** Where to read on; undefined: nothing comes after what is waiting. */
+  /** The position of the next read; undefined if the waiting records are the shard's last. */
   #next: string | undefined;
   #isStopped = false;
   #isLost = false;
@@ -60,7 +60,7 @@ export class ShardReader {
     if (!this.#isLost && this.#deps.isValid()) await this.#deps.leases.release(this.#lease).catch(ignoreRefusal);
   }
 
-  /** After what is being handed over. */
+  /** Stops after the delivery in progress. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -69,7 +69,7 @@ export class ShardReader {
     return !this.#isLost && this.#deps.isValid();
   }
 
-  /** Gives how long to wait before the next one. */
+  /** Runs one step, and returns how long to wait before the next. */
   async #step(): Promise<number> {
     const isNew = this.#next !== undefined && this.#waiting.length < this.#handler.wanted && await this.#readOn();
     if (this.#waiting.length === 0) {
@@ -86,7 +86,7 @@ export class ShardReader {
     return 0;
   }
 
-  /** True when there was something. */
+  /** Reads the next page, and returns whether it made progress. */
   async #readOn(): Promise<boolean> {
     const { source, id } = this.#consumer;
     const { shard } = this.#lease;
@@ -101,7 +101,7 @@ export class ShardReader {
     return page.kind === "trimmed";
   }
 
-  /** Until the note is kept nothing more is handed over. */
+  /** Stores a checkpoint, with retries. Nothing more is delivered until it is stored. */
   async #note(position: string | undefined): Promise<void> {
     const lease = { ...this.#lease, position, moves: this.#lease.moves + 1 };
     for (;;) {
@@ -118,7 +118,7 @@ export class ShardReader {
   }
 }
 
-/** Whoever comes next finds out by itself that nobody has the lease. */
+/** A failed release is harmless, because the lease can be taken over without it. */
 function ignoreRefusal(error: unknown): void {
   if (!(error instanceof DynamoDbException)) throw error;
 }

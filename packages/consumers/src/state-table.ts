@@ -1,19 +1,19 @@
-// The interface to a table of the cluster's own, in which workers keep what they have to agree on: who reads which
-// shard, and how far. It needs conditional writes and strong reads, nothing else.
+// The interface to a system table in which workers store their shared state: who reads which shard, and its checkpoint.
+// It needs only conditional writes and strongly consistent reads.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 
-/** Attributes besides the keys, as JSON of the API. */
+/** The non-key attributes, in the API's JSON. */
 export type Attributes = Readonly<Record<string, { readonly S: string } | { readonly N: string }>>;
 
 export interface StateTable {
-  /** Replaces the item `of`, `at`. `condition` has ConditionExpression and what belongs to it. */
+  /** Replaces the item with partition key `of` and sort key `at`. `condition` has the condition's request members. */
   put(of: string, at: string, attributes: Attributes, condition?: object): Promise<void>;
   delete(of: string, at: string): Promise<void>;
-  /** All items of one partition key, in the order of their sort keys, as they are now. */
+  /** Returns all items with one partition key, in sort key order, with a strongly consistent read. */
   read(of: string): Promise<readonly Attributes[]>;
 }
 
-/** Whether the condition of the write held; throws what else keeps it from being done. */
+/** Returns whether the write's condition was true. Rethrows any other error. */
 export async function conditionPassed(write: Promise<unknown>): Promise<boolean> {
   try {
     await write;

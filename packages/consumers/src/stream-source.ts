@@ -1,7 +1,7 @@
-// The interface through which a worker reads a change stream. A position is a text that only the source understands;
-// it is kept as a checkpoint, so it has to mean the same for ever and for every process.
+// The interface through which a worker reads a change stream. A position is an opaque string. It is stored as a
+// checkpoint, so it must keep its meaning permanently and in every process.
 
-/** A record as GetRecords tells it. */
+/** A record as GetRecords returns it. */
 export interface StreamRecord {
   readonly eventID: string;
   readonly eventName: "INSERT" | "MODIFY" | "REMOVE";
@@ -21,35 +21,35 @@ export interface StreamRecord {
 
 export interface Entry {
   readonly record: StreamRecord;
-  /** The position behind it. */
+  /** The position after this record. */
   readonly next: string;
 }
 
 export interface SourceShard {
   readonly id: string;
   readonly parent: string | undefined;
-  /** Nothing more comes. */
+  /** Whether the shard receives no more records. */
   readonly isClosed: boolean;
-  /** What its newest records hold, if the source knows: a StreamViewType. */
+  /** The StreamViewType of the shard's newest records, if the source knows it. */
   readonly view?: string | undefined;
 }
 
-/** What is read first of a shard, whatever has been trimmed. */
+/** The position of a shard's oldest record that has not been trimmed. */
 export const oldest = "oldest";
 
 export type Page =
   /** Without `next` the shard is closed and was read to its end. */
   | { readonly kind: "records"; readonly entries: readonly Entry[]; readonly next: string | undefined }
-  /** Records after this position are gone, because they were too old. */
+  /** Records after this position have expired and were trimmed. */
   | { readonly kind: "trimmed" }
-  /** The shard or its stream is no more. */
+  /** The shard or its stream no longer exists. */
   | { readonly kind: "gone" };
 
-/** Calls throw a DynamoDbException when no answer can be had now. */
+/** A change stream. Its methods throw a DynamoDbException while it is unavailable. */
 export interface StreamSource {
-  /** All shards that can still be read; undefined: the stream is no more. */
+  /** Returns all readable shards, or undefined if the stream no longer exists. */
   shards(): Promise<readonly SourceShard[] | undefined>;
-  /** The position behind everything that a shard has. */
+  /** Returns the position after a shard's last record. */
   newest(shard: string): Promise<string>;
   read(shard: string, position: string, limit: number): Promise<Page>;
 }

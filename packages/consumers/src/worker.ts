@@ -1,9 +1,9 @@
-// One process's share in reading change streams for consumers. Any number of workers may serve the same consumers; they
-// meet only in a table (leases.ts, sessions.ts). Once a second each worker looks at the leases and takes the free ones
-// that are its own to read (choose-worker.ts); a lease is free when nobody has it or its owner is dead. A shard's turn
-// comes when its parent has been read to its end.
+// One process's part in reading change streams for consumers. Any number of workers may serve the same consumers; they
+// coordinate only through a table (leases.ts, sessions.ts). Once a second each worker checks the leases and takes the
+// free ones that are assigned to it (choose-worker.ts). A lease is free if it has no owner or its owner is dead. A
+// shard is ready once its parent has been read to its end.
 //
-// A worker without consumers does nothing at all.
+// A worker without consumers does nothing.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { chooseWorker } from "./choose-worker.ts";
@@ -16,18 +16,18 @@ import { Sessions } from "./sessions.ts";
 import { ShardReader } from "./shard-reader.ts";
 
 export interface WorkerDeps {
-  /** Goes on while the process stands still: leases depend on it. */
+  /** The clock must keep running while the process is paused, because leases depend on it. */
   readonly clock: Clock;
   readonly log: Logger;
   readonly table: StateTable;
-  /** Unlike that of any other worker, also of an earlier one of this process. */
+  /** A name that is unique among all workers, including earlier ones of this process. */
   readonly name: string;
 }
 
 interface Served {
   readonly consumer: Consumer;
   readonly leases: Leases;
-  /** Beats until it is looked for new shards. */
+  /** The number of heartbeats until the next check for new shards. */
   discoverIn: number;
   isLooking: boolean;
 }
@@ -36,7 +36,7 @@ export class Worker {
   readonly #deps: WorkerDeps;
   readonly #sessions: Sessions;
   readonly #served = new Map<string, Served>();
-  /** By consumer and shard; also those that end after what they are handing over. */
+  /** The readers by consumer and shard, including those that are stopping. */
   readonly #readers = new Map<string, ShardReader>();
   #timer: Timer | undefined;
   #isBeating = false;
@@ -52,14 +52,14 @@ export class Worker {
     this.#timer ??= this.#deps.clock.every(beatMs, () => void this.#look());
   }
 
-  /** Ends its readers after what they are handing over. */
+  /** Removes a consumer. Its readers stop after the delivery in progress. */
   remove(id: string): void {
     this.#served.delete(id);
     for (const [key, reader] of this.#readers) if (key.startsWith(`${id}/`)) reader.stop();
     if (this.#served.size === 0) this.stop();
   }
 
-  /** Leaves everything as it is; other workers take over. */
+  /** Stops the heartbeat without releasing anything; other workers take over. */
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -70,7 +70,7 @@ export class Worker {
     this.#isBeating = true;
     await this.#tried(() => this.#sessions.beat([...this.#served.keys()]));
     this.#isBeating = false;
-    // One whose partitions do not answer must not keep the others waiting.
+    // A consumer whose partitions are unavailable must not delay the others.
     for (const served of this.#served.values()) this.#shareOut(served);
   }
 
@@ -89,7 +89,7 @@ export class Worker {
     }
   }
 
-  /** Begins with shards whose turn it is, and gives up those that another worker is to read. */
+  /** Starts reading the shards that are ready, and releases those that are assigned to another worker. */
   async #share(served: Served): Promise<void> {
     const { consumer: { id }, leases } = served;
     const { name } = this.#deps;
@@ -117,7 +117,7 @@ export class Worker {
     const shards = await source.shards() ?? [];
     const before = await leases.all();
     await leases.add(shards, before);
-    // What was read to its end is remembered as long as it is listed, or it would be read again.
+    // A finished shard's lease is kept while the shard is listed, or it would be read again.
     const isListed = new Set(shards.map(({ id }) => id));
     for (const { shard, position } of before) {
       if (position === undefined && !isListed.has(shard)) await leases.drop(shard);
@@ -133,7 +133,7 @@ export class Worker {
     this.#readers.set(key, reader);
     void this.#tried(() => reader.run()).then(() => {
       this.#readers.delete(key);
-      // Its children have waited for that.
+      // The shard's children may be ready now.
       served.discoverIn = 0;
       this.#shareOut(served);
     });

@@ -1,12 +1,11 @@
-// Turns the bytes of a file into text: UTF-8 or UTF-16, with or without a byte-order mark, or the encoding that was
-// named. Which of the older code pages a file has cannot be told from its bytes, so it is not guessed. A byte that is
-// no UTF-8 becomes `damageMark` and what Windows-1252 has in its place; readers refuse the text with the mark, and can
-// show what it may mean.
+// Decodes the bytes of a file: UTF-8 or UTF-16, with or without a byte-order mark, or a named encoding. A legacy code
+// page cannot be detected from the bytes, so it is not guessed. A byte that is invalid in UTF-8 becomes `damageMark`
+// followed by its Windows-1252 character. Readers reject text with the mark, and can show what it may mean.
 import { isUtf8 } from "node:buffer";
 import iconv from "iconv-lite";
 import { FileProblem, shown } from "./file-problem.ts";
 
-/** Three code points that are no characters, which no text has in a row. */
+/** Three Unicode noncharacters, which no real text has in a row. */
 const damageMark = "\uffff\ufffe\uffff";
 const sampleBytes = 4096;
 const western = "windows-1252";
@@ -19,7 +18,7 @@ export function isDamaged(text: string): boolean {
   return text.includes(damageMark);
 }
 
-/** Throws when the text has a byte that could not be decoded; `place` begins the sentence. */
+/** Throws if the text has a byte that could not be decoded. `place` begins the message. */
 export function refuseDamage(text: string, place: string): void {
   if (!isDamaged(text)) return;
   const guess = text.replaceAll(damageMark, "");
@@ -71,7 +70,7 @@ function withoutMark(text: string): string {
   return text.startsWith("\ufeff") ? text.slice(1) : text;
 }
 
-/** Takes one chunk after the other, and undefined at the end. */
+/** Returns a streaming decoder. Pass it each chunk in order, then undefined. */
 function decoderFor(encoding: string): (bytes: Buffer | undefined) => string {
   if (/^utf-?8$/i.test(encoding)) return strictUtf8();
   const decoder = iconv.getDecoder(encoding);
@@ -96,7 +95,7 @@ function strictUtf8(): (bytes: Buffer | undefined) => string {
   };
 }
 
-/** How many bytes there are without a character that the next chunk continues. */
+/** Returns the number of bytes before a trailing incomplete character. */
 function wholeCharacters(bytes: Buffer): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back] as number;

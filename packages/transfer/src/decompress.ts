@@ -1,4 +1,4 @@
-// Decompresses the content of a file, which has to be compressed as stated. The first bytes tell gzip and zstd.
+// Decompresses a file, whose compression must be the stated one. gzip and zstd are detected by their first bytes.
 import { Readable } from "node:stream";
 import { createGunzip, createZstdDecompress } from "node:zlib";
 import { FileProblem } from "./file-problem.ts";

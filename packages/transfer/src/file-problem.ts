@@ -1,8 +1,8 @@
-// What is wrong with a whole file or with one of its rows, as a sentence for the person who has it. Readers throw it;
-// a problem of one row leaves the others as they are.
+// The error for an invalid file or row, with a message for the user. Readers throw it; an error in one row does not
+// affect the others.
 export class FileProblem extends Error {
   override readonly name = "FileProblem";
-  /** The same for somebody who cannot give flags, but can change the file. */
+  /** The message for a user who cannot pass flags but can change the file. */
   readonly forFile: string;
 
   /** `remedy`: what to do about it, as flags of a command and as a change of the file. */
@@ -16,7 +16,7 @@ export function sentenceForFile(error: unknown): string {
   return error instanceof FileProblem ? error.forFile : (error as Error).message;
 }
 
-/** A text from a file, short enough for a sentence. */
+/** Quotes a text from a file, shortened for use in a message. */
 export function shown(text: string): string {
   return text.length > 60 ? `${JSON.stringify(text.slice(0, 57)).slice(0, -1)}…"` : JSON.stringify(text);
 }

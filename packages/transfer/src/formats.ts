@@ -1,4 +1,4 @@
-// The formats that tables are exported to and imported from, and how a file's name tells them.
+// The export and import formats, and how they are detected from a file's name.
 export type Format = "csv" | "tsv" | "jsonl" | "json" | "dynamodb-json" | "ion";
 export type Compression = "gzip" | "zstd";
 
@@ -13,7 +13,7 @@ const compressionByEnding: Readonly<Record<string, Compression>> = {
   gz: "gzip", gzip: "gzip", zst: "zstd", zstd: "zstd",
 };
 
-/** What the endings of a name say, in any case: Music.CSV.gz. */
+/** Returns the format and compression that a name's extensions indicate, in any case: Music.CSV.gz. */
 export function formatOfName(name: string): { readonly format?: Format; readonly compression?: Compression } {
   const endings = name.toLowerCase().split(/[\\/]/).at(-1)?.split(".").slice(1) ?? [];
   const compression = compressionByEnding[endings.at(-1) ?? ""];
@@ -22,13 +22,13 @@ export function formatOfName(name: string): { readonly format?: Format; readonly
   return { ...(format && { format }), ...(compression && { compression }) };
 }
 
-/** By the first bytes of a file, whatever its name is. */
+/** Detects the compression from a file's first bytes, regardless of its name. */
 export function compressionOfBytes(bytes: Uint8Array): Compression | undefined {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b) return "gzip";
   return bytes[0] === 0x28 && bytes[1] === 0xb5 && bytes[2] === 0x2f && bytes[3] === 0xfd ? "zstd" : undefined;
 }
 
-/** Whether items stand in it as rows under a header. */
+/** Returns whether the format has rows under a header. */
 export function isSheet(format: Format): boolean {
   return format === "csv" || format === "tsv";
 }

@@ -1,4 +1,4 @@
-// One row of a file, or one JSON text in it: an item, or what is wrong with it.
+// One row of a file, or one JSON text in it: an item or an error.
 import type { Item } from "@azimuth/model/attribute-value.ts";
 
 export type ReadRow =
@@ -7,8 +7,8 @@ export type ReadRow =
     /** "row 7" of a sheet, "line 7" of a JSON file. */
     readonly place: string;
     readonly problem: string;
-    /** The same for somebody who cannot give flags. */
+    /** The error message for a user who cannot pass flags. */
     readonly forFile?: string;
-    /** As it was read. */
+    /** The row as it was read. */
     readonly source: unknown;
   };

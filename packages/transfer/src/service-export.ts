@@ -1,7 +1,7 @@
-// How the service lays out an export in a bucket, and what its manifests say:
+// The layout of a DynamoDB export in a bucket, and its manifests:
 //
 //   PREFIX/AWSDynamoDB/ID/_started
-//   PREFIX/AWSDynamoDB/ID/data/NAME.json.gz                   of changes between two moments: PREFIX/AWSDynamoDB/data/
+//   PREFIX/AWSDynamoDB/ID/data/NAME.json.gz                   for an incremental export: PREFIX/AWSDynamoDB/data/
 //   PREFIX/AWSDynamoDB/ID/manifest-files.json                 a line for each data file
 //   PREFIX/AWSDynamoDB/ID/manifest-summary.json               written last
 //   PREFIX/AWSDynamoDB/ID/manifest-*.md5, .checksum           the MD5 of each manifest, in base64
@@ -22,7 +22,7 @@ export function exportKey({ id, prefix }: ExportFolder, name: string): string {
   return [...prefixParts(prefix), folder, id, name].join("/");
 }
 
-/** The same for the same number, so that a file that is written again replaces the first. */
+/** Returns a data file's key. It is deterministic, so that a file that is written again replaces the first. */
 export function dataFileKey({ id, prefix, isIncremental }: ExportFolder, number: number, ending: string): string {
   const digest = BigInt(`0x${hash("sha256", `${id}/${number}`)}`);
   const letterAt = (at: number): string => letters[Number((digest >> BigInt(5 * at)) & 31n)] as string;
@@ -35,7 +35,7 @@ function prefixParts(prefix: string | undefined): readonly string[] {
   return plain === "" ? [] : [plain];
 }
 
-/** What an export has beside its data. */
+/** Returns whether a key is one of an export's metadata files. */
 export function isExportBookkeeping(key: string): boolean {
   return /(^|\/)AWSDynamoDB\/(?:[^/]+\/)?(?:_started|manifest-\w+\.(?:json|md5|checksum))$/.test(key);
 }
@@ -54,7 +54,7 @@ export function dataFileKeysIn(manifest: string): readonly string[] {
       const { dataFileS3Key } = JSON.parse(line.trim()) as DataFile;
       if (typeof dataFileS3Key === "string") return dataFileS3Key;
     } catch {
-      // The sentence below covers it.
+      // The error below covers this case.
     }
     throw new FileProblem(`The export's manifest-files.json is damaged: ${shown(line)} names no data file`);
   });

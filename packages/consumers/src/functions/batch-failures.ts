@@ -1,8 +1,8 @@
-// What a function says of the records that it could not handle, when its mapping asks for that with the response type
+// Reads a function's report of the records that it failed to process, for a mapping with the response type
 // ReportBatchItemFailures. Source: Lambda's developer guide, "Configuring partial batch response with DynamoDB".
 import type { StreamRecord } from "../stream-source.ts";
 
-/** How many records are done with, from the first on. */
+/** Returns the number of records before the first failed one. */
 export function handledOf(output: unknown, records: readonly StreamRecord[]): number {
   if (output === undefined || output === null || output === "") return records.length;
   if (Array.isArray(output)) return output.length === 0 ? records.length : 0;

@@ -1,21 +1,21 @@
-// The patterns by which an event source mapping says which records its function gets, in the language of EventBridge:
+// The filter patterns that select the records for an event source mapping's function, in EventBridge's syntax:
 //
 //   {"eventName": ["INSERT"], "dynamodb": {"NewImage": {"name": {"S": [{"prefix": "Nina"}]}}}}
 //
-// An object has to match in every member, a list in one of its rules. Rules see only leaves: to a rule, an object is
+// An object must match in every member, and a list in one of its rules. Rules see only leaves: to a rule, an object is
 // an absent value. DynamoDB's numbers are strings in a record, so `numeric` never matches an attribute. Objects under
-// the same key are combined, as in the guide's example of a Boolean AND.
-// Source: Lambda's developer guide, "Filter rule syntax" and "Using event filtering with a DynamoDB event source".
+// the same key are combined, as in the guide's example of a Boolean AND. Source: Lambda's developer guide, "Filter rule
+// syntax" and "Using event filtering with a DynamoDB event source".
 import { entriesOf, readJsonTree, valueOf, type JsonNode, type JsonObjectNode } from "@azimuth/model/json-tree.ts";
 
 export type Matches = (value: unknown) => boolean;
 
-/** Whether a pattern makes sense is known before a record comes. */
+/** The error for an invalid pattern, thrown when it is compiled. */
 export class PatternError extends Error {}
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Of a member that is not there. */
+/** The value of a missing member. */
 const absent = Symbol("absent");
 
 /** Stored patterns are compiled without `depthMax`, because they may be older than the limit. */
@@ -68,7 +68,7 @@ function compileOr(wanted: JsonNode): Matches {
   return (value) => patterns.some((matches) => matches(value));
 }
 
-/** `given`: every value that the name has in its object. Of several lists, the last one counts. */
+/** `given` has every value of the name in its object, duplicates included. Of several lists, the last one counts. */
 function compileMember(name: string, given: readonly JsonNode[]): Matches {
   const last = given.at(-1)!;
   if (last.type === "Object") return compileObject(given.filter((node) => node.type === "Object"));
@@ -76,7 +76,7 @@ function compileMember(name: string, given: readonly JsonNode[]): Matches {
   if (last.elements.length === 0) throw new PatternError(`the list of "${name}" is empty`);
   const rules = last.elements.map(({ value }) => compileRule(valueOf(value)));
   return (value) => {
-    // Of a list, such as a set of texts, one element is enough.
+    // For a list, such as a string set, one matching element is enough.
     const leaves = [value].flat().filter((each) => !isObject(each));
     return rules.some((matches) => (leaves.length === 0 ? matches(absent) : leaves.some(matches)));
   };
@@ -149,7 +149,7 @@ function wildcardMatcher(pattern: string): (text: string) => boolean {
   };
 }
 
-/** Matches only what is there. */
+/** Compiles `anything-but`, which never matches a missing member. */
 function compileAnythingBut(operand: unknown): Matches {
   const refused = isObject(operand) ? Object.entries(operand).flatMap(([operator, texts]) =>
     (Array.isArray(texts) ? texts : [texts]).map((text: unknown) => compileText(operator, text)))

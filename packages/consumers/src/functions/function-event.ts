@@ -1,9 +1,9 @@
-// What a function is given: the records of a change stream in the form in which Lambda passes them on, and what is sent
-// to a mapping's destination of records that were given up. Both are made as on the service.
-// Source: Lambda's developer guide, "Using Lambda with DynamoDB" and "Retain discarded records".
+// Builds a function's event from stream records in Lambda's format, and the message that a mapping's on-failure
+// destination receives for discarded records. Both match AWS. Source: Lambda's developer guide, "Using Lambda with
+// DynamoDB" and "Retain discarded records".
 import type { StreamRecord } from "../stream-source.ts";
 
-/** The same record with the stream's ARN, and the names of its identity begin with a small letter. */
+/** Returns a record in Lambda's format: with the stream's ARN, and with lower-case initials in `userIdentity`. */
 export function eventRecord({ userIdentity, ...record }: StreamRecord, streamArn: string): object {
   return {
     ...record, eventSourceARN: streamArn,
@@ -12,7 +12,7 @@ export function eventRecord({ userIdentity, ...record }: StreamRecord, streamArn
   };
 }
 
-/** `texts`: of event records. */
+/** Returns the event as JSON text. `texts` are the JSON texts of its records. */
 export function functionEvent(texts: readonly string[]): string {
   return `{"Records":[${texts.join(",")}]}`;
 }
@@ -22,11 +22,11 @@ export interface GivenUp {
   readonly functionArn: string;
   readonly condition: "RetryAttemptsExhausted" | "RecordAgeExceeded";
   readonly invocations: number;
-  /** Null: it ended well, but reported records. Undefined: it was never reached. */
+  /** Null if the function returned but reported failed records. Undefined if it was never reached. */
   readonly functionError: string | null | undefined;
   readonly streamArn: string;
   readonly shardId: string;
-  /** At least one. */
+  /** The discarded records; at least one. */
   readonly records: readonly StreamRecord[];
   /** Milliseconds since 1970. */
   readonly now: number;

@@ -1,5 +1,5 @@
-// The flags by which a cluster is told its functions, and the places for what they did not take: an HTTP address or a
-// file, by the name under which event source mappings know it.
+// The flags that configure a cluster's functions and on-failure destinations. Each is an HTTP address or a file, under
+// the name that event source mappings use.
 import { FlagError, maybeNumber, type FlagValues } from "@azimuth/foundation/flags.ts";
 
 export const functionFlags = {
@@ -8,13 +8,13 @@ export const functionFlags = {
   "function-seconds": { kind: "text" },
 } as const;
 
-/** URLs and paths of files, by names. */
+/** URLs or file paths, by name. */
 export type Targets = ReadonlyMap<string, string>;
 
 export interface FunctionSettings {
   readonly functions: Targets;
   readonly destinations: Targets;
-  /** A call that takes longer has failed. */
+  /** The timeout of one invocation. */
   readonly timeoutMs: number;
 }
 
@@ -30,7 +30,7 @@ export function functionSettingsIn(flags: FlagValues<typeof functionFlags>): Fun
   };
 }
 
-/** Of entries like `copy=http://127.0.0.1:9000/` and `copy=./copy.mjs`. Throws a FlagError for what is neither. */
+/** Parses entries such as `copy=http://127.0.0.1:9000/` and `copy=./copy.mjs`. Throws a FlagError for others. */
 export function targetsIn(flag: "function" | "destination", entries: readonly string[]): Targets {
   const targets = new Map<string, string>();
   for (const entry of entries) {
@@ -48,7 +48,7 @@ export function targetsIn(flag: "function" | "destination", entries: readonly st
   return targets;
 }
 
-/** Whether it is called by HTTP, not a file. */
+/** Returns whether the target is an HTTP address rather than a file. */
 export function isAddress(target: string): boolean {
   return /^https?:\/\//i.test(target);
 }

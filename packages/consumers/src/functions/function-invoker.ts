@@ -1,28 +1,28 @@
-// The interface through which functions are called: one more of the system's doors to the outside. The router's process
-// has HTTP addresses and module files behind it, the simulator functions of its own.
+// The injected interface through which functions are invoked. The router implements it with HTTP addresses and module
+// files; the simulator has its own functions.
 
 export interface Invocation {
   readonly requestId: string;
   readonly functionArn: string;
-  /** JSON. */
+  /** The event, as JSON text. */
   readonly event: string;
 }
 
 export type Answer =
-  /** `output`: what the function returned, from JSON; undefined: nothing. */
+  /** `output` is the function's return value, parsed from JSON, or undefined if there is none. */
   | { readonly kind: "returned"; readonly output: unknown }
-  /** It threw, ended or took too long. */
+  /** The function threw, exited or timed out. */
   | { readonly kind: "failed"; readonly error: string }
-  /** It was not reached, so it has done nothing. */
+  /** The function was not reached, so it did nothing. */
   | { readonly kind: "unreachable"; readonly error: string };
 
 export interface FunctionInvoker {
   /** Names of the functions that can be called. */
   readonly functions: readonly string[];
-  /** Names of the places that take messages of what was given up. */
+  /** The names of the on-failure destinations. */
   readonly destinations: readonly string[];
   call(name: string, invocation: Invocation): Promise<Answer>;
-  /** False: it did not arrive. */
+  /** Sends a message to a destination, and returns false if it did not arrive. */
   send(destination: string, message: object): Promise<boolean>;
 }
 

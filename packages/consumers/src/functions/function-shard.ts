@@ -1,5 +1,5 @@
-// Hands the records of one shard to the function of an event source mapping: those that a filter lets through, in
-// batches that wait for more as long as the mapping says, and several at a time if it asks for that.
+// Delivers the records of one shard to the function of an event source mapping. It applies the mapping's filters, batch
+// size and batching window, and runs batches concurrently according to its parallelization factor.
 import { hash } from "node:crypto";
 import type { Given, ShardHandler } from "../consumer.ts";
 import type { Entry } from "../stream-source.ts";
@@ -8,29 +8,29 @@ import { eventRecord } from "./function-event.ts";
 import { Lane, type LaneDeps, type LaneEntry } from "./lane.ts";
 import type { Mapping } from "./mapping.ts";
 
-/** Characters of one call's event: Lambda takes 6 MB. */
+/** The maximum number of characters in one event. Lambda's limit is 6 MB. */
 const charactersMax = 6_000_000 - 20;
 
 interface Batch {
   readonly entries: readonly LaneEntry[];
-  /** How many records it stands for, with those that no filter wants. */
+  /** The number of records that the batch covers, including those that the filters dropped. */
   readonly covers: number;
   readonly isFull: boolean;
 }
 
 export interface FunctionShardDeps extends LaneDeps {
-  /** As it is now: settings change while a shard is read. */
+  /** Returns the current mapping, whose settings can change while a shard is read. */
   mapping(): Mapping;
-  /** Told the age of the oldest record that waits, in milliseconds; 0: none does. */
+  /** Reports the age of the oldest waiting record in milliseconds, or 0 if there is none. */
   waits(ageMs: number): void;
 }
 
 export class FunctionShard implements ShardHandler {
   readonly #deps: FunctionShardDeps;
-  /** Of the batches under way, and how many records they cover in all. */
+  /** The lanes of the batch in progress, and the number of records that they cover. */
   #lanes: readonly Lane[] = [];
   #covered = 0;
-  /** When the first record of a batch that is not full came. */
+  /** When the first record of an incomplete batch arrived. */
   #waitsSince: number | undefined;
   #patterns: readonly string[] = [];
   #matches: readonly Matches[] = [];
@@ -100,7 +100,7 @@ export class FunctionShard implements ShardHandler {
     return now - this.#waitsSince < windowSeconds * 1000;
   }
 
-  /** By their keys, so that the records of an item stay one after the other. */
+  /** Partitions records into lanes by key, so that the records of one item stay in order. */
   #share(entries: readonly LaneEntry[], { parallel, batchSize }: Mapping): readonly Lane[] {
     if (parallel === 1) return [new Lane(this.#deps, entries, batchSize)];
     const shares = new Map<number, LaneEntry[]>();

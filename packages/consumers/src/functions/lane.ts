@@ -1,6 +1,6 @@
-// A part of a shard's records that goes to a function one batch after the other: all records of an item are in one
-// lane. A batch that fails is repeated, later and later, until the function takes it or its mapping says to give it up.
-// A mapping that bisects has it in halves first, which does not count as another attempt.
+// A lane: the subset of a shard's records that one of its concurrent invocation sequences delivers, batch by batch. All
+// records of one item are in the same lane. A failed batch is retried with exponential backoff until it succeeds or the
+// mapping's limits discard it. A mapping that bisects first splits it in half, which does not count as an attempt.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { streamRetentionMs } from "@azimuth/streams/limits.ts";
 import type { Entry, StreamRecord } from "../stream-source.ts";
@@ -15,17 +15,17 @@ export interface LaneDeps {
   readonly place: Place;
   readonly shard: string;
   newRequestId(): string;
-  /** Told how each call ended; undefined: well. */
+  /** Reports the result of each invocation. `error` is undefined on success. */
   noted(error: string | undefined, records: number): void;
 }
 
 export interface LaneEntry {
   readonly entry: Entry;
-  /** As the function gets it. */
+  /** The record as JSON text, in the form that the function receives. */
   readonly text: string;
 }
 
-/** Records that are given up once the destination has the message. */
+/** Records that are discarded as soon as the on-failure destination has received the message. */
 interface Owed {
   readonly count: number;
   readonly message: object;
@@ -38,9 +38,9 @@ export class Lane {
   readonly #deps: LaneDeps;
   readonly #batchMax: number;
   readonly #entries: LaneEntry[];
-  /** Sizes of the batches that come next. One that failed is repeated as it was. */
+  /** The sizes of the next batches. A failed batch is retried with the same records. */
   #sizes: number[] = [];
-  /** Calls with the first of them. */
+  /** The number of attempts for the first of those batches. */
   #attempts = 0;
   #failuresInRow = 0;
   #retryAt = 0;
@@ -53,12 +53,12 @@ export class Lane {
     this.#batchMax = batchMax;
   }
 
-  /** Not done with. */
+  /** The unfinished entries. */
   get entries(): readonly LaneEntry[] {
     return this.#entries;
   }
 
-  /** Calls the function with the next batch, if it is time. */
+  /** Invokes the function with the next batch, unless the lane is backing off. */
   async step(mapping: Mapping): Promise<void> {
     const { clock, invoker, place, newRequestId, noted } = this.#deps;
     if (this.#entries.length === 0 || clock.now() < this.#retryAt) return;
@@ -100,7 +100,7 @@ export class Lane {
     this.#retryAt = this.#deps.clock.now() + Math.min(retryLastMs, retryFirstMs * 2 ** this.#failuresInRow++);
   }
 
-  /** The first records, of one batch. */
+  /** Removes the first `count` records, which belong to one batch. */
   #drop(count: number): void {
     this.#entries.splice(0, count);
     const [size = count, ...others] = this.#sizes;
@@ -125,7 +125,7 @@ export class Lane {
     return this.#tell(mapping, this.#owed);
   }
 
-  /** What nobody would hear of is not given up. */
+  /** Notifies the destination and then discards the records. If that fails, they are kept and it is retried. */
   async #tell({ onFailure = "" }: Mapping, { count, message }: Owed): Promise<void> {
     if (onFailure !== "" && !await this.#deps.invoker.send(destinationName(onFailure), message)) return this.#wait();
     this.#owed = undefined;

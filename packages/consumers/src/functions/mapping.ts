@@ -1,5 +1,5 @@
-// An event source mapping: which function gets the changes of which stream, and how. Members of requests are read and
-// answers written here as Lambda has them (API reference, CreateEventSourceMapping), for change streams of tables.
+// An event source mapping: which function receives the changes of which stream, and how. This file reads requests and
+// builds responses in Lambda's format (API reference, CreateEventSourceMapping), for the change streams of tables.
 import { regionalArn } from "@azimuth/model/arn.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
@@ -17,15 +17,15 @@ export interface Mapping {
   readonly isEnabled: boolean;
   readonly batchSize: number;
   readonly windowSeconds: number;
-  /** Batches of one shard at the same time. */
+  /** The number of concurrent batches per shard. */
   readonly parallel: number;
-  /** -1: as long as the records are there. */
+  /** The maximum number of retries; -1 retries until the records expire. */
   readonly retries: number;
   readonly recordAgeSeconds: number;
   readonly bisects: boolean;
   readonly reportsFailures: boolean;
   readonly patterns: readonly string[];
-  /** An ARN. */
+  /** The ARN of the on-failure destination. */
   readonly onFailure?: string | undefined;
   readonly tags?: Readonly<Record<string, string>>;
   /** Milliseconds since 1970. */
@@ -49,7 +49,7 @@ const recordAgeSecondsMin = 60;
 const functionPrefix = /^(?:(?:arn:aws[a-z-]*:lambda:)?(?:[a-z0-9-]+:)?(?=\d{12}:))?(?:\d{12}:)?(?:function:)?/;
 const functionForm = /^([a-zA-Z0-9_.-]+)(?::([$a-zA-Z0-9_.-]+))?$/;
 
-/** Settings of Kafka, queues and the like. */
+/** The settings for other event sources, such as Kafka and queues. */
 const ofOtherSources = [
   "Topics", "Queues", "SourceAccessConfigurations", "SelfManagedEventSource", "AmazonManagedKafkaEventSourceConfig",
   "SelfManagedKafkaEventSourceConfig", "ScalingConfig", "DocumentDBEventSourceConfig", "ProvisionedPollerConfig",
@@ -74,7 +74,7 @@ export const defaults: Omit<Mapping, "uuid" | "functionName" | "streamArn" | "st
   reportsFailures: false, patterns: [],
 };
 
-/** The settings that a request changes; throws what Lambda refuses. */
+/** Returns the settings that a request changes. Throws Lambda's errors for invalid ones. */
 export function readSettings(input: Members): Partial<Mapping> {
   checkTypes(input);
   const constraints = new ConstraintList();
@@ -156,7 +156,7 @@ function patternsIn(criteria: unknown): readonly string[] | undefined {
   });
 }
 
-/** Empty: none any more. */
+/** Returns the on-failure destination. An empty string removes it. */
 function destinationIn(config: unknown): string | undefined {
   if (config === undefined || config === null) return undefined;
   type Target = { readonly Destination?: unknown } | null;
@@ -167,7 +167,7 @@ function destinationIn(config: unknown): string | undefined {
   return typeof OnFailure?.Destination === "string" ? OnFailure.Destination : "";
 }
 
-/** `result`: of the last processing. */
+/** Describes a mapping. `result` is its last processing result. */
 export function describeMapping(mapping: Mapping, state: string, result: string, { region, accountId }: Place): object {
   const { uuid, patterns, onFailure = "" } = mapping;
   return {

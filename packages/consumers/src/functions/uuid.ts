@@ -1,4 +1,4 @@
-// Random UUIDs (version 4), as Lambda names mappings and calls.
+// Random UUIDs (version 4), which Lambda uses as the ids of mappings and invocations.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 

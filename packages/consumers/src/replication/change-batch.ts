@@ -1,8 +1,8 @@
-// Changes that one transaction makes at the other end. Of several changes of an item the last one is enough.
+// The changes that one transaction applies to the target table. Only the last change of each item is kept.
 import type { StreamRecord } from "../stream-source.ts";
 
 export interface Batch {
-  /** By their keys; without `item` it is deleted. */
+  /** The changes by key. A change without `item` is a deletion. */
   readonly changes: Map<string, { readonly key: object; readonly item: object | undefined }>;
   records: number;
   bytes: number;
@@ -10,7 +10,7 @@ export interface Batch {
   last: string;
 }
 
-/** A transaction has 100 actions and 4 MB; one notes how far the copy is. */
+/** A transaction has at most 100 actions and 4 MB; one action stores the checkpoint. */
 const changesMax = 99;
 const bytesMax = 3_500_000;
 
@@ -18,7 +18,7 @@ export function newBatch(): Batch {
   return { changes: new Map(), records: 0, bytes: 0, last: "" };
 }
 
-/** False when there is no room. */
+/** Adds a change, and returns false if the batch is full. */
 export function addChange(batch: Batch, { eventName, dynamodb }: StreamRecord): boolean {
   const { Keys: key, NewImage: item, SizeBytes, SequenceNumber } = dynamodb;
   const name = JSON.stringify(Object.entries(key).sort(([left], [right]) => (left < right ? -1 : 1)));

@@ -1,24 +1,24 @@
-// Keeps a copy of a table at another endpoint: copies its items once, then follows its change stream. It talks to both
-// ends in DynamoDB's API only, so either may be any cluster, or the service.
+// Maintains a replica of a table at another endpoint: copies its items once, then follows its change stream. It uses
+// only DynamoDB's API, so either side may be any cluster or DynamoDB itself.
 //
-// How far the copy is, is kept beside it, in the table `azimuth-replication`, and is written in the same transaction as
-// the changes, under the condition that nobody has gone on from there. So each change is made exactly once and in its
-// order, whatever is lost or repeated, and also if two processes do the same work.
+// The checkpoint is stored at the target, in the table `azimuth-replication`. It is written in the same transaction as
+// the changes, on the condition that it has not moved. So each change is applied exactly once and in order, even if
+// requests are lost or duplicated, or two processes do the same work.
 import { addChange, newBatch, type Batch } from "./change-batch.ts";
 import type { StreamRecord } from "../stream-source.ts";
 
-/** Throws an error whose `type` is that of the exception, after having tried for a while. */
+/** Sends a request, with retries. If it fails, throws an error whose `type` is the exception's. */
 export type Call = <Reply>(operation: string, input: object) => Promise<Reply>;
 
 export interface ReplicaOptions {
   readonly table: string;
   readonly source: Call;
   readonly target: Call;
-  /** Waits between two looks at a table that is being made. */
+  /** Waits between two polls of a table that is being created. */
   pause(): Promise<void>;
 }
 
-/** What can be told to a person in one sentence. */
+/** An expected failure, with a one-sentence message for the user. */
 export class ReplicationError extends Error {}
 
 interface TableDescription {
@@ -43,7 +43,7 @@ interface Shard {
   readonly ParentShardId?: string;
 }
 
-/** Of a shard: the last sequence number that the copy has, and whether nothing comes after it. */
+/** A shard's checkpoint: the last replicated sequence number, and whether the shard has ended. */
 interface Position {
   readonly after?: string;
   readonly isEnd: boolean;
@@ -56,7 +56,7 @@ const imagesNeeded = ["NEW_IMAGE", "NEW_AND_OLD_IMAGES"];
 export class TableReplica {
   readonly #options: ReplicaOptions;
   #streamArn = "";
-  /** Another copy begins anew. */
+  /** Identifies the copy. Another copy starts from the beginning. */
   #copyId = "";
   readonly #positions = new Map<string, Position>();
 
@@ -64,7 +64,7 @@ export class TableReplica {
     this.#options = options;
   }
 
-  /** Makes the tables that are missing at the other end. */
+  /** Creates the tables that are missing at the target. */
   async prepare(): Promise<void> {
     const { table, source, target } = this.#options;
     const ours = await describe(source, table);
@@ -86,7 +86,7 @@ export class TableReplica {
     this.#copyId = `${this.#streamArn} ${theirs.TableId}`;
   }
 
-  /** Copies the items, unless that was done before. What changes meanwhile is in the stream. Gives their number. */
+  /** Copies the items, unless that is already done, and returns their number. Concurrent changes are in the stream. */
   async copy(told: (items: number) => void): Promise<number> {
     const { table: TableName, source, target } = this.#options;
     const mark = { TableName: progressTable, Key: { id: { S: this.#copyId } } };
@@ -110,12 +110,12 @@ export class TableReplica {
     return count;
   }
 
-  /** Makes the changes that are new; gives their number. */
+  /** Applies the new changes, and returns their number. */
   async follow(): Promise<number> {
     const shards = await this.#shards();
     const isListed = new Set(shards.map(({ ShardId }) => ShardId));
     let changes = 0;
-    // A shard is read after its parent, so those that are split during a look wait for the next one.
+    // A shard is read after its parent, so shards that split during a poll wait for the next one.
     for (const { ShardId, ParentShardId: parent = "" } of shards) {
       if (isListed.has(parent) && !(await this.#positionOf(parent)).isEnd) continue;
       if (!(await this.#positionOf(ShardId)).isEnd) changes += await this.#readShard(ShardId);
@@ -179,7 +179,7 @@ export class TableReplica {
     return { id: { S: `${this.#copyId} ${shard}` } };
   }
 
-  /** False when another process, or a lost attempt of this one, has gone on from there. */
+  /** Returns false if another process, or an attempt whose response was lost, has moved the checkpoint. */
   async #move(shard: string, from: Position, to: Position, batch: Batch): Promise<boolean> {
     const { table: TableName } = this.#options;
     const writes = Array.from(batch.changes.values(), ({ key: Key, item: Item }) =>
@@ -201,7 +201,7 @@ export class TableReplica {
     return isDone;
   }
 
-  /** False when the condition did not hold. */
+  /** Runs a transaction, and returns false if a condition failed. */
   async #transact(TransactItems: readonly object[]): Promise<boolean> {
     for (;;) {
       try {
@@ -211,7 +211,7 @@ export class TableReplica {
         const { type, message } = error as Error & { readonly type?: string };
         if (type !== "TransactionCanceledException") throw error;
         if (message.includes("ConditionalCheckFailed")) return false;
-        // Somebody else writes to one of the items.
+        // Another client may be writing to one of the items.
         if (!/TransactionConflict|ThrottlingError|ProvisionedThroughputExceeded/.test(message)) throw error;
         await this.#options.pause();
       }

@@ -1,5 +1,5 @@
-// The account at one version: its records, and their policies compiled when they are first needed. It never changes.
-// A change makes a new Account, so nothing that was compiled for the old one can outlive a revocation.
+// One immutable version of the account: its records, and their policies, which are compiled on first use. A change
+// creates a new Account, so nothing that was compiled for the old one can outlive a revocation.
 import { globalArn } from "@azimuth/model/arn.ts";
 import { readPolicy, type Policy } from "../policy/policy.ts";
 import { awsPolicies } from "./aws-policies.ts";
@@ -54,7 +54,7 @@ export class Account {
     return this.all("group").filter(({ id }) => groups.includes(id));
   }
 
-  /** Inline and attached ones; of a user also those of its groups. */
+  /** Returns the inline and attached policies, including those of a user's groups. */
   policiesOf(holder: IamIdentity): readonly Policy[] {
     return [...new Set([
       ...holder.inline.map((inline) => this.#compile(inline, `${holder.kind}/${holder.name}/${inline.name}`)),
@@ -63,7 +63,7 @@ export class Account {
     ])];
   }
 
-  /** The default versions of those that exist. */
+  /** Returns the default versions of the managed policies that exist among `arns`. */
   managed(arns: readonly string[]): readonly Policy[] {
     return arns.flatMap((arn) => this.policyAt(arn) ?? []).map(({ name, versions, defaultVersion }) =>
       this.#compile(versions.find(({ id }) => id === defaultVersion)!, name));

@@ -1,5 +1,5 @@
-// The policies that AWS manages and that users of DynamoDB attach most, reduced to the services that a cluster has.
-// The AmazonDynamoDB policies follow these published versions: FullAccess 15, FullAccess_v2 3, ReadOnlyAccess 15.
+// The AWS managed policies that DynamoDB users attach most often, reduced to the services that a cluster has. The
+// AmazonDynamoDB policies follow these published versions: FullAccess 15, FullAccess_v2 3, ReadOnlyAccess 15.
 import type { ManagedPolicy } from "./records.ts";
 
 const of = (service: string, names: string): readonly string[] => names.split(" ").map((name) => `${service}:${name}`);
@@ -53,7 +53,7 @@ const narrowStatementsByName: Readonly<Record<string, readonly object[]>> = {
   AmazonDynamoDBReadOnlyAccess: [readInsights],
 };
 
-/** A policy's id comes from its place, so new ones go last. */
+/** A policy's id is derived from its position, so add new ones at the end. */
 const actionsByName: Readonly<Record<string, readonly string[]>> = {
   AdministratorAccess: ["*"],
   AmazonDynamoDBFullAccess: [

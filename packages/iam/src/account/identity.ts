@@ -1,4 +1,4 @@
-// A caller as policies and the trail see it: its names, its compiled policies, and the context keys that describe it.
+// A caller as policies and CloudTrail see it: its names, its compiled policies, and its condition context keys.
 import { globalArn } from "@azimuth/model/arn.ts";
 import type { Principal } from "../policy/evaluate.ts";
 import { readPolicy } from "../policy/policy.ts";
@@ -9,15 +9,15 @@ import type { IamIdentity } from "./records.ts";
 import type { Session } from "./sessions.ts";
 
 export interface Identity extends Principal {
-  /** Undefined: the root. A group is a caller only in simulations. */
+  /** The user, group or role; undefined for the root user. A group is a caller only in policy simulations. */
   readonly holder: IamIdentity | undefined;
   readonly session: Session | undefined;
-  /** As `${aws:userid}` gives it. */
+  /** The value of `${aws:userid}`. */
   readonly userId: string;
   readonly keys: ContextKeys;
 }
 
-/** A role without a session, which only simulations have, stands for one named "simulation". */
+/** A role without a session, which occurs only in policy simulations, gets a session named "simulation". */
 export function identityOf(account: Account, holder?: IamIdentity, session?: Session): Identity {
   const { name = "simulation", policy, policyArns = [], tags = {} } = session ?? {};
   const isRole = holder?.kind === "role";

@@ -1,5 +1,5 @@
-// Finds the secret and the identity of an access key in one version of the account, and remembers them, so that a
-// request pays one look-up for its caller's policies.
+// Finds and caches the secret and the identity of an access key in one version of the account, so that a request needs
+// one lookup for its caller's policies.
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Account } from "./account.ts";
 import { identityOf, type Identity } from "./identity.ts";
@@ -11,7 +11,7 @@ export interface KnownKey {
   readonly identity: Identity;
 }
 
-/** Sessions that are remembered; all are forgotten when there are more. */
+/** The maximum number of cached sessions. The cache is cleared when it overflows. */
 const sessionsMax = 2000;
 
 export class KeyRing {
@@ -23,7 +23,7 @@ export class KeyRing {
     this.#account = account;
   }
 
-  /** Undefined for a key that is unknown or inactive. */
+  /** Returns undefined for a key that is unknown or inactive. */
   ofUser(accessKeyId: string): KnownKey | undefined {
     const known = this.#keyById.get(accessKeyId);
     if (known !== undefined) return known;
@@ -34,7 +34,7 @@ export class KeyRing {
     return found;
   }
 
-  /** Undefined for a token that is not this key's, or whose user or role is gone. Throws for one that has expired. */
+  /** Returns undefined if the token belongs to another key, or its user or role was deleted. Throws if it expired. */
   ofSession({ accessKeyId, token }: Record<"accessKeyId" | "token", string>, now: number): KnownKey | undefined {
     const known = this.#keyByToken.get(token) ?? this.#open(token);
     if (known?.accessKeyId !== accessKeyId) return undefined;

@@ -1,12 +1,12 @@
-// What the account consists of: users, groups, roles, managed policies, trails, keys of KMS and of sessions. Each is
-// one record of plain JSON, which the control plane stores without reading it. Times are milliseconds since 1970.
+// The records of the account: users, groups, roles, managed policies, trails, KMS keys and the session key. Each is
+// plain JSON, which the control plane stores without interpreting it. Times are milliseconds since 1970.
 import type { KmsKey } from "../kms/key-record.ts";
 
 export type Tags = Readonly<Record<string, string>>;
 
 interface Named {
   readonly name: string;
-  /** Never given again, so that the sessions of a deleted role do not pass for those of a new one of its name. */
+  /** An id that is never reused, so that the sessions of a deleted role are invalid for a new role with its name. */
   readonly id: string;
   readonly path: string;
   readonly createdAt: number;
@@ -26,13 +26,13 @@ export interface AccessKey {
   readonly secret: string;
   readonly status: "Active" | "Inactive";
   readonly createdAt: number;
-  /** Absent: no use is recorded. */
+  /** The key's last use, if one is recorded. */
   readonly lastUse?: { readonly at: number; readonly service: string; readonly region: string };
 }
 
 export interface User extends WithPolicies {
   readonly kind: "user";
-  /** Their ids. */
+  /** The ids of the user's groups. */
   readonly groups: readonly string[];
   readonly keys: readonly AccessKey[];
 }
@@ -47,7 +47,7 @@ export interface Role extends WithPolicies {
   readonly sessionSecondsMax: number;
 }
 
-/** What can have policies. */
+/** An IAM identity: an entity that can have policies. */
 export type IamIdentity = User | Group | Role;
 
 export interface ManagedPolicy extends Named {
@@ -55,7 +55,7 @@ export interface ManagedPolicy extends Named {
   readonly versions: readonly { readonly id: string; readonly document: string; readonly createdAt: number }[];
   readonly defaultVersion: string;
   readonly versionsMade: number;
-  /** AWS manages it, and it is not stored. */
+  /** Marks an AWS managed policy, which is not stored. */
   readonly isOfAws?: true;
 }
 
@@ -65,7 +65,7 @@ export interface Seal {
   readonly secret: string;
 }
 
-/** A field of a trail's record, and lists of texts by the name of a comparison, as CloudTrail's API has it. */
+/** A CloudTrail field selector: a field of a record, and lists of values by comparison operator. */
 export type FieldSelector = { readonly Field: string } & {
   readonly [Test in `${"" | "Not"}${"Equals" | "StartsWith" | "EndsWith"}`]?: readonly string[];
 };
@@ -83,10 +83,10 @@ export interface Trail {
   readonly bucket: string;
   readonly prefix: string | undefined;
   readonly isLogging: boolean;
-  /** These are absent in older records. A cluster has one region, so a trail of all regions gets the same calls. */
+  /** These are absent in older records. A cluster has one region, so a multi-region trail gets the same events. */
   readonly tags?: Tags;
   readonly isMultiRegion?: boolean;
-  /** True: it does not get the calls of IAM and STS. */
+  /** If true, the trail omits IAM and STS events. */
   readonly omitsGlobalServices?: boolean;
   /** Settings that are stored and reported, but have no effect. Absent in older records. */
   readonly inactiveSettings?: Readonly<Record<string, string | boolean | undefined>>;
@@ -102,7 +102,7 @@ export interface Trail {
 export type AccountRecord = IamIdentity | ManagedPolicy | KmsKey | Seal | Trail;
 export type RecordOf<Kind extends AccountRecord["kind"]> = AccountRecord & { readonly kind: Kind };
 
-/** Names that differ only in case are one name. */
+/** Returns a record's id. Names are case-insensitive. */
 export function recordId({ kind, name }: Pick<AccountRecord, "kind" | "name">): string {
   return `${kind}/${name.toLowerCase()}`;
 }

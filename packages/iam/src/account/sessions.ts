@@ -1,21 +1,22 @@
-// Temporary credentials. Nothing is stored for a session: its token says what it is, sealed with the account's key, and
-// its secret follows from the token by the same key. So every router knows a session at once, and they cost no space.
+// Temporary credentials. Nothing is stored for a session: its token describes it and is sealed with the account's key,
+// and its secret is derived from the token with the same key. So every router recognises a session immediately, and
+// sessions take no storage.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Seal, Tags } from "./records.ts";
 
 export interface Session {
   readonly accessKeyId: string;
-  /** Absent: of the root. */
+  /** The session's user or role; absent for the root user. */
   readonly of?: { readonly kind: "user" | "role"; readonly name: string; readonly id: string } | undefined;
   /** Milliseconds since 1970. */
   readonly issuedAt: number;
   readonly expiresAt: number;
-  /** The rest is for the sessions of roles. */
+  /** The session name. This and the following members apply only to role sessions. */
   readonly name?: string;
   readonly policy?: string | undefined;
   readonly policyArns?: readonly string[];
   readonly tags?: Tags;
-  /** Those of the tags that pass to a role which this session assumes. */
+  /** The session tags that pass to a role that this session assumes. */
   readonly transitiveTags?: Tags;
   readonly sourceIdentity?: string | undefined;
 }
@@ -34,7 +35,7 @@ export function sealSession(seal: Seal, session: Session): SealedSession {
   return { session, token, secretAccessKey: secretOf(seal, claims) };
 }
 
-/** Undefined for a token that this account did not issue. It may have expired. */
+/** Returns undefined for a token that this account did not issue. The returned session may have expired. */
 export function openSession(seal: Seal, token: string): SealedSession | undefined {
   const bytes = Buffer.from(token, "base64");
   const claims = bytes.subarray(macBytes);

@@ -1,4 +1,4 @@
-// IAM's operations on the access keys of users. A secret is told once, when its key is made.
+// IAM's operations on the access keys of users. A secret is returned only once, when its key is created.
 import type { AccessKey, User } from "../account/records.ts";
 import { checkQuota, newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
 import { namedIdentity, namedOrCallingUser } from "./entities.ts";

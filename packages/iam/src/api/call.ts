@@ -1,6 +1,6 @@
-// The shape of an operation on the account: a pure function of a Call. It reads its input, asks for permission, notes
-// the records that it changes and returns its output. The router stores the changes on condition that the account is
-// still at the version that the operation saw, and otherwise runs it again.
+// The structure of an account operation: a pure function of a Call. It reads its input, requests authorization, records
+// its changes and returns its output. The router stores the changes only if the account is still at the version that
+// the operation saw, and otherwise runs it again.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Account } from "../account/account.ts";
@@ -16,9 +16,9 @@ export interface Call {
   readonly input: Input;
   /** Milliseconds since 1970. */
   readonly now: number;
-  /** Fit for secrets. */
+  /** A cryptographically secure source, suitable for secrets. */
   readonly random: Random;
-  /** Throws unless the caller may do it to this resource. The action is the operation's own, if none is given. */
+  /** Throws unless the caller may perform the action on this resource. The action defaults to the operation's own. */
   authorize(
     resource: string, more?: Partial<Pick<AccessRequest, "action" | "keys">> & { readonly guard?: Guard },
   ): void;
@@ -47,7 +47,9 @@ export function checkQuota(name: keyof typeof quotas, amount: number): void {
   if (amount > quotas[name]) throw refusal("LimitExceeded", `Cannot exceed quota for ${name}: ${quotas[name]}`);
 }
 
-/** The prefix says what it is the id of. Those of access keys, which end in IA, have 20 characters, the others 21. */
+/**
+ * Returns a random id. The prefix gives its kind. Access key ids (prefix ending in IA) have 20 characters, others 21.
+ */
 export function newId(random: Random, prefix: "AIDA" | "AGPA" | "AROA" | "ANPA" | "AKIA" | "ASIA"): string {
   const bytes = random.bytes(prefix.endsWith("IA") ? 16 : 17);
   return prefix + Array.from(bytes, (byte) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"[byte % 32]).join("");

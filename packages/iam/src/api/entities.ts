@@ -1,5 +1,6 @@
-// What IAM's operations share: finding the user, group, role or policy that a call names, with the permission for it,
-// making a new one, and describing one. Permission comes first, so that a stranger does not learn what exists.
+// The code that IAM's operations share: finding and authorizing the user, group, role or policy that a call names,
+// creating one, and describing one. Authorization comes first, so that an unauthorized caller does not learn what
+// exists.
 import type { IamIdentity, ManagedPolicy, RecordOf, Tags } from "../account/records.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { readNewPolicy, type Policy, type PolicyKind } from "../policy/policy.ts";
@@ -8,11 +9,11 @@ import { checkQuota, newId, refusal, type Call } from "./call.ts";
 
 export type Entity = IamIdentity | ManagedPolicy;
 
-/** As the names of operations and members have them. */
+/** The entity kinds as they are spelled in the names of operations and members. */
 export const titles = { user: "User", group: "Group", role: "Role", policy: "Policy" } as const;
 const idPrefixes = { user: "AIDA", group: "AGPA", role: "AROA", policy: "ANPA" } as const;
 
-/** `keys`: the context keys of the operation. `name`: instead of the member UserName or its like. */
+/** `keys` are the operation's context keys. `name` overrides the member UserName, GroupName or RoleName. */
 export function namedIdentity<Kind extends IamIdentity["kind"]>(
   call: Call, kind: Kind, { keys, name }: { readonly keys?: ContextKeys; readonly name?: string | undefined } = {},
 ): RecordOf<Kind> {

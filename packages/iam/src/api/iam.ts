@@ -1,4 +1,4 @@
-// Every operation of IAM that a cluster answers, by its name.
+// Every IAM operation that a cluster serves, by name.
 import { accessKeyOperations } from "./access-keys.ts";
 import type { Operations } from "./call.ts";
 import { attachmentOperations, boundaryOperations, inlineOperations } from "./identity-policies.ts";

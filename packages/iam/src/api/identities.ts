@@ -1,4 +1,4 @@
-// IAM's operations that make, read, change and delete users, groups and roles, and that put users into groups.
+// IAM's operations that create, read, update and delete users, groups and roles, and that manage group membership.
 import type { IamIdentity, User } from "../account/records.ts";
 import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
 import {
@@ -89,7 +89,7 @@ function listed(call: Call, kind: IamIdentity["kind"], holders: readonly IamIden
   return call.input.page(`${titles[kind]}s`, holders, show);
 }
 
-/** Needs the permission for both names. */
+/** Renames a user or group, which requires permission for both names. */
 function rename(call: Call, kind: "user" | "group"): void {
   const holder = namedIdentity(call, kind);
   const name = call.input.maybeText(`New${titles[kind]}Name`) ?? holder.name;

@@ -1,11 +1,11 @@
-// IAM's operations that give policies to users, groups and roles: inline ones, attached ones, and boundaries. They are
-// the same for each kind but for their names.
+// IAM's operations on the policies of users, groups and roles: inline policies, attached policies and permissions
+// boundaries. They differ between the kinds only in their names.
 import type { IamIdentity } from "../account/records.ts";
 import { keysOf } from "../policy/access-request.ts";
 import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
 import { checkAttachable, checkedPolicy, namedIdentity, noSuch, sizeOf, titles, underPath } from "./entities.ts";
 
-/** Of all inline policies of one holder together. */
+/** The maximum total size of one identity's inline policies. */
 const inlineSizeMax = { user: 2048, group: 5120, role: 10_240 };
 
 export function inlineOperations(kind: IamIdentity["kind"]): Operations {

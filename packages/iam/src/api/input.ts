@@ -1,5 +1,5 @@
-// Reads the members of a call of IAM, STS or CloudTrail and checks their constraints, which follow from their names.
-// In the query protocol every value arrives as text, and an empty list as an empty text.
+// Reads the members of an IAM, STS or CloudTrail request and checks their constraints, which are determined by their
+// names. In the query protocol every value arrives as a string, and an empty list as an empty string.
 import { checkPaddedBinaryType, isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { ConstraintList } from "@azimuth/model/request-validation.ts";
@@ -53,7 +53,7 @@ export class Input {
     return this.has(name) ? this.text(name) : undefined;
   }
 
-  /** Without a fallback it has to be given. */
+  /** Reads an enumeration value, which is required unless there is a fallback. */
   choice<const Choice extends string>(name: string, choices: readonly Choice[], fallback?: Choice): Choice {
     const value = this.maybeText(name) ?? fallback ?? this.text(name);
     check(name, (constraints, path) => constraints.oneOf(value, path, choices));
@@ -65,7 +65,7 @@ export class Input {
     return typeof value === "boolean" ? value : this.choice(name, ["true", "false"], `${fallback}`) === "true";
   }
 
-  /** Fractions are cut off. */
+  /** Reads an integer, truncating any fraction. */
   integer(name: string, least: number, most: number): number | undefined {
     if (!this.has(name)) return undefined;
     const given = this.members[name];
@@ -97,7 +97,7 @@ export class Input {
       "Duplicate tag keys found. Please note that Tag keys are case insensitive.");
   }
 
-  /** The page that Marker and MaxItems ask for. A marker is a name, so deleting while paging leaves nothing out. */
+  /** Returns the page for Marker and MaxItems. A marker is a name, so deleting while paging skips nothing. */
   page<Entry extends { readonly name: string }>(
     member: string, entries: readonly Entry[], show: (entry: Entry) => unknown,
   ): object {

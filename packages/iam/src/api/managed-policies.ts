@@ -93,7 +93,7 @@ function namedVersion(call: Call, purpose: "read" | "change") {
   throw refusal("NoSuchEntity", `Policy ${call.account.arnOf(policy)} version ${id} does not exist.`);
 }
 
-/** Goes through the holders once, however many policies are then asked for. */
+/** Indexes policy use in one pass over the identities, however many policies are then looked up. */
 function usesIn({ account }: Call): Uses {
   const holders = account.all("user", "group", "role");
   const attachments = holders.flatMap((holder) => holder.attached.map((arn) => ({ arn, holder })));

@@ -1,5 +1,5 @@
 // IAM's policy simulator: the verdict for each pair of an action and a resource, with context keys that the caller
-// supplies. It is the evaluation that requests get. Only the pairs of the page that is asked for are evaluated.
+// supplies. It uses the same evaluation as real requests. Only the pairs on the requested page are evaluated.
 import { identityOf } from "../account/identity.ts";
 import { evaluate, type Guard, type Principal } from "../policy/evaluate.ts";
 import { keysOf, type ContextKeys, type AccessRequest } from "../policy/access-request.ts";

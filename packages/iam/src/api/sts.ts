@@ -1,6 +1,6 @@
-// The operations of STS: they say who calls, and give temporary credentials (account/sessions.ts).
+// The STS operations, which identify the caller and issue temporary credentials (account/sessions.ts).
 //
-// Unlike on AWS the root may assume a role that trusts the account, because the root key is what a new cluster has.
+// Unlike on AWS, the root user may assume a role that trusts the account, because a new cluster has only the root key.
 import { identityOf } from "../account/identity.ts";
 import type { IamIdentity, Role, Seal, Tags } from "../account/records.ts";
 import { sealSession, type Session } from "../account/sessions.ts";
@@ -11,9 +11,9 @@ import { newId, newSecret, refusal, type Call, type Operations } from "./call.ts
 import { checkedPolicy, resourceTag } from "./entities.ts";
 
 const hourSeconds = 3600;
-/** Half of what a router takes as the headers of a request. */
+/** The maximum length of a session token: half of a router's limit on request headers. */
 const tokenLengthMax = 8192;
-/** A role that does not exist is refused like one that does not trust the caller. */
+/** A role that does not exist gets the same error as one that does not trust the caller. */
 const trustsNobody: Policy = { name: "", statements: [], about: () => [] };
 
 export const stsOperations: Operations = {

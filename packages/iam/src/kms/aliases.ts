@@ -1,4 +1,4 @@
-// KMS's operations on aliases. A change needs the permission on the alias and on each key that it concerns.
+// The KMS operations on aliases. A change requires permission on the alias and on each key involved.
 import { refusal } from "../api/call.ts";
 import { allKeys, findKey, kmsArn } from "./find-key.ts";
 import type { Alias, KmsKey } from "./key-record.ts";

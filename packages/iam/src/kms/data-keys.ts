@@ -1,5 +1,5 @@
-// KMS's operations that encrypt with a key, for applications that keep data keys of their own. A ciphertext is the id
-// of its key, and an envelope whose label is the encryption context.
+// The KMS operations that encrypt with a key, for applications that manage their own data keys. A ciphertext consists
+// of the key's id and an envelope whose label is the encryption context.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { refusal } from "../api/call.ts";
@@ -9,7 +9,7 @@ import { allowedKey, contextIn, existingKey, type KmsCall, type KmsOperations } 
 
 type Sealing = ReturnType<typeof sealingOf>;
 
-/** Those of packages/storage. They are passed in, because the lab's browser has no such cipher. */
+/** The envelope functions of packages/storage. They are injected, because the lab's browser has no such cipher. */
 export interface Envelopes {
   seal(content: Uint8Array, sealing: Sealing, random: Random): Uint8Array;
   unseal(envelope: Uint8Array, sealing: Sealing): Uint8Array | undefined;

@@ -1,4 +1,4 @@
-// Finds a key of KMS by its id, an alias, or the ARN of either, and says why it cannot be used.
+// Finds a KMS key by its id, an alias, or the ARN of either, and reports why it cannot be used.
 import { createHash } from "node:crypto";
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -22,7 +22,7 @@ export function keyArn(scope: KeyScope, { name }: KmsKey): string {
   return kmsArn(scope, `key/${name}`);
 }
 
-/** By its id also a deleted one. */
+/** Finds a key. A lookup by id also finds a deleted key. */
 export function findKey(scope: KeyScope, named: string): KmsKey | undefined {
   const name = named.replace(kmsArn(scope, "key/"), "").replace(kmsArn(scope, "alias/"), "alias/");
   return scope.account.find("key", name)
@@ -39,7 +39,7 @@ export function notFound(scope: KeyScope, named: string): DynamoDbException {
   return refusal("NotFoundException", isAlias ? `Alias ${arn} is not found.` : `Key '${arn}' does not exist`);
 }
 
-/** Undefined for an enabled key. */
+/** Returns the error for using the key, or undefined if it is enabled. */
 export function problemOf(scope: KeyScope, key: KmsKey): DynamoDbException | undefined {
   switch (stateOf(key, scope.now)) {
     case "Enabled":
@@ -53,7 +53,7 @@ export function problemOf(scope: KeyScope, key: KmsKey): DynamoDbException | und
   }
 }
 
-/** In the form of a UUID, and always the same for one seed. */
+/** Derives a key id in UUID format. The same seed always gives the same id. */
 export function keyIdFrom(seed: string | Uint8Array): string {
   const digits = createHash("sha256").update(seed).digest("hex");
   return [digits.slice(0, 8), digits.slice(8, 12), `4${digits.slice(13, 16)}`, `8${digits.slice(17, 20)}`,

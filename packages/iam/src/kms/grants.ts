@@ -22,7 +22,7 @@ export const grantOperations: KmsOperations = {
     const terms = termsIn(call.input);
     const keys = keysOf([["kms:GrantOperations", terms.Operations], ["kms:GranteePrincipal", terms.GranteePrincipal]]);
     const key = namedKey(call, "use", { keys });
-    // A name makes the call repeatable.
+    // A name makes the request idempotent.
     const same = key.grants.find((each) => terms.Name !== "" && JSON.stringify(each.terms) === JSON.stringify(terms));
     const grant = same ?? { name: toHex(call.random.bytes(32)), createdAt: call.now, terms };
     if (same === undefined) call.put(withGrant(key, grant));

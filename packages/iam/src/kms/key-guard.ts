@@ -1,4 +1,5 @@
-// What decides on the use of a key: its policy, which has to allow in any case, with its grants as further statements.
+// The resource policy that controls the use of a KMS key: its key policy, which must always allow a request, with its
+// grants as additional statements.
 import type { Guard } from "../policy/evaluate.ts";
 import { readPolicy } from "../policy/policy.ts";
 import { tagKey, type ContextKeys } from "../policy/access-request.ts";

@@ -1,8 +1,8 @@
-// A key of KMS as a record of the account, with its aliases and grants. Times are milliseconds since 1970.
+// A KMS key as a record of the account, with its aliases and grants. Times are milliseconds since 1970.
 
 export interface KmsKey {
   readonly kind: "key";
-  /** Its id. */
+  /** The key id. */
   readonly name: string;
   readonly createdAt: number;
   readonly description: string;
@@ -15,7 +15,7 @@ export interface KmsKey {
   readonly rotationDays?: number | undefined;
   readonly aliases: readonly Alias[];
   readonly grants: readonly Grant[];
-  /** AWS manages it, and it is not stored. */
+  /** Marks an AWS managed key, which is not stored. */
   readonly isOfAws?: true;
 }
 
@@ -28,10 +28,10 @@ export interface Alias {
 export type EncryptionContext = Readonly<Record<string, string>>;
 
 export interface Grant {
-  /** Its id, which is also its token. */
+  /** The grant id, which is also its token. */
   readonly name: string;
   readonly createdAt: number;
-  /** As the API has them. */
+  /** The grant's members, named as in the API. */
   readonly terms: {
     readonly Name: string;
     readonly GranteePrincipal: string;

@@ -1,4 +1,4 @@
-// KMS's operations on keys: their life cycle, policies, tags and settings. Keys are symmetric and of one region.
+// The KMS operations on keys: their life cycle, policies, tags and settings. Keys are symmetric and single-region.
 import { refusal } from "../api/call.ts";
 import { Input } from "../api/input.ts";
 import { evaluate } from "../policy/evaluate.ts";
@@ -50,7 +50,7 @@ export const keyOperations: KmsOperations = {
   PutKeyPolicy(call) {
     policyName(call);
     const key = existingKey(call);
-    // The root can always replace a policy, so that no key is locked for good.
+    // The root user can always replace a policy, so that no key is locked permanently.
     if (!call.caller.isRoot || key.isOfAws) namedKey(call, key.isOfAws ? "change" : "any");
     call.put(withPolicy(call, key));
   },
@@ -108,7 +108,7 @@ function describe(call: KmsCall, key: KmsKey): object {
   };
 }
 
-/** Constraints follow from a member's name, and IAM's Description has others. */
+/** Constraints are determined by a member's name, and IAM's Description has different ones. */
 function descriptionIn(KeyDescription: unknown): string {
   return new Input({ KeyDescription }).text("KeyDescription");
 }

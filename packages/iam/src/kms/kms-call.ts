@@ -1,4 +1,4 @@
-// What the operations of KMS share: finding the key of a call and asking for permission on it, pages, and contexts.
+// The code that the KMS operations share: finding and authorizing a request's key, paging, and encryption contexts.
 import { isJsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { refusal, type Call } from "../api/call.ts";
@@ -11,7 +11,7 @@ import { stateOf, type EncryptionContext, type KmsKey } from "./key-record.ts";
 export type KmsCall = Call & KeyScope;
 export type KmsOperations = Readonly<Record<string, (call: KmsCall) => object | void>>;
 
-/** "change": not while the key waits for its deletion. "use": only while it is enabled. */
+/** The key state that an operation requires. "change": not pending deletion. "use": enabled. */
 type Purpose = "any" | "change" | "use";
 
 export interface KeyRequest {
@@ -19,7 +19,7 @@ export interface KeyRequest {
   readonly keys?: ContextKeys;
 }
 
-/** For the operations that take no alias. */
+/** Finds and authorizes the key of an operation that accepts no alias. */
 export function namedKey(call: KmsCall, purpose: Purpose, request: KeyRequest = {}, member = "KeyId"): KmsKey {
   const named = call.input.text(member);
   if (/(^|:)alias\//.test(named)) {
@@ -37,14 +37,14 @@ export function existingKey(call: KmsCall, named = call.input.text("KeyId")): Km
 export function allowedKey(call: KmsCall, key: KmsKey, purpose: Purpose, { context, keys }: KeyRequest = {}): KmsKey {
   const ofKey = contextKeysOf(call, key, context);
   call.authorize(keyArn(call, key), { guard: guardOf(key), keys: (name) => keys?.(name) ?? ofKey(name) });
-  // Its policy says so too, but no policy holds in a cluster without authentication.
+  // The key's policy denies this too, but policies are not enforced in a cluster without authentication.
   if (key.isOfAws && purpose !== "any") throw refusal("AccessDeniedException", `AWS manages ${keyArn(call, key)}.`);
   const problem = problemOf(call, key);
   if (problem && (purpose === "use" || (purpose === "change" && key.deletionAt !== undefined))) throw problem;
   return key;
 }
 
-/** Undefined when it is absent or empty. */
+/** Returns the encryption context, or undefined if it is absent or empty. */
 export function contextIn({ members }: Input, member = "EncryptionContext"): EncryptionContext | undefined {
   const given = members[member] ?? {};
   if (!isJsonObject(given) || Object.values(given).some((value) => typeof value !== "string")) {

@@ -1,4 +1,4 @@
-// All operations of KMS. Each also erases the keys whose day of deletion has come; they are unusable from that day on.
+// All KMS operations. Each also erases the keys whose deletion date has passed; they are unusable from that date on.
 import { refusal, type Call, type Operations } from "../api/call.ts";
 import { aliasOperations } from "./aliases.ts";
 import { dataKeyOperations, type Envelopes } from "./data-keys.ts";

@@ -1,20 +1,20 @@
-// The question that policies answer: may this action be done to this resource, given these context keys?
+// The request that policies evaluate: an action on a resource, with condition context keys.
 
-/** Undefined: the request does not have the key. A list: the key can have several values. */
+/** The value of a context key: undefined if the request lacks it, and a list for a multivalued key. */
 export type KeyValue = string | readonly string[] | undefined;
 
 /** Looks a context key up by its name in lower case. Keys are computed only when a policy asks for them. */
 export type ContextKeys = (name: string) => KeyValue;
 
 export interface AccessRequest {
-  /** As `dynamodb:GetItem`. */
+  /** The action, such as `dynamodb:GetItem`. */
   readonly action: string;
-  /** An ARN, or `*` for an action that is not done to one resource. */
+  /** An ARN, or `*` for an action that applies to no single resource. */
   readonly resource: string;
   readonly keys: ContextKeys;
 }
 
-/** Context keys from names in any case. */
+/** Builds context keys from entries whose names may be in any case. */
 export function keysOf(entries: Iterable<readonly [string, KeyValue]>): ContextKeys {
   const valueByName = new Map(Array.from(entries, ([name, value]) => [name.toLowerCase(), value]));
   return (name) => valueByName.get(name);
@@ -28,7 +28,7 @@ export function tagKey(name: string, prefix: string, tags: Readonly<Record<strin
   return values.length > 1 ? values : values[0];
 }
 
-/** `aws:RequestTag/…` and `aws:TagKeys`, of a request that sets these tags and removes those. */
+/** Returns `aws:RequestTag/…` and `aws:TagKeys` for a request that sets `tags` and removes the keys in `removed`. */
 export function requestTagKeys(tags: Readonly<Record<string, string>>, removed: readonly string[] = []): ContextKeys {
   return (name) => name === "aws:tagkeys" ? [...Object.keys(tags), ...removed] : tagKey(name, "aws:requesttag/", tags);
 }

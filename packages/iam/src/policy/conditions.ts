@@ -10,7 +10,7 @@ import { readTemplate, type Template } from "./patterns.ts";
 import type { ContextKeys, KeyValue } from "./access-request.ts";
 
 export interface Condition {
-  /** Both as the policy writes them. */
+  /** The operator and the key, as written in the policy. */
   readonly operator: string;
   readonly key: string;
   readonly values: readonly { readonly text: string; readonly template: Template }[];

@@ -1,12 +1,11 @@
-// Decides a question by all policies that bear on it, in AWS's order for callers and resources of one account:
+// Evaluates an access request against all applicable policies, in AWS's order for callers and resources in one account:
 //
-//   1. A denial in any policy denies.
-//   2. A resource's policy that allows the caller itself allows, and the root needs no permission.
-//   3. An identity policy has to allow, or the resource's policy has to allow the caller's role.
-//   4. The permissions boundary and the session's policies have to allow too, where there are any.
+//   1. An explicit deny in any policy denies.
+//   2. A resource policy that allows the caller itself allows, and the root user needs no permission.
+//   3. An identity policy must allow, or the resource policy must allow the caller's role.
+//   4. The permissions boundary and the session policies, if there are any, must allow too.
 //
-// A role's trust policy is a resource's policy that has to allow in any case.
-// Source: IAM User Guide, "Policy evaluation logic".
+// A role's trust policy is a resource policy that must always allow. Source: IAM User Guide, "Policy evaluation logic".
 import type { Policy, Statement } from "./policy.ts";
 import type { Naming, PrincipalNames } from "./principals.ts";
 import type { AccessRequest } from "./access-request.ts";
@@ -19,20 +18,20 @@ export interface Principal extends PrincipalNames {
   readonly sessionPolicies?: readonly Policy[] | undefined;
 }
 
-/** As AWS's messages name them. */
+/** The policy types, as AWS's messages name them. */
 export type Layer =
   | "identity-based policy" | "resource-based policy" | "role trust policy" | "permissions boundary" | "session policy";
 
 export interface Guard {
   readonly layer: "resource-based policy" | "role trust policy";
   readonly policy: Policy;
-  /** As a trust policy has to: that of a key of KMS. */
+  /** Set for a KMS key policy, which must always allow the request, like a trust policy. */
   readonly hasToAllow?: true;
 }
 
 export interface Verdict {
   readonly decision: "allowed" | "explicitDeny" | "implicitDeny";
-  /** Where the statement is that decided, or where one that allows is missing. */
+  /** The type of the policy that has the deciding statement, or that lacks an Allow. */
   readonly layer: Layer;
   readonly policy?: Policy;
   readonly statement?: Statement;
@@ -40,7 +39,7 @@ export interface Verdict {
 
 const closeness: Readonly<Record<Naming, number>> = { none: 0, account: 1, role: 2, itself: 3 };
 
-/** `guard`: the policy of the resource, if it has one. */
+/** Returns the verdict on a request. `guard` is the resource's policy, if it has one. */
 export function evaluate(principal: Principal, accessRequest: AccessRequest, guard?: Guard): Verdict {
   const { policies, boundary, sessionPolicies } = principal;
   const own = evaluatePolicies(policies, "identity-based policy", accessRequest);
@@ -61,7 +60,7 @@ export function evaluate(principal: Principal, accessRequest: AccessRequest, gua
   return ofSession?.decision === "implicitDeny" ? ofSession : granted;
 }
 
-/** The sentence with which AWS refuses a request. */
+/** Returns AWS's error message for a denied request. */
 export function denialMessage({ arn }: PrincipalNames, { action, resource }: AccessRequest, verdict: Verdict): string {
   const { decision, layer } = verdict;
   const denied = `User: ${arn} is not authorized to perform: ${action} on resource: ${resource}`;

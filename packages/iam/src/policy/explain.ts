@@ -1,5 +1,5 @@
-// Explains a verdict to a person: which statement decided, and for every other one the first reason why it does not
-// apply. The verdict itself is evaluate.ts's, so an explanation cannot disagree with what a request gets.
+// Explains a verdict to a person: which statement decided, and for every other statement the first reason why it does
+// not apply. The verdict comes from evaluate.ts, so an explanation cannot disagree with a real request.
 import { isMissing, type Condition } from "./conditions.ts";
 import { evaluate, type Guard, type Layer, type Principal, type Verdict } from "./evaluate.ts";
 import { fill } from "./patterns.ts";
@@ -17,11 +17,11 @@ export interface Explanation {
 }
 
 export interface StatementFinding {
-  /** As `statement 2 (OwnItems) of the identity-based policy user/alice/reads`. */
+  /** For example `statement 2 (OwnItems) of the identity-based policy user/alice/reads`. */
   readonly name: string;
   readonly effect: Statement["effect"];
   readonly decides: boolean;
-  /** Continues the name: "applies", or why it does not. */
+  /** The text that follows the name: "applies", or why the statement does not. */
   readonly finding: string;
 }
 

@@ -8,7 +8,7 @@ import { arnMatcher, fill, wildcardMatcher, type Matcher, type Template } from "
 export interface Operator {
   /** `template` is the text with its variables, for the operators that take them. */
   readonly compile: (text: string, template: Template) => Matcher;
-  /** It holds when no value of the policy matches. */
+  /** Whether the operator is true when no value of the policy matches. */
   readonly isNegated: boolean;
 }
 
@@ -61,7 +61,7 @@ function ordered<Value>(
   ];
 }
 
-/** With all 38 digits, because partition keys are compared so. */
+/** Keeps all 38 digits, because partition keys are compared with these operators. */
 function numberIn(text: string): string | undefined {
   try {
     return parseNumber(text);

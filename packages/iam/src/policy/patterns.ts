@@ -1,16 +1,16 @@
-// The texts of a policy that a request is compared with: they may hold variables, as `${aws:username}`, and the
-// wildcards `*` and `?`. What a variable stands for is plain text, so a star in a user's tag matches only a star.
-// A text with a variable that has no single value matches nothing.
+// The patterns in a policy that a request is matched against. They may contain variables, such as `${aws:username}`,
+// and the wildcards `*` and `?`. A variable's value is literal text, so a star in a user's tag matches only a star. A
+// pattern with a variable that has no single value matches nothing.
 //
-// Matching never goes back behind a star, so no pattern takes exponential time as a regular expression could.
+// Matching never backtracks past a star, so no pattern takes exponential time as a regular expression could.
 import type { ContextKeys } from "./access-request.ts";
 
-/** Text as it is written, or a variable. */
+/** A sequence of literal texts and variables. */
 export type Template = readonly (string | ((keys: ContextKeys) => string | undefined))[];
 
 export type Matcher = (text: string, keys: ContextKeys) => boolean;
 
-/** What stands between stars, each cut at its question marks. */
+/** The runs of text between stars, each split at its question marks. */
 type Pattern = string[][];
 
 const arnParts = 6;
@@ -32,7 +32,7 @@ function readVariable(inside: string): Template[number] {
   };
 }
 
-/** Undefined when a variable has no value. */
+/** Substitutes the variables. Returns undefined if one has no value. */
 export function fill(template: Template, keys: ContextKeys): string | undefined {
   let text = "";
   for (const piece of template) {
@@ -50,7 +50,7 @@ export function wildcardMatcher(template: Template): Matcher {
   return matcher(template, 1, (patterns, text) => matches(patterns[0]!, text));
 }
 
-/** Each of an ARN's six parts is matched by itself. */
+/** Matches each of an ARN's six parts separately. */
 export function arnMatcher(template: Template): Matcher {
   return matcher(template, arnParts, (patterns, text) => {
     if (template.length === 1 && template[0] === "*") return true;
@@ -95,7 +95,7 @@ function cutAtColons(text: string, partsMax: number): readonly string[] {
   return parts.length <= partsMax ? parts : [...parts.slice(0, partsMax - 1), parts.slice(partsMax - 1).join(":")];
 }
 
-/** The first run begins the text, the last ends it, and each between them takes the first place where it fits. */
+/** The first run must begin the text and the last must end it. Each other run matches at its earliest position. */
 function matches(pattern: Pattern, text: string): boolean {
   const first = pattern[0]!;
   let at = lengthOf(first);

@@ -1,5 +1,5 @@
-// Reads a policy document, checks it against IAM's grammar, and compiles its statements into tests. An element that the
-// grammar does not have is refused: a misspelt Condition must not widen what a statement allows.
+// Reads a policy document, checks it against IAM's grammar, and compiles its statements into tests. An unknown element
+// is rejected, because a misspelt Condition must not widen what a statement allows.
 import { isJsonObject, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { duplicateKeyIn, readJsonTree } from "@azimuth/model/json-tree.ts";
 import { readConditions, type Condition } from "./conditions.ts";
@@ -7,11 +7,11 @@ import { MalformedPolicy, syntaxError, textsOf } from "./malformed-policy.ts";
 import { readTemplate, wildcardMatcher, type Matcher } from "./patterns.ts";
 import { readNotPrincipal, readPrincipal, type NameCaller } from "./principals.ts";
 
-/** "identity": also boundaries and session policies. "trust": says which callers may assume a role. */
+/** "identity" includes boundaries and session policies. A "trust" policy defines who may assume a role. */
 export type PolicyKind = "identity" | "resource" | "trust";
 
 export interface Statement {
-  /** From 1 on. */
+  /** The statement's position in the policy, starting at 1. */
   readonly number: number;
   readonly sid: string | undefined;
   readonly effect: "Allow" | "Deny";
@@ -24,7 +24,7 @@ export interface Statement {
 }
 
 export interface Policy {
-  /** By which people know it. */
+  /** The policy's display name. */
   readonly name: string;
   readonly statements: readonly Statement[];
   /** The statements that cover an action. */
@@ -33,7 +33,7 @@ export interface Policy {
 
 export const invalidJson = "This policy contains invalid Json";
 
-/** Actions for which a policy remembers its statements. */
+/** The maximum number of actions for which a policy caches its matching statements. */
 const actionsMax = 256;
 export const statementElements = [
   "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition",
@@ -143,7 +143,7 @@ function readCover(written: JsonObject, element: "Action" | "Resource", compile:
   if (matchers.length === 0) throw new MalformedPolicy(`Policy statement must contain ${element.toLowerCase()}s.`);
   const covers: Matcher = (text, keys) => matchers.some((matches) => matches(text, keys)) !== isNegated;
   if (texts.some((text) => text.includes("${"))) return covers;
-  // Without variables the answer depends on the text alone, and most requests are for the table of the one before.
+  // Without variables the result depends only on the text, and most requests name the same table as the last one.
   let lastText: string | undefined;
   let isCovered = false;
   return (text, keys) => {
@@ -158,8 +158,8 @@ function actionMatcher(action: string): Matcher {
 }
 
 /**
- * AWS completes an ARN of fewer than six parts with stars. Guides write the words `region:account` where readers are to
- * put their own; a cluster has one of each, so here the words match it.
+ * AWS pads an ARN of fewer than six parts with stars. AWS's guides use the literal words `region:account` as
+ * placeholders; a cluster has one of each, so here those words match them.
  */
 function resourceMatcher(arn: string, hasVariables: boolean): Matcher {
   if (arn === "*") return () => true;

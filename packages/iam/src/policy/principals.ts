@@ -1,14 +1,14 @@
-// The Principal and NotPrincipal elements of resource and trust policies. It matters how closely a statement names the
-// caller: the closer, the fewer of the caller's own policies have to agree (evaluate.ts).
+// The Principal and NotPrincipal elements of resource and trust policies. It matters how specifically a statement names
+// the caller: the more specific, the fewer of the caller's own policies must also allow (evaluate.ts).
 import { globalArn } from "@azimuth/model/arn.ts";
 import { isJsonObject } from "@azimuth/model/attribute-json.ts";
 import { MalformedPolicy, syntaxError, textsOf } from "./malformed-policy.ts";
 
 export interface PrincipalNames {
   readonly accountId: string;
-  /** Of the root, the user or the session of a role. */
+  /** The ARN of the root user, the user or the role session. */
   readonly arn: string;
-  /** Of the role whose session it is. */
+  /** For a role session, the ARN of the role. */
   readonly roleArn?: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export function readPrincipal(element: unknown): NameCaller {
   };
 }
 
-/** A denial spares a caller only if it lists the account and the role, too, and never one with a boundary. */
+/** A Deny exempts a caller only if it also lists the account and the role, and never a caller with a boundary. */
 export function readNotPrincipal(element: unknown, isDenial: boolean): NameCaller {
   const names = namesIn(element);
   return ({ accountId, arn, roleArn = arn, boundary }) => {
@@ -42,7 +42,7 @@ export function rootArn(accountId: string): string {
   return globalArn("iam", accountId, "root");
 }
 
-/** Services and identity providers never call here, so they name no caller. */
+/** AWS services and identity providers never send requests here, so they match no caller. */
 function namesIn(element: unknown): ReadonlySet<string> {
   if (element === "*") return new Set(["*"]);
   if (!isJsonObject(element)) throw syntaxError('Principal is "*" or an object');

@@ -1,19 +1,19 @@
-// Numbers as they stand in the cells of spreadsheets: with a decimal point or a decimal comma, and perhaps with
-// separators between the thousands. What only looks like a number stays a text: 007, 1e5, +49151, 00:15, 1.2.3, and
-// numbers with more digits than a spreadsheet keeps, which are mostly names of something.
+// Parses numbers as spreadsheets write them: with a decimal point or a decimal comma, and optionally with thousands
+// separators. Cells that only look like numbers stay text: 007, 1e5, +49151, 00:15, 1.2.3, and numbers with more digits
+// than a spreadsheet keeps, which are usually identifiers.
 export type DecimalMark = "." | ",";
 
 export interface CellNumber {
-  /** With a point and nothing else: -1234.5 */
+  /** The number with a decimal point and no separators: -1234.5 */
   readonly plain: string;
   readonly isGrouped: boolean;
-  /** Separated by ordinary spaces, as telephone numbers are too. */
+  /** Whether the digits are grouped by ordinary spaces, as telephone numbers also are. */
   readonly isSpaced: boolean;
   /** Digits after the decimal mark. */
   readonly decimals: number;
 }
 
-/** A spreadsheet changes digits beyond these. */
+/** The number of significant digits that a spreadsheet preserves. */
 const sheetDigitsMax = 15;
 
 const patterns: Readonly<Record<DecimalMark, RegExp>> = { ".": pattern(",", "\\."), ",": pattern(".", ",") };
@@ -37,7 +37,7 @@ export function readCellNumber(cell: string, mark: DecimalMark): CellNumber | un
   };
 }
 
-/** 4.9E+10: a spreadsheet has shortened a number, and digits may be lost. */
+/** Detects scientific notation such as 4.9E+10, in which a spreadsheet may have lost digits. */
 export function isShortened(cell: string): boolean {
   return /^-?\d([.,]\d+)?E[+-]\d+$/i.test(cell);
 }

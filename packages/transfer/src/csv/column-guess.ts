@@ -1,5 +1,5 @@
-// Finds out what a column holds, from all its cells: numbers, true and false, or text. One cell that is neither makes
-// the column text, so that no column has two types. What can be read in two ways is said with its row, and not decided.
+// Infers a column's type from all its cells: number, boolean or text. One cell that is neither a number nor a boolean
+// makes the column text, so that no column has two types. An ambiguous cell is reported with its row, not guessed.
 import { documentKind } from "./console-cells.ts";
 import { isGuarded, isMarkedCell } from "./guarded-text.ts";
 import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
@@ -10,7 +10,7 @@ export type GuessedType =
   /** Lists and maps as the AWS console writes them. */
   | { readonly kind: "document" }
   | { readonly kind: "number"; readonly mark: DecimalMark }
-  /** `choices` are its readings. */
+  /** An ambiguous cell. `choices` are its interpretations. */
   | { readonly kind: "unclear"; readonly cell: Cell; readonly choices: readonly string[] };
 
 export interface Cell {
@@ -29,14 +29,14 @@ export class ColumnGuess {
   #words = 1;
   #documents = 0;
   #hasTypedDocument = false;
-  /** The first that is neither a number nor true nor false. */
+  /** The first cell that is neither a number nor a boolean. */
   #text: Cell | undefined;
   readonly #readings = { ".": new Reading(), ",": new Reading() };
-  /** Reads as one number with a point, and as another with a comma. */
+  /** The first cell whose value differs between a decimal point and a decimal comma. */
   #twofold: Cell | undefined;
   #doubtful: { readonly cell: Cell; readonly choices: readonly string[] } | undefined;
 
-  /** A cell without spaces around it. Empty ones and marked ones say nothing. */
+  /** Records a trimmed cell. Empty cells and cells with an explicit type are ignored. */
   see(text: string, row: number): void {
     if (text === "" || isMarkedCell(text)) return;
     const kind = this.#documents === this.#cells++ ? documentKind(text) : undefined;
@@ -47,7 +47,7 @@ export class ColumnGuess {
     else this.#seeNumber(text, row);
   }
 
-  /** Whether a column of text is mostly numbers, the first cells tell. */
+  /** Samples the first cells to find out whether a text column is mostly numbers. */
   #seeMore(text: string): void {
     if (this.#cells > tellingCells) return;
     if (isWord(text)) this.#words++;
@@ -72,7 +72,7 @@ export class ColumnGuess {
     this.#doubtful ??= { cell: { row, text }, choices: [`the number ${plain}`, "text"] };
   }
 
-  /** `usual` is the decimal mark of the file; undefined: nothing tells it, and each column may have its own. */
+  /** Returns the type. `usual` is the file's decimal mark; if it is unknown, each column may have its own. */
   type(usual: DecimalMark | undefined): GuessedType {
     if (this.#hasTypedDocument && this.#documents === this.#cells) return { kind: "document" };
     if (this.#text !== undefined) return { kind: "text", ...(this.#numbers >= this.#words && { because: this.#text }) };
@@ -94,7 +94,7 @@ export class ColumnGuess {
     return this.#text;
   }
 
-  /** The mark that this column proves, if it has one. */
+  /** The decimal mark that this column's cells prove, if any. */
   get provenMark(): DecimalMark | undefined {
     if (this.#text !== undefined || this.#numbers === 0) return undefined;
     const { ".": point, ",": comma } = this.#readings;
@@ -104,12 +104,12 @@ export class ColumnGuess {
     return comma.hasDecimals ? "," : undefined;
   }
 
-  /** True for 1,234.5, which is neither a day nor a version. */
+  /** Whether the column has a number such as 1,234.5, which is neither a date nor a version. */
   get provesGroupedPoint(): boolean {
     return this.provenMark === "." && this.#readings["."].isGrouped;
   }
 
-  /** The same for a column that is known to hold numbers: a point alone is then a decimal point. */
+  /** Like `type`, for a column that is known to hold numbers: a lone point is then a decimal point. */
   numberType(usual: DecimalMark | undefined): GuessedType {
     const hasMillions = this.#readings["."].misfit !== undefined && this.#readings[","].misfit === undefined;
     const mark = this.provenMark ?? (hasMillions ? "," : this.#twofold?.text.includes(",") ? usual : ".");
@@ -122,16 +122,16 @@ export class ColumnGuess {
   }
 }
 
-/** True for a cell that makes its column text. */
+/** Returns whether a cell makes its column text. */
 export function isWord(cell: string): boolean {
   if (isGuarded(cell) || networkAddress.test(cell)) return true;
   const isOther = isMarkedCell(cell) || /^(true|false)$/i.test(cell) || isShortened(cell);
   return !isOther && readCellNumber(cell, ".") === undefined && readCellNumber(cell, ",") === undefined;
 }
 
-/** What a column's cells are if its numbers have a certain decimal mark. */
+/** The interpretation of a column's cells under one decimal mark. */
 class Reading {
-  /** The first cell that is no number with this mark. */
+  /** The first cell that is not a number with this mark. */
   misfit: Cell | undefined;
   isGrouped = false;
   #decimalsMin = Infinity;

@@ -1,6 +1,5 @@
-// What the CSV download of the AWS console has beyond other sheets: lists and maps with DynamoDB JSON inside
-// ([{"S":"a"}], {"a":{"N":"1"}}), sets in braces ({ "a", "b" }), and in its older form the type behind each name of the
-// header ("id (S)").
+// The special syntax of the AWS console's CSV download: lists and maps with DynamoDB JSON inside ([{"S":"a"}],
+// {"a":{"N":"1"}}), sets in braces ({ "a", "b" }), and, in its older form, the type after each column name ("id (S)").
 import { isAttributeType, type Json } from "@azimuth/model/attribute-json.ts";
 import type { AttributeType, AttributeValue } from "@azimuth/model/attribute-value.ts";
 import { FileProblem, shown } from "../file-problem.ts";
@@ -9,7 +8,7 @@ import { parseJson } from "../json/read-json.ts";
 
 const typedOpening = /^(?:\[|\{\s*"[^"]*"\s*:)\s*\{\s*"(?:S|N|B|BOOL|NULL|L|M|SS|NS|BS)"\s*:/;
 
-/** Undefined for a name without a type in parentheses. */
+/** Parses a column name with its type. Returns undefined if it has no type in parentheses. */
 export function consoleColumn(text: string): { readonly name: string; readonly type: AttributeType } | undefined {
   const [, name = "", type = ""] = /^([^]+) \(([A-Z]+)\)$/.exec(text) ?? [];
   return isAttributeType(type) ? { name, type } : undefined;

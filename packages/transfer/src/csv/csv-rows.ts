@@ -1,14 +1,14 @@
-// The rows of a CSV file, one after the other, as a spreadsheet counts them: empty rows and rows above the header have
-// a number, too. Line ends may be those of any system, also mixed, and quoted cells may have line breaks.
+// Iterates over the rows of a CSV file, numbered as in a spreadsheet: empty rows and rows above the header count too.
+// Line endings may be those of any system, even mixed, and quoted cells may contain line breaks.
 import { Readable } from "node:stream";
 import { CsvError, parse, type Options, type Parser } from "csv-parse";
 import { FileProblem } from "../file-problem.ts";
 import { columnsReadMax, figure, rowLengthMax } from "../limits.ts";
 
 export interface CsvRow {
-  /** From 1. */
+  /** The row number, starting at 1. */
   readonly row: number;
-  /** A quoted one is as it is written; the others are without spaces around them. */
+  /** The cells. Quoted cells are kept as written; the others are trimmed. */
   readonly cells: readonly string[];
 }
 

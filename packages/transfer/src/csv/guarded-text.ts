@@ -1,7 +1,7 @@
-// Text in the cells of a CSV file. A spreadsheet runs a text that begins like a formula, and an empty text looks like
-// no text at all, so these get an apostrophe in front, which is taken away again when the file is read. A text that
-// has an apostrophe of its own there keeps it. Spaces around a text are taken for untidiness; where they belong to it,
-// the text is written as DynamoDB writes it.
+// Escapes text in CSV cells. A spreadsheet executes text that begins like a formula, and an empty string looks like a
+// missing value, so both get a leading apostrophe, which is removed when the file is read. A text's own leading
+// apostrophe is preserved. Surrounding spaces are trimmed on reading, so a text that has them is written as DynamoDB
+// JSON.
 import { typedMember, typedText } from "../json/plain-json.ts";
 
 const needsGuard = new RegExp(`^'*(?:[=+\\-@＝＋－＠]|$|\\{"\\${typedMember}")`);

@@ -1,6 +1,6 @@
-// Finds the header of a CSV file and its separator: the first row that has the names of the key. Rows above it are
-// titles. A name may be followed by the type of its column (Zip:S), as our own exports have it where the cells alone
-// would be misread.
+// Finds the header of a CSV file and its separator. The header is the first row that has the names of the key
+// attributes; rows above it are titles. A name may be followed by its column's type (Zip:S), which Azimuth's exports
+// add where the cells alone would be misread.
 import { isAttributeType } from "@azimuth/model/attribute-json.ts";
 import type { AttributeType } from "@azimuth/model/attribute-value.ts";
 import { parse } from "csv-parse/sync";
@@ -10,7 +10,7 @@ import { consoleColumn } from "./console-cells.ts";
 import { csvOptions } from "./csv-rows.ts";
 
 export interface Column {
-  /** Of its cells in a row, from 0. */
+  /** The column's zero-based index. */
   readonly index: number;
   readonly name: string;
   readonly type: AttributeType | undefined;
@@ -18,7 +18,7 @@ export interface Column {
 
 export interface Header {
   readonly separator: string;
-  /** Its row, from 1. */
+  /** The header's row number, starting at 1. */
   readonly row: number;
   readonly columns: readonly Column[];
   /** Every name is followed by its type in parentheses, as the AWS console writes it. */
@@ -26,16 +26,16 @@ export interface Header {
 }
 
 const separators = [",", ";", "\t", "|"];
-/** How far down the header may be. */
+/** The number of rows that are searched for the header. */
 const openingRowsMax = 30;
 
 interface HeaderOptions {
   readonly keys: readonly string[];
-  /** Names that are spelt as the table's indexes have them; a file may lack them. */
+  /** The names of the table's index keys, whose spelling is applied to columns. A file may lack them. */
   readonly indexKeys: readonly string[];
-  /** Undefined: it is to be found out. */
+  /** The separator, or undefined to detect it. */
   readonly separator: string | undefined;
-  /** Of a file that has no header; undefined: it has one. */
+  /** The column names, for a file that has no header row. */
   readonly headers?: readonly string[] | undefined;
 }
 
@@ -54,7 +54,7 @@ function headerWithKeys(opening: string, { keys, separator, headers }: HeaderOpt
   const absent = candidates.find((each) => !opening.includes(each));
   const possible = candidates.filter((each) => each === absent || opening.includes(each));
   const found = possible.flatMap((each) => headerIn(firstRows(opening, each), each, keys) ?? []);
-  // With a wrong separator, all names of a row are one.
+  // With a wrong separator, a row has only one column.
   const [best] = found.toSorted((left, right) => right.columns.length - left.columns.length);
   if (best === undefined) throw noHeader(opening, keys);
   return best;
@@ -101,7 +101,7 @@ function columnOf(cell: string, index: number): Column | undefined {
   return name === "" ? undefined : { index, name, type: isTyped ? type : undefined };
 }
 
-/** A name with signs that do not survive in a header is written as JSON. */
+/** A name with characters that a header cannot hold is written as JSON. */
 function nameOf(text: string): string {
   if (!/^"[^]*"$/.test(text)) return text;
   try {
@@ -117,12 +117,12 @@ export function headerCell(name: string, type: AttributeType | undefined): strin
   return type === undefined ? text : `${text}:${type}`;
 }
 
-/** True for a name that would be taken for a name and a type. */
+/** Returns whether a name would be misread as a name followed by a type. */
 export function endsInType(name: string): boolean {
   return isAttributeType(/:([A-Z]+)$/.exec(name)?.[1] ?? "");
 }
 
-/** The columns with the table's spelling of its key; undefined when the key is not among them. */
+/** Returns the columns with the table's spelling of its key, or undefined if the key is not among them. */
 function withKeys(columns: readonly Column[], keys: readonly string[]): readonly Column[] | undefined {
   const spelling = new Map<Column, string>();
   for (const key of keys) {
@@ -146,7 +146,7 @@ function withIndexKeys(columns: readonly Column[], { keys, indexKeys }: HeaderOp
   });
 }
 
-/** The console has a column for each type that an attribute has. */
+/** Rejects duplicate column names. The AWS console writes one column for each type of an attribute. */
 function rejectDuplicateColumns(columns: readonly Column[], { isOfConsole }: Header): void {
   const indexByName = new Map<string, number>();
   for (const { name, index, type } of columns) {
@@ -172,13 +172,13 @@ function firstRows(opening: string, separator: string): readonly (readonly strin
   const rows: string[][] = [];
   try {
     const keep = (cells: string[]): undefined => void rows.push(cells);
-    // The last line of an opening is only a part of its row.
+    // The last line of `opening` may be an incomplete row.
     const lastBreak = Math.max(opening.lastIndexOf("\n"), opening.lastIndexOf("\r"));
     const end = opening.length < headerEndMax ? Infinity : lastBreak;
     parse(opening.slice(0, end + 1), { ...csvOptions(separator), to: openingRowsMax, on_record: keep });
   } catch (error) {
     if (error instanceof FileProblem && rows.length === 0) throw error;
-    // The opening may end in the middle of a quoted cell, and with a wrong separator anything may be wrong.
+    // `opening` may end inside a quoted cell, and a wrong separator can cause any parse error.
   }
   return rows;
 }

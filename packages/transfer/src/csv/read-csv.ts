@@ -1,8 +1,8 @@
-// Reads the items of a CSV file. It goes through the file twice: `surveyCsv` finds what each column holds, and refuses
-// what is unclear before anything is made of it; `csvItems` then reads the rows.
+// Reads the items of a CSV file in two passes. `surveyCsv` infers each column's type, and rejects an ambiguous file
+// before anything is imported; `csvItems` then reads the rows.
 //
-// ImportTable of the service takes every column but the key for text. Here columns of numbers, and of true and false,
-// get these types, because that is what whoever made the sheet meant; with `allText` the service's rule holds.
+// DynamoDB's ImportTable reads every non-key column as text. Here numeric and boolean columns get those types, because
+// that is what the sheet's author meant; `allText` selects DynamoDB's rule.
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
@@ -26,10 +26,10 @@ export interface CsvOptions {
   readonly indexKeys?: readonly KeyAttribute[];
   readonly separator: string | undefined;
   readonly decimalMark: DecimalMark | undefined;
-  /** By the names of columns; goes before what the header says. */
+  /** Column types by name, which override the header's. */
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly allText: boolean;
-  /** As on the service, a cell is its text: neither an apostrophe nor {"$dynamodb" in front means anything. */
+  /** Reads each cell literally, as DynamoDB does: a leading apostrophe or {"$dynamodb" has no special meaning. */
   readonly isLiteral?: boolean;
   /** Names of the columns, if the file does not begin with them. */
   readonly headers?: readonly string[] | undefined;
@@ -37,19 +37,19 @@ export interface CsvOptions {
 
 export interface CsvPlan {
   readonly header: Header;
-  /** By their index; undefined where the header has no name. */
+  /** The columns by index; undefined where the header has no name. */
   readonly columns: readonly (PlannedColumn | undefined)[];
   readonly isLiteral: boolean;
-  /** Rows with items, as far as one can tell. */
+  /** The estimated number of rows with items. */
   readonly rows: number;
-  /** Sentences on what was decided and may surprise. */
+  /** Messages about decisions that may surprise the user. */
   readonly notes: readonly string[];
 }
 
 interface PlannedColumn extends Column {
   readonly type: AttributeType;
   readonly mark: DecimalMark;
-  /** Its lists, maps and sets are in the form of the AWS console. */
+  /** Whether the column's lists, maps and sets are in the AWS console's format. */
   readonly isOfConsole?: boolean;
 }
 
@@ -71,7 +71,7 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
     if (cells.some(isDamaged)) refuseDamageIn(cells, row, header);
     if (row === header.row) continue;
     rows++;
-    // Units below the header and totals below the rows are no items, and must not make a column text.
+    // Units below the header and totals below the rows are not items, and must not make a column text.
     if (keyColumns.some(({ index }) => (cells[index] ?? "") === "")) continue;
     lastKey = { row, text: cells[keyIndex] ?? "" };
     for (const [index, cell] of cells.entries()) guesses[placeByIndex.get(index) ?? -1]?.see(cell.trim(), row);
@@ -115,7 +115,7 @@ function planColumns(
   const keyAttributes = [key.partition, key.sort, ...indexKeys];
   const givenTypes = header.columns.map(({ name, type }) =>
     keyAttributes.find((attribute) => attribute?.name === name)?.type ?? types.get(name) ?? type);
-  // What is meant as text, such as a list 1,2, tells nothing about numbers.
+  // A column declared as text, such as a list 1,2, is no evidence for the decimal mark.
   const telling = guesses.filter((_, at) => (givenTypes[at] ?? "N") === "N");
   const usual = decimalMark ?? usualMark(header.separator, telling);
   const columns = header.columns.map((column, at): PlannedColumn => {
@@ -144,8 +144,8 @@ function planColumns(
 }
 
 /**
- * A column with decimal commas proves them for the file: beside it, 10.12 is a day or a version. Where commas separate
- * cells, numbers have points. Undefined: nothing tells, or one thing contradicts another.
+ * Returns the file's decimal mark, or undefined if there is no evidence or it conflicts. One column with decimal commas
+ * decides for the file: 10.12 is then a date or a version. If commas separate the cells, numbers have points.
  */
 function usualMark(separator: string, guesses: readonly ColumnGuess[]): DecimalMark | undefined {
   const marks = new Set(guesses.map((guess) => guess.provenMark));
@@ -210,7 +210,7 @@ function valueOfCell(cell: string, { type, mark, isOfConsole }: PlannedColumn): 
   }
 }
 
-/** Of a longer number than spreadsheets have, whose comma separates no thousands. */
+/** Converts the decimal comma of a number that is too long for a spreadsheet, unless it separates thousands. */
 function withPoint(cell: string): string {
   return /^-?\d+,\d+$/.test(cell) ? cell.replace(",", ".") : cell;
 }

@@ -1,5 +1,5 @@
-// Recognises cells that mean more to a person than the import makes of them: amounts, dates and the label of a sum.
-// The import keeps them as they are written, since a guess could change data, and says so.
+// Warns about cells that mean more to a person than to the import: amounts, dates and the label of a total. The import
+// keeps them as written, because a guess could change data, and reports that.
 import { shown } from "../file-problem.ts";
 import type { Cell } from "./column-guess.ts";
 

@@ -1,7 +1,7 @@
-// Writes items as CSV that a spreadsheet opens as it is meant, and that `read-csv.ts` reads as the same items. The
-// columns are known only when all items were seen: `CsvColumns` sees them first, then each is written. A column has the
-// type that most needs it; a value of another type is marked as DynamoDB's. The header names a column's type only
-// where a reader would guess another one.
+// Writes items as CSV that a spreadsheet opens correctly and that `read-csv.ts` reads back as the same items. The
+// columns are known only after all items have been seen, so `CsvColumns` collects them in a first pass. A column gets
+// the most preferred of its values' types; values of other types are written as marked DynamoDB JSON. The header names
+// a column's type only if a reader would infer another.
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { base64 } from "@azimuth/model/attribute-json.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";
@@ -13,7 +13,7 @@ import { documentKind } from "./console-cells.ts";
 import { cellOfText } from "./guarded-text.ts";
 import { endsInType, headerCell } from "./header.ts";
 
-/** As many as a sheet of Excel has. */
+/** The number of columns in an Excel sheet. */
 const columnsMax = 16_384;
 
 export interface CsvStyle {
@@ -90,7 +90,7 @@ export class CsvColumns {
   }
 }
 
-/** The first of these that was seen. */
+/** A column's type is the first of these that occurs in it. */
 const byPreference: readonly AttributeType[] = ["S", "N", "BOOL", "M", "L", "SS", "NS", "BS", "B", "NULL"];
 
 function columnType({ types }: Seen): AttributeType {

@@ -1,5 +1,5 @@
-// Reads items from Amazon Ion text, as the service exports and imports them: {Item: {…}} after a version marker, one on
-// a line or over several. The library for Ion reads one item at a time.
+// Reads items from Amazon Ion text, as DynamoDB exports and imports them: {Item: {…}} after a version marker, on one
+// line or several. The Ion library is given one item at a time.
 import { IonTypes, makeReader, type Reader } from "ion-js";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { typedValue } from "../json/plain-json.ts";
@@ -11,7 +11,7 @@ import { jsonTexts } from "../json/json-texts.ts";
 import type { ReadRow } from "../read-row.ts";
 import { setAnnotation } from "./write-ion.ts";
 
-/** Binary Ion begins so. */
+/** The first bytes of binary Ion. */
 const binaryMarker = "\u00e0\u0001\u0000\u00ea";
 
 export async function* ionItems(chunks: AsyncIterable<string>): AsyncGenerator<ReadRow> {
@@ -25,7 +25,7 @@ export async function* ionItems(chunks: AsyncIterable<string>): AsyncGenerator<R
   }
 }
 
-/** A line may have several. */
+/** Yields the items in a text. One line may have several. */
 export function* readIonItems(text: string): Generator<Item> {
   if (text.startsWith(binaryMarker) || text.includes("\u0000")) {
     throw new FileProblem("It is binary Ion; items are read from Ion's text format");
@@ -50,7 +50,7 @@ function nextValue(reader: Reader): AttributeValue | undefined {
   }
 }
 
-/** The value at which the reader stands. `depth`: in how many lists and maps of an item it is, and two more. */
+/** Returns the reader's current value. `depth` is its nesting depth in the item, plus two. */
 function valueOf(reader: Reader, depth: number): AttributeValue {
   if (reader.isNull()) return { type: "NULL", value: true };
   const type = reader.type();
@@ -80,7 +80,7 @@ function listOf(reader: Reader, depth: number): AttributeValue {
   const annotation = reader.annotations().find((name) => name.startsWith(setAnnotation));
   const elements = within(reader, depth, () => valueOf(reader, depth + 1));
   if (annotation === undefined) return { type: "L", value: elements };
-  // Checked as a request's set is: no other types, nothing twice, not empty.
+  // Validate it like a set in a request: one type, no duplicates, not empty.
   const type = annotation.slice(setAnnotation.length);
   const members = elements.map(({ value }) => (value instanceof Uint8Array ? base64(value) : value as Json));
   return typedValue({ [type]: members });

@@ -1,5 +1,5 @@
-// Items as Amazon Ion text, one on a line, in the form of the service's exports: numbers are decimals, and sets are
-// lists with an annotation that names their type.
+// Writes items as Amazon Ion text, one per line, in the format of DynamoDB's exports: numbers are decimals, and sets
+// are lists with an annotation that names their type.
 import { base64 } from "@azimuth/model/attribute-json.ts";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 

@@ -1,11 +1,11 @@
-// Follows the brackets and quotes of JSON or Ion text without recursion, before a parser that recurses sees it.
+// Scans the brackets and quotes of JSON or Ion text without recursion, before a recursive parser sees it.
 import { FileProblem } from "../file-problem.ts";
 import { bracketDepthMax } from "../limits.ts";
 
 export interface Brackets {
-  /** The most that are open at one time. */
+  /** The maximum nesting depth. */
   readonly depthMax: number;
-  /** Those that are open at the end. */
+  /** The number of brackets still open at the end. */
   readonly depthAtEnd: number;
   /** The position after each bracket that closes an outermost value. */
   readonly ends: readonly number[];
@@ -29,7 +29,7 @@ export function refuseDeepNesting(text: string): void {
   throw new FileProblem(`It is nested deeper than the limit of ${bracketDepthMax} brackets`);
 }
 
-/** The objects of a text that has several in a row; undefined for any other text. */
+/** Splits a text of several consecutive objects. Returns undefined for any other text. */
 export function objectsInRow(text: string): readonly string[] | undefined {
   const { ends } = scanBrackets(text);
   if (ends.length < 2 || text.slice(ends.at(-1)).trim() !== "") return undefined;

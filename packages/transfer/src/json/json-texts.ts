@@ -1,13 +1,13 @@
-// Cuts the text of a file into the JSON texts of its items, whichever way they stand there: one on each line, several
-// lines for each, in a list, or in the answer of a Scan ({"Items": […]}), which the AWS CLI prints. Only one item is in
-// memory at a time. A line that is no JSON spoils only itself.
+// Splits a file into the JSON texts of its items. It accepts one item per line, multi-line items, a list, or the
+// response of a Scan ({"Items": […]}) as the AWS CLI prints it. Only one item is in memory at a time. An invalid line
+// does not affect the others.
 import { FileProblem } from "../file-problem.ts";
 import { figure, itemTextLengthMax } from "../limits.ts";
 import { scanBrackets } from "./brackets.ts";
 
 export interface JsonText {
   readonly text: string;
-  /** Where it begins, from 1. */
+  /** The line on which the text begins, starting at 1. */
   readonly line: number;
 }
 
@@ -74,17 +74,17 @@ class LineSplitter implements Splitter {
   }
 }
 
-/** Follows brackets and quotes to the end of each object, whatever the lines are. */
+/** Finds the end of each object by its brackets and quotes, regardless of line breaks. */
 class ValueSplitter implements Splitter {
   #rest = "";
-  /** How far the rest was looked at. */
+  /** The position up to which the remaining text has been scanned. */
   #at = 0;
   #depth = 0;
   #isText = false;
   #begin = 0;
   #line = 1;
   #beginLine = 1;
-  /** In a list; the list is over. */
+  /** The state of the enclosing list, if there is one. */
   #list: "none" | "open" | "closed" = "none";
   #isFirst = true;
 
@@ -104,7 +104,7 @@ class ValueSplitter implements Splitter {
       if (found === null) break;
       const { 0: mark, index } = found;
       if (mark === "\\") {
-        // What it escapes may be in the next chunk.
+        // The escaped character may be in the next chunk.
         marks.lastIndex = index + 2;
         next = Math.max(next, index + 2);
       } else if (this.#meet(mark, index)) {
@@ -118,7 +118,7 @@ class ValueSplitter implements Splitter {
     rejectOversized(this.#rest, this.#beginLine);
   }
 
-  /** True when a value ends with this mark. */
+  /** Processes a bracket or quote, and returns whether it ends a value. */
   #meet(mark: string, index: number): boolean {
     if (mark === "\n") this.#line++;
     else if (mark === '"') this.#isText = !this.#isText;

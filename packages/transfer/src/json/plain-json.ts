@@ -1,6 +1,6 @@
-// Attribute values as ordinary JSON, as people write it, and back without a loss. Numbers keep all their digits. What
-// JSON has no form for (binary values and sets) is written as DynamoDB does it, marked so that nobody's own data can
-// be taken for it: {"$dynamodb": {"SS": ["a", "b"]}}.
+// Converts attribute values to plain JSON and back without loss. Numbers keep all their digits. Types that JSON lacks
+// (binary values and sets) are written as DynamoDB JSON, with a marker that distinguishes them from user data:
+// {"$dynamodb": {"SS": ["a", "b"]}}.
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import {
   checkAttributeValueType, checkNesting, isJsonObject, parseValue, serializationException, valueToJson, type Json,
@@ -11,7 +11,7 @@ import { refuseDeepNesting } from "./brackets.ts";
 
 export const typedMember = "$dynamodb";
 
-/** A number of JSON as it was written. */
+/** A JSON number as it was written. */
 class WrittenNumber {
   readonly text: string;
 
@@ -20,13 +20,13 @@ class WrittenNumber {
   }
 }
 
-/** Throws a SyntaxError when the text is no JSON, and when an object has a member twice with different values. */
+/** Throws a SyntaxError if the text is not JSON, or if an object has a member twice with different values. */
 export function parsePlainJson(text: string): Json {
   refuseDeepNesting(text);
   return parse(text, undefined, (number) => new WrittenNumber(number));
 }
 
-/** Of what parsePlainJson gave. */
+/** Converts a result of parsePlainJson to an attribute value. */
 export function valueOfPlain(json: Json, depth = 0): AttributeValue {
   if (typeof json === "string") return { type: "S", value: json };
   if (typeof json === "boolean") return { type: "BOOL", value: json };
@@ -40,13 +40,13 @@ export function valueOfPlain(json: Json, depth = 0): AttributeValue {
   return { type: "M", value: new Map(members.map(([name, value]) => [name, valueOfPlain(value, depth + 1)])) };
 }
 
-/** A value in DynamoDB's own JSON, checked as a request is. */
+/** Parses a value in DynamoDB JSON, validated as in a request. */
 export function typedValue(json: Json, depth = 0): AttributeValue {
   checkTyped(json);
   return parseValue(json, depth);
 }
 
-/** DynamoDB refuses some JSON without a message, but the owner of a file needs one. */
+/** DynamoDB rejects some JSON without a message, but a user who imports a file needs one. */
 export function checkTyped(json: Json): void {
   try {
     checkAttributeValueType(json);
@@ -76,7 +76,7 @@ export function typedText(value: AttributeValue): string {
   return JSON.stringify({ [typedMember]: valueToJson(value) });
 }
 
-/** A map of the user's own that looks like a marked value. */
+/** Returns whether a user's map looks like a marked value. */
 function isMarked(map: Item): boolean {
   return map.size === 1 && map.has(typedMember);
 }

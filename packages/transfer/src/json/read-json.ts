@@ -1,6 +1,6 @@
-// Reads one item from its JSON text, in the three ways in which items are written: as the service exports them
-// ({"Item": {"Id": {"S": "1"}}}), typed without the wrapping, as a Scan prints them ({"Id": {"S": "1"}}), and plain
-// ({"Id": "1"}). The key tells them apart: it is always a text, a number or bytes, so a key that is an object is typed.
+// Reads one item from its JSON text, in any of three forms: as DynamoDB exports it ({"Item": {"Id": {"S": "1"}}}),
+// typed without the wrapper, as a Scan prints it ({"Id": {"S": "1"}}), or plain ({"Id": "1"}). The key distinguishes
+// them: it is always a string, a number or binary, so a key that is an object is typed.
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { isAttributeType, isJsonObject, parseItem, type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { refuseDamage } from "../decode-text.ts";
@@ -14,7 +14,7 @@ export function jsonItems(chunks: AsyncIterable<string>, partitionKey: string): 
   return rowsOf(chunks, (text) => readJsonItem(text, partitionKey));
 }
 
-/** Takes only the service's own form, as ImportTable does. */
+/** Accepts only DynamoDB's export format, as ImportTable does. */
 export function exportedJsonItems(chunks: AsyncIterable<string>): AsyncGenerator<ReadRow> {
   return rowsOf(chunks, (text) => {
     const json = parseJson(text);
@@ -40,13 +40,13 @@ async function* rowsOf(chunks: AsyncIterable<string>, read: (text: string) => It
   }
 }
 
-/** An item in DynamoDB JSON, checked as that of a request is. */
+/** Parses an item in DynamoDB JSON, validated as in a request. */
 export function typedItem(json: JsonObject): Item {
   checkTyped({ M: json });
   return parseItem(json);
 }
 
-/** `partitionKey` is the name of an attribute that every item has. Throws what is wrong with it. */
+/** Parses an item, and throws if it is invalid. `partitionKey` names an attribute that every item has. */
 export function readJsonItem(text: string, partitionKey: string): Item {
   const json = parseJson(text);
   if (!isJsonObject(json)) throw new FileProblem("It is no object");

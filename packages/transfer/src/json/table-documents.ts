@@ -13,7 +13,7 @@ import { parseJson, typedItem } from "./read-json.ts";
 
 export interface DocumentTable {
   readonly name: string;
-  /** Only a model has it. */
+  /** The key schema, which only a Workbench model has. */
   readonly key?: KeySchema | undefined;
   readonly indexNames: readonly string[];
   readonly rows: readonly ReadRow[];
@@ -24,7 +24,7 @@ const openingLength = 64 * 1024;
 const requestOpening = /^\{("RequestItems":\{)?("[^"]+":\[\],)*"[^"]+":\[\{"(Put|Delete)Request":\{/;
 const modelOpening = /^\{.*?"DataModel":\[\{/;
 
-/** Undefined: the text is neither of the two. Only its opening was read then. */
+/** Returns undefined if the text is neither kind of document, after reading only its beginning. */
 export async function readTableDocument(chunks: AsyncIterable<string>): Promise<readonly DocumentTable[] | undefined> {
   let text = "";
   let kind: ReturnType<typeof kindOf>;

@@ -58,7 +58,7 @@ test("what is wrong is said with its row, and without flags of another command",
   await assert.rejects(itemsOf("Björk\n", { headers: ["Artist"] }),
     { message: 'The given header lacks "Artist" or "Year", a part of the key' });
   await assert.rejects(itemsOf(iconv.encode("Artist,Year\nBjörk,1\n", "windows-1252")), {
-    forFile: 'Row 2, column "Artist", is not UTF-8, but perhaps windows-1252, as which it is "Björk"; save the file as UTF-8',
+    forFile: 'Row 2, column "Artist", is not UTF-8, but perhaps windows-1252, in which it reads "Björk"; save the file as UTF-8',
   });
   await assert.rejects(itemsOf(gzipSync("Artist,Year\na,1\n").subarray(0, 20), { compression: "GZIP" }),
     /The archive is cut off or damaged/);

@@ -33,7 +33,7 @@ test("items are read from one line each, or from several, and a bad one spoils o
   const lines = `${written(documented)}\n$ion_1_0 {Item:{Id:\n$ion_1_0 {Id:1.}\n$ion_1_0 {Item:{At:2020-01-01T}}\n`;
   for await (const row of ionItems(chunks(lines))) rows.push("item" in row ? row.item : `${row.place}: ${row.problem}`);
   assert.deepEqual(rows[0], parseItem(documented));
-  assert.match(String(rows[1]), /^line 2: It is no Ion: /);
+  assert.match(String(rows[1]), /^line 2: It is not valid Ion: /);
   assert.deepEqual(rows.slice(2), [
     "line 3: It has no Item", "line 4: DynamoDB has no type for the timestamp in it"]);
 });

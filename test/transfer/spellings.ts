@@ -55,8 +55,8 @@ export const unclearSheets: Readonly<Record<string, readonly [string | Buffer, R
   "no key": [plain.replace("Artist", "Band"), /No row .* header with the key "Artist" and "Song"; the file begins with "Band,Song/],
   "a quote without an end": [`${plain}Air,"Sexy Boy,1,1\n`, /^Row 5 .*quote/],
   "a number that may be a thousand times larger":
-    ["Artist;Song;Price\na;b;1.234\n", /^Row 2, column "Price": 1\.234 can be 1\.234 or 1234; say --decimal/],
-  "a number or a telephone": ["Artist,Song,Phone\na,b,555 123\n", /Phone": 555 123 can be the number 555123 or text; say --types/],
+    ["Artist;Song;Price\na;b;1.234\n", /^Row 2, column "Price": 1\.234 can be 1\.234 or 1234; pass --decimal/],
+  "a number or a telephone": ["Artist,Song,Phone\na,b,555 123\n", /Phone": 555 123 can be the number 555123 or text; pass --types/],
   "a number that a spreadsheet has shortened": ["Artist,Song,Phone\na,b,4.9E+11\n", /4\.9E\+11 can be/],
   nothing: ["", /The file is empty/],
 };

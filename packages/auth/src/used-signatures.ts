@@ -50,7 +50,7 @@ export class UsedSignatures {
       return { kind: "not-yet-current", limit: now + toleranceMs };
     }
     if (signedAt > now) return { kind: "early", waitMs: signedAt - now };
-    if (!this.#makeRoom(now)) return { kind: "sign-again" };
+    if (!this.#evictIfFull(now)) return { kind: "sign-again" };
     // The current time is before the eviction mark only if the clock was set back.
     this.#forgottenBefore = Math.min(this.#forgottenBefore, now);
     const limit = Math.max(this.#forgottenBefore, startedAt, now - clockSkewMs);
@@ -73,7 +73,7 @@ export class UsedSignatures {
   }
 
   /** Evicts signatures if necessary. Returns false if all are too recent to evict. */
-  #makeRoom(now: number): boolean {
+  #evictIfFull(now: number): boolean {
     if (this.#count < this.#signaturesMax) return true;
     const oldest = Math.min(...this.#bySignedAt.keys());
     if (oldest > now - toleranceMs) return false;

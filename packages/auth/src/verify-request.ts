@@ -63,8 +63,8 @@ export function verifyRequest(request: RequestToVerify, context: VerifyContext):
   if (query === undefined) return reject("IncompleteSignatureException", "The query string is not well-formed.");
   const claim = readClaim(request.headers, query);
   if (claim instanceof DynamoDbException) return { kind: "refused", exception: claim };
-  const timeRefusal = checkTime(claim, context.now);
-  if (timeRefusal !== undefined) return timeRefusal;
+  const timeError = checkTime(claim, context.now);
+  if (timeError !== undefined) return timeError;
   if (!isHostSigned(claim, request.headers)) {
     return reject(
       "InvalidSignatureException",
@@ -119,7 +119,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
     return reject(
       "InvalidSignatureException",
       `Signature expired: ${claim.time} is now earlier than ${limit} ` +
-        `(${formatBasicTime(now)} - ${inWords(validMs)})`,
+        `(${formatBasicTime(now)} - ${formatDuration(validMs)})`,
     );
   }
   if (signed > now + clockSkewMs) {
@@ -127,7 +127,7 @@ function checkTime(claim: Claim, now: number): VerifyResult | undefined {
     return reject(
       "InvalidSignatureException",
       `Signature not yet current: ${claim.time} is still later than ${limit} ` +
-        `(${formatBasicTime(now)} + ${inWords(clockSkewMs)})`,
+        `(${formatBasicTime(now)} + ${formatDuration(clockSkewMs)})`,
     );
   }
   return undefined;
@@ -229,7 +229,7 @@ function mismatchMessage(canonical: string, stringToSign: string, context: Verif
   );
 }
 
-function inWords(milliseconds: number): string {
+function formatDuration(milliseconds: number): string {
   return milliseconds % minuteMs === 0 ? `${milliseconds / minuteMs} min.` : `${milliseconds / 1000} sec.`;
 }
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Answer, FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
+import type { InvocationResult, FunctionInvoker } from "@azimuth/consumers/functions/function-invoker.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealFunctions } from "../src/lambda/functions/real-functions.ts";
 
@@ -26,7 +26,7 @@ function open(functions: Record<string, string>, timeoutMs = 60_000, destination
   return createRealFunctions(settings, { log: silentLogger, environment: () => ({ AWS_REGION: "eu-west-9" }) });
 }
 
-const call = (invoker: FunctionInvoker, name: string, event: object = {}): Promise<Answer> =>
+const call = (invoker: FunctionInvoker, name: string, event: object = {}): Promise<InvocationResult> =>
   invoker.call(name, { requestId: "r-1", functionArn: `arn:${name}`, event: JSON.stringify(event) });
 
 test("a module gets event, context and the cluster's region, in whatever way it answers", async () => {

@@ -122,7 +122,7 @@ test("a request file of BatchWriteItem is imported, and a table is chosen among 
     /It has no table Orders; name one of its tables with --from-table: A, B\./);
   const withDelete = JSON.stringify({ Any: [{ DeleteRequest: { Key: second } }, ...puts(first)] });
   assert.match(await importFile(new FakeService(), "requests.json", withDelete, "--key", "id"),
-    /1 item imported.*1 row skipped, the first is request 1 for Any: It is no PutRequest/);
+    /1 item imported.*1 row skipped, the first is request 1 for Any: It is not a PutRequest/);
 });
 
 test("a Workbench model gives its items, those of its facets, and its key", async () => {

@@ -7,8 +7,8 @@ import { hash } from "node:crypto";
 export function chooseWorker(workers: readonly string[], shard: string): string | undefined {
   let [best, highest]: [string | undefined, string] = [undefined, ""];
   for (const worker of workers) {
-    const drawn = hash("sha1", `${worker}\n${shard}`, "hex");
-    if (best === undefined || drawn > highest) [best, highest] = [worker, drawn];
+    const weight = hash("sha1", `${worker}\n${shard}`, "hex");
+    if (best === undefined || weight > highest) [best, highest] = [worker, weight];
   }
   return best;
 }

@@ -20,7 +20,7 @@ export class Sessions {
   readonly #self: string;
   #seen = new Map<string, Seen>();
   #beat = 0;
-  #shownAt = -Infinity;
+  #heartbeatAt = -Infinity;
 
   constructor(clock: Clock, table: StateTable, self: string) {
     this.#clock = clock;
@@ -36,7 +36,7 @@ export class Sessions {
       beat: { N: String(++this.#beat) }, serves: { S: JSON.stringify(serves) }, expires: { N: String(expires) },
     });
     // Use the send time, not the response time: the others may start their timeouts as early as that.
-    this.#shownAt = began;
+    this.#heartbeatAt = began;
     const items = await this.#table.read(workersKey);
     const now = this.#clock.now();
     this.#seen = new Map(items.map((item) => {
@@ -49,7 +49,7 @@ export class Sessions {
 
   /** Returns whether this worker's last heartbeat is recent enough that the others consider it alive. */
   isValid(): boolean {
-    return this.#clock.now() - this.#shownAt < ownValidMs;
+    return this.#clock.now() - this.#heartbeatAt < ownValidMs;
   }
 
   isAlive(worker: string): boolean {

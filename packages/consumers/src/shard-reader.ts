@@ -50,14 +50,14 @@ export class ShardReader {
       const moves = this.#lease.moves;
       const pauseMs = await this.#step().catch((error: unknown) => {
         const fields = { consumer: this.#consumer.id, shard: this.#lease.shard };
-        logJobFailure(this.#deps.log, error, { source: "consumer", warning: "a shard is not read on", fields });
+        logJobFailure(this.#deps.log, error, { source: "consumer", warning: "failed to read a shard", fields });
         return error instanceof DynamoDbException ? retryMs : backoff.next();
       });
       if (this.#lease.moves > moves) backoff.reset();
       if (this.#lease.position === undefined) return;
       if (pauseMs > 0) await new Promise<void>((resolve) => void this.#deps.clock.after(pauseMs, resolve));
     }
-    if (!this.#isLost && this.#deps.isValid()) await this.#deps.leases.release(this.#lease).catch(ignoreRefusal);
+    if (!this.#isLost && this.#deps.isValid()) await this.#deps.leases.release(this.#lease).catch(ignoreDynamoDbError);
   }
 
   /** Stops after the delivery in progress. */
@@ -71,9 +71,9 @@ export class ShardReader {
 
   /** Runs one step, and returns how long to wait before the next. */
   async #step(): Promise<number> {
-    const isNew = this.#next !== undefined && this.#waiting.length < this.#handler.wanted && await this.#readOn();
+    const isNew = this.#next !== undefined && this.#waiting.length < this.#handler.wanted && await this.#readNextPage();
     if (this.#waiting.length === 0) {
-      if (this.#next === undefined) await this.#note(undefined);
+      if (this.#next === undefined) await this.#checkpoint(undefined);
       return isNew ? 0 : pollMs;
     }
     if (!this.#isHeld()) return 0;
@@ -82,12 +82,12 @@ export class ShardReader {
     const last = this.#waiting[done - 1];
     if (last === undefined) return isNew ? 0 : pollMs;
     this.#waiting.splice(0, done);
-    await this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);
+    await this.#checkpoint(isEnd && this.#waiting.length === 0 ? undefined : last.next);
     return 0;
   }
 
   /** Reads the next page, and returns whether it made progress. */
-  async #readOn(): Promise<boolean> {
+  async #readNextPage(): Promise<boolean> {
     const { source, id } = this.#consumer;
     const { shard } = this.#lease;
     const page = await source.read(shard, this.#next as string, recordsPerReadMax);
@@ -96,13 +96,13 @@ export class ShardReader {
       this.#next = page.next;
       return page.entries.length > 0;
     }
-    this.#deps.log.warn("records were dropped for their age before they were read", { consumer: id, shard });
+    this.#deps.log.warn("records expired before they were read", { consumer: id, shard });
     this.#next = page.kind === "gone" ? undefined : oldest;
     return page.kind === "trimmed";
   }
 
   /** Stores a checkpoint, with retries. Nothing more is delivered until it is stored. */
-  async #note(position: string | undefined): Promise<void> {
+  async #checkpoint(position: string | undefined): Promise<void> {
     const lease = { ...this.#lease, position, moves: this.#lease.moves + 1 };
     for (;;) {
       try {
@@ -119,6 +119,6 @@ export class ShardReader {
 }
 
 /** A failed release is harmless, because the lease can be taken over without it. */
-function ignoreRefusal(error: unknown): void {
+function ignoreDynamoDbError(error: unknown): void {
   if (!(error instanceof DynamoDbException)) throw error;
 }

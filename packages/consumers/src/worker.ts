@@ -29,7 +29,7 @@ interface Served {
   readonly leases: Leases;
   /** The number of heartbeats until the next check for new shards. */
   discoverIn: number;
-  isLooking: boolean;
+  isAssigning: boolean;
 }
 
 export class Worker {
@@ -48,8 +48,8 @@ export class Worker {
 
   add(consumer: Consumer): void {
     const leases = new Leases(this.#deps.table, consumer.id);
-    this.#served.set(consumer.id, { consumer, leases, discoverIn: 0, isLooking: false });
-    this.#timer ??= this.#deps.clock.every(beatMs, () => void this.#look());
+    this.#served.set(consumer.id, { consumer, leases, discoverIn: 0, isAssigning: false });
+    this.#timer ??= this.#deps.clock.every(beatMs, () => void this.#tick());
   }
 
   /** Removes a consumer. Its readers stop after the delivery in progress. */
@@ -65,32 +65,32 @@ export class Worker {
     this.#timer = undefined;
   }
 
-  async #look(): Promise<void> {
+  async #tick(): Promise<void> {
     if (this.#isBeating) return;
     this.#isBeating = true;
-    await this.#tried(() => this.#sessions.beat([...this.#served.keys()]));
+    await this.#logFailures(() => this.#sessions.beat([...this.#served.keys()]));
     this.#isBeating = false;
     // A consumer whose partitions are unavailable must not delay the others.
-    for (const served of this.#served.values()) this.#shareOut(served);
+    for (const served of this.#served.values()) this.#scheduleAssignment(served);
   }
 
-  #shareOut(served: Served): void {
-    if (served.isLooking || this.#served.get(served.consumer.id) !== served) return;
-    served.isLooking = true;
-    void this.#tried(() => this.#share(served)).then(() => void (served.isLooking = false));
+  #scheduleAssignment(served: Served): void {
+    if (served.isAssigning || this.#served.get(served.consumer.id) !== served) return;
+    served.isAssigning = true;
+    void this.#logFailures(() => this.#assignShards(served)).then(() => void (served.isAssigning = false));
   }
 
-  async #tried(work: () => Promise<void>): Promise<void> {
+  async #logFailures(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
-      const warning = "the shards of change streams are not shared out";
+      const warning = "failed to assign stream shards to workers";
       logJobFailure(this.#deps.log, error, { source: "consumer", warning });
     }
   }
 
   /** Starts reading the shards that are ready, and releases those that are assigned to another worker. */
-  async #share(served: Served): Promise<void> {
+  async #assignShards(served: Served): Promise<void> {
     const { consumer: { id }, leases } = served;
     const { name } = this.#deps;
     const all = served.discoverIn-- > 0 ? await leases.all() : await this.#discover(served);
@@ -131,11 +131,11 @@ export class Worker {
     const key = `${consumer.id}/${lease.shard}`;
     const reader = new ShardReader({ clock, log, leases, isValid: () => this.#sessions.isValid() }, consumer, lease);
     this.#readers.set(key, reader);
-    void this.#tried(() => reader.run()).then(() => {
+    void this.#logFailures(() => reader.run()).then(() => {
       this.#readers.delete(key);
       // The shard's children may be ready now.
       served.discoverIn = 0;
-      this.#shareOut(served);
+      this.#scheduleAssignment(served);
     });
   }
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
-import type { Answer, FunctionInvoker } from "../src/functions/function-invoker.ts";
+import type { InvocationResult, FunctionInvoker } from "../src/functions/function-invoker.ts";
 import { FunctionShard } from "../src/functions/function-shard.ts";
 import { defaults, type Mapping } from "../src/functions/mapping.ts";
 import type { Entry } from "../src/stream-source.ts";
@@ -21,7 +21,7 @@ class Bench {
   readonly errors: (string | undefined)[] = [];
   isDestinationUp = true;
   age = 0;
-  answer: (numbers: readonly number[]) => Answer = () => ({ kind: "returned", output: null });
+  answer: (numbers: readonly number[]) => InvocationResult = () => ({ kind: "returned", output: null });
   readonly shard: FunctionShard;
   #waiting: Entry[] = [];
   mapping: Mapping;
@@ -71,7 +71,7 @@ class Bench {
   }
 }
 
-const failsWith = (poison: number) => (numbers: readonly number[]): Answer =>
+const failsWith = (poison: number) => (numbers: readonly number[]): InvocationResult =>
   numbers.includes(poison) ? { kind: "failed", error: "poison" } : { kind: "returned", output: null };
 
 test("batches are as large as the mapping says, and a window waits for more", async () => {

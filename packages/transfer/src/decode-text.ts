@@ -19,13 +19,13 @@ export function isDamaged(text: string): boolean {
 }
 
 /** Throws if the text has a byte that could not be decoded. `place` begins the message. */
-export function refuseDamage(text: string, place: string): void {
+export function rejectDamage(text: string, place: string): void {
   if (!isDamaged(text)) return;
   const guess = text.replaceAll(damageMark, "");
   throw new FileProblem(`${place} is not UTF-8`, {
     flags: `. As ${western} it is ${shown(guess.trim())}: if that is right, add --encoding ${western}, ` +
-      "else name the encoding it has",
-    file: `, but perhaps ${western}, as which it is ${shown(guess.trim())}; save the file as UTF-8`,
+      "otherwise name its encoding",
+    file: `, but perhaps ${western}, in which it reads ${shown(guess.trim())}; save the file as UTF-8`,
   });
 }
 

@@ -12,7 +12,7 @@ export class FileProblem extends Error {
   }
 }
 
-export function sentenceForFile(error: unknown): string {
+export function messageForFile(error: unknown): string {
   return error instanceof FileProblem ? error.forFile : (error as Error).message;
 }
 

@@ -79,8 +79,8 @@ const some: readonly Mutation[] = [
   {
     name: "deliver the next batch before the checkpoint is stored",
     file: `${consumers}/shard-reader.ts`,
-    from: "    await this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
-    to: "    void this.#note(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
+    from: "    await this.#checkpoint(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
+    to: "    void this.#checkpoint(isEnd && this.#waiting.length === 0 ? undefined : last.next);",
   },
   {
     name: "skip records that a function failed to process",

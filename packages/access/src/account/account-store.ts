@@ -12,7 +12,7 @@ import { Account } from "@azimuth/iam/account/account.ts";
 import { identityOf, type Identity } from "@azimuth/iam/account/identity.ts";
 import { KeyRing } from "@azimuth/iam/account/key-ring.ts";
 import { recordId, type AccountRecord, type Trail } from "@azimuth/iam/account/records.ts";
-import { refusal, type Call } from "@azimuth/iam/api/call.ts";
+import { awsError, type Call } from "@azimuth/iam/api/call.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 
@@ -97,7 +97,7 @@ export class AccountStore {
         throw failureOf({ kind: answer.mayHaveHappened && !isRead ? "unknown" : "unavailable", reason: answer.reason });
       }
       const { refused, ignored, accountVersion = 0 } = answer.outcome;
-      if (refused !== undefined) throw refusal(refused.type, refused.message);
+      if (refused !== undefined) throw awsError(refused.type, refused.message);
       await this.follow(() => this.copy.version >= accountVersion, deadline);
       if (ignored === true) continue;
       if (result instanceof DynamoDbException) throw result;

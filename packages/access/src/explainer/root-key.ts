@@ -3,7 +3,7 @@
 // from the old key.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
-import { refusal } from "@azimuth/iam/api/call.ts";
+import { awsError } from "@azimuth/iam/api/call.ts";
 import { failureOf, promised } from "@azimuth/cluster/client/outcomes.ts";
 import type { AccountStore, AccountStoreDeps } from "../account/account-store.ts";
 import type { Sender } from "@azimuth/aws-protocol/sender.ts";
@@ -16,7 +16,7 @@ export async function replaceRootKey(deps: RootKeyDeps, sender: Sender): Promise
   const { clock, random, follower, controlClient, accountStore } = deps;
   const old = deps.isEnforced ? follower.credential(sender.accessKeyId) : undefined;
   if (old === undefined) {
-    throw refusal("AccessDeniedException", "Only the root access key can replace itself, and not with --no-auth.");
+    throw awsError("AccessDeniedException", "Only the root access key can replace itself, and not with --no-auth.");
   }
   const answer = await promised<ControlResult>((done) => controlClient.send(
     { operation: "CreateCredential", userName: old.userName, replaces: old.accessKeyId },
@@ -28,7 +28,7 @@ export async function replaceRootKey(deps: RootKeyDeps, sender: Sender): Promise
     throw failureOf({ kind: answer.mayHaveHappened ? "unknown" : "unavailable", reason: answer.reason });
   }
   const { refused, credential } = answer.outcome;
-  if (refused !== undefined) throw refusal(refused.type, refused.message);
+  if (refused !== undefined) throw awsError(refused.type, refused.message);
   await accountStore.follow(() => follower.credential(old.accessKeyId) === undefined, clock.now() + deadlineMs);
   await accountStore.run(({ account, remove }) => account.all("seal").forEach(remove), { mayBeOld: false });
   return { AccessKeyId: credential!.accessKeyId, SecretAccessKey: credential!.secretAccessKey };

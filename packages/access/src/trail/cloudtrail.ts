@@ -2,7 +2,7 @@
 import { checkKey, StoreProblem, type Buckets } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Trail } from "@azimuth/iam/account/records.ts";
-import { refusal, type Call, type Operations } from "@azimuth/iam/api/call.ts";
+import { awsError, type Call, type Operations } from "@azimuth/iam/api/call.ts";
 import { tagList } from "@azimuth/iam/api/entities.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import { tagKey } from "@azimuth/iam/policy/access-request.ts";
@@ -53,7 +53,7 @@ function trailOperations({ region, accountId, buckets, trail: writer }: CloudTra
     const trail = call.account.find("trail", name);
     call.authorize(arnStart + name, { keys: (key) => tagKey(key, "aws:resourcetag/", trail?.tags ?? {}) });
     if (trail?.name === name) return trail;
-    throw refusal("TrailNotFoundException", `Unknown trail: ${arnStart}${name} for the user: ${accountId}`);
+    throw awsError("TrailNotFoundException", `Unknown trail: ${arnStart}${name} for the user: ${accountId}`);
   };
   const describe = (trail: Trail) => {
     const { name, bucket, prefix, selectors, isMultiRegion = false, omitsGlobalServices } = trail;
@@ -101,7 +101,7 @@ function trailOperations({ region, accountId, buckets, trail: writer }: CloudTra
       const trail = named(call, "ResourceId");
       const tags = { ...trail.tags, ...call.input.tags("TagsList") };
       if (Object.keys(tags).length <= tagsMax) return call.put({ ...trail, tags });
-      throw refusal("TagsLimitExceededException", `A trail has at most ${tagsMax} tags.`);
+      throw awsError("TagsLimitExceededException", `A trail has at most ${tagsMax} tags.`);
     },
     RemoveTags(call) {
       const [trail, gone] = [named(call, "ResourceId"), call.input.tags("TagsList")];
@@ -118,14 +118,14 @@ function trailOperations({ region, accountId, buckets, trail: writer }: CloudTra
 function newTrail({ input, account }: Call): Trail {
   const name = input.text("Name");
   if (!/^[a-z0-9][\w.-]{1,126}[a-z0-9]$/i.test(name)) {
-    throw refusal("InvalidTrailNameException",
+    throw awsError("InvalidTrailNameException",
       "A trail's name has 3 to 128 letters and digits, with dots, underscores and hyphens between them.");
   }
   if (account.find("trail", name) !== undefined) {
-    throw refusal("TrailAlreadyExistsException", `Trail ${name} already exists for customer: ${account.id}`);
+    throw awsError("TrailAlreadyExistsException", `Trail ${name} already exists for customer: ${account.id}`);
   }
   if (account.all("trail").length >= trailsMax) {
-    throw refusal("MaximumNumberOfTrailsExceededException", `User: ${account.id} already has ${trailsMax} trails.`);
+    throw awsError("MaximumNumberOfTrailsExceededException", `User: ${account.id} already has ${trailsMax} trails.`);
   }
   const [bucket, tags] = [input.text("S3BucketName"), input.tags("TagsList")];
   return { kind: "trail", name, bucket, tags, prefix: undefined, isLogging: false, selectors: managementOnly };
@@ -136,13 +136,13 @@ function placed(trail: Trail, input: Input, buckets: Buckets | undefined): Trail
   const bucket = input.maybeText("S3BucketName") ?? trail.bucket;
   const prefix = (input.maybeText("S3KeyPrefix") ?? trail.prefix)?.replace(/\/$/, "") || undefined;
   if (!/^[a-z0-9][a-z0-9.-]{2,62}$/.test(bucket) || buckets?.open(bucket) === undefined) {
-    throw refusal("S3BucketDoesNotExistException",
+    throw awsError("S3BucketDoesNotExistException",
       `S3 bucket ${bucket} does not exist: a cluster gets its buckets by --bucket NAME=DIR.`);
   }
   try {
     if (prefix !== undefined) checkKey(prefix);
   } catch (problem) {
-    throw problem instanceof StoreProblem ? refusal("InvalidS3PrefixException", problem.message) : problem;
+    throw problem instanceof StoreProblem ? awsError("InvalidS3PrefixException", problem.message) : problem;
   }
   return {
     ...trail, bucket, prefix, isMultiRegion: input.flag("IsMultiRegionTrail", trail.isMultiRegion),
@@ -154,7 +154,7 @@ function placed(trail: Trail, input: Input, buckets: Buckets | undefined): Trail
 /** A member that the call leaves out keeps its value, and an empty string removes it. */
 function inactiveSettingsIn(input: Input, before: InactiveSettings): InactiveSettings {
   if (input.flag("IsOrganizationTrail")) {
-    throw refusal("OrganizationsNotInUseException", "The account is not a member of an organization.");
+    throw awsError("OrganizationsNotInUseException", "The account is not a member of an organization.");
   }
   const texts = ["KmsKeyId", "SnsTopicName", "CloudWatchLogsLogGroupArn", "CloudWatchLogsRoleArn"];
   return {

@@ -3,7 +3,7 @@
 // lookup attributes in one request.
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { refusal } from "@azimuth/iam/api/call.ts";
+import { awsError } from "@azimuth/iam/api/call.ts";
 import type { Input } from "@azimuth/iam/api/input.ts";
 import { failureOf } from "@azimuth/cluster/client/outcomes.ts";
 import { fileSpanMs, type LogFiles } from "./log-files.ts";
@@ -44,10 +44,10 @@ function readSearch(input: Input) {
     [attributes[each.choice("AttributeKey", Object.keys(attributes))]!, each.text("AttributeValue")] as const);
   const start = (input.integer("StartTime", 0, secondsMax) ?? 0) * 1000;
   const end = (input.integer("EndTime", 0, secondsMax) ?? secondsMax) * 1000 + 999;
-  if (start > end) throw refusal("InvalidTimeRangeException", "The start time must be before the end time.");
+  if (start > end) throw awsError("InvalidTimeRangeException", "The start time must be before the end time.");
   const before = input.maybeText("NextToken");
   const latest = before === undefined ? end : Math.min(end, Date.parse(before.split("_")[0]!));
-  if (Number.isNaN(latest)) throw refusal("InvalidNextTokenException", "The NextToken is not valid.");
+  if (Number.isNaN(latest)) throw awsError("InvalidNextTokenException", "The NextToken is not valid.");
   return {
     start, latest, before, size: input.integer("MaxResults", 1, pageMax) ?? pageMax,
     matches: (record: TrailRecord) => wanted.every(([valuesOf, value]) => valuesOf(record).includes(value)),

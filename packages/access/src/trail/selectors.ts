@@ -1,6 +1,6 @@
 // The basic and advanced event selectors of a trail: parses them from PutEventSelectors, and matches records.
 import type { BasicSelector, FieldSelector, Trail } from "@azimuth/iam/account/records.ts";
-import { refusal } from "@azimuth/iam/api/call.ts";
+import { awsError } from "@azimuth/iam/api/call.ts";
 import type { Input } from "@azimuth/iam/api/input.ts";
 import { allAwsApis } from "@azimuth/model/aws-apis.ts";
 import type { TrailRecord } from "./trail-record.ts";
@@ -28,7 +28,7 @@ export function readSelectors(input: Input): Trail["selectors"] {
   const AdvancedEventSelectors = input.structures("AdvancedEventSelectors", selectorsMax).map((each) =>
     ({ Name: each.maybeText("Name"), FieldSelectors: each.structures("FieldSelectors", selectorsMax).map(readField) }));
   if ((EventSelectors.length === 0) === (AdvancedEventSelectors.length === 0)) {
-    throw refusal("InvalidEventSelectorsException", "Specify either EventSelectors or AdvancedEventSelectors.");
+    throw awsError("InvalidEventSelectorsException", "Specify either EventSelectors or AdvancedEventSelectors.");
   }
   return EventSelectors.length > 0 ? { EventSelectors } : { AdvancedEventSelectors };
 }

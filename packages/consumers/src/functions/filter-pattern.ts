@@ -59,10 +59,10 @@ function memberOf(value: unknown, name: string): unknown {
 
 function compileOr(wanted: JsonNode): Matches {
   if (wanted.type !== "Array" || wanted.elements.length < 2) {
-    throw new PatternError("$or is a list of two or more patterns");
+    throw new PatternError("$or must be a list of two or more patterns");
   }
   const patterns = wanted.elements.map(({ value: pattern }) => {
-    if (pattern.type !== "Object") throw new PatternError("$or is a list of patterns");
+    if (pattern.type !== "Object") throw new PatternError("$or must be a list of patterns");
     return compileObject([pattern]);
   });
   return (value) => patterns.some((matches) => matches(value));
@@ -84,14 +84,14 @@ function compileMember(name: string, given: readonly JsonNode[]): Matches {
 
 function compileRule(rule: unknown): Matches {
   if (!isObject(rule)) {
-    if (Array.isArray(rule)) throw new PatternError("a list stands in a list");
+    if (Array.isArray(rule)) throw new PatternError("a list contains a list");
     return (value) => value === rule;
   }
   const [[operator, operand] = ["", undefined], ...others] = Object.entries(rule);
   if (others.length > 0) throw new PatternError(`"${operator}" has a second operator beside it`);
   switch (operator) {
     case "exists":
-      if (typeof operand !== "boolean") throw new PatternError("exists is true or false");
+      if (typeof operand !== "boolean") throw new PatternError("exists must be true or false");
       return (value) => (value !== absent) === operand;
     case "numeric":
       return compileNumeric(operand);
@@ -105,12 +105,12 @@ function compileRule(rule: unknown): Matches {
 function compileText(operator: string, operand: unknown): Matches {
   if (isObject(operand) && (operator === "prefix" || operator === "suffix")) {
     const folded = operand["equals-ignore-case"];
-    if (typeof folded !== "string") throw new PatternError(`${operator} is a text`);
+    if (typeof folded !== "string") throw new PatternError(`${operator} must be a string`);
     const matches = compileText(operator, folded.toLowerCase());
     return (value) => typeof value === "string" && matches(value.toLowerCase());
   }
   if (typeof operand !== "string") {
-    throw new PatternError(`there is no operator "${operator}", or its value is no text`);
+    throw new PatternError(`there is no operator "${operator}", or its value is not a string`);
   }
   const ofText = (matches: (text: string) => boolean): Matches =>
     (value) => typeof value === "string" && matches(value);
@@ -154,7 +154,7 @@ function compileAnythingBut(operand: unknown): Matches {
   const refused = isObject(operand) ? Object.entries(operand).flatMap(([operator, texts]) =>
     (Array.isArray(texts) ? texts : [texts]).map((text: unknown) => compileText(operator, text)))
     : (Array.isArray(operand) ? operand : [operand]).map(compileRule);
-  if (refused.length === 0) throw new PatternError("anything-but names nothing");
+  if (refused.length === 0) throw new PatternError("anything-but has no values");
   return (value) => value !== absent && !refused.some((matches) => matches(value));
 }
 
@@ -172,7 +172,7 @@ function compileNumeric(operand: unknown): Matches {
     else tests.push((number) => compare(number, limit));
   }
   if (tests.length < 1 || tests.length > 2) {
-    throw new PatternError('numeric is a list such as [">", 0] or [">", 0, "<=", 5]');
+    throw new PatternError('numeric must be a list such as [">", 0] or [">", 0, "<=", 5]');
   }
   return (value) => typeof value === "number" && tests.every((isWithin) => isWithin(value));
 }

@@ -17,7 +17,7 @@ export function functionEvent(texts: readonly string[]): string {
   return `{"Records":[${texts.join(",")}]}`;
 }
 
-export interface GivenUp {
+export interface DiscardedBatch {
   readonly requestId: string;
   readonly functionArn: string;
   readonly condition: "RetryAttemptsExhausted" | "RecordAgeExceeded";
@@ -32,7 +32,7 @@ export interface GivenUp {
   readonly now: number;
 }
 
-export function givenUpMessage(given: GivenUp): object {
+export function discardMessage(given: DiscardedBatch): object {
   const { requestId, functionArn, condition, invocations, functionError, shardId, streamArn, records, now } = given;
   const [first, last] = [records[0], records.at(-1)] as [StreamRecord, StreamRecord];
   return {

@@ -8,7 +8,7 @@ export interface Invocation {
   readonly event: string;
 }
 
-export type Answer =
+export type InvocationResult =
   /** `output` is the function's return value, parsed from JSON, or undefined if there is none. */
   | { readonly kind: "returned"; readonly output: unknown }
   /** The function threw, exited or timed out. */
@@ -21,13 +21,13 @@ export interface FunctionInvoker {
   readonly functions: readonly string[];
   /** The names of the on-failure destinations. */
   readonly destinations: readonly string[];
-  call(name: string, invocation: Invocation): Promise<Answer>;
+  call(name: string, invocation: Invocation): Promise<InvocationResult>;
   /** Sends a message to a destination, and returns false if it did not arrive. */
   send(destination: string, message: object): Promise<boolean>;
 }
 
 export const noFunctions: FunctionInvoker = {
   functions: [], destinations: [],
-  call: async () => ({ kind: "unreachable", error: "there are no functions here" }),
+  call: async () => ({ kind: "unreachable", error: "no functions are configured" }),
   send: async () => false,
 };

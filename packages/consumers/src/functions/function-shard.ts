@@ -47,35 +47,35 @@ export class FunctionShard implements ShardHandler {
   async take(entries: readonly Entry[], { isEnd, isHeld }: Given): Promise<number> {
     const mapping = this.#deps.mapping();
     if (this.#lanes.length === 0) {
-      const batch = this.#gather(entries, mapping);
+      const batch = this.#collect(entries, mapping);
       if (batch.entries.length === 0) {
-        this.#tellAge([]);
+        this.#reportAge([]);
         return batch.covers;
       }
       if (!batch.isFull && !isEnd && this.#waitsForMore(mapping)) {
-        this.#tellAge(entries);
+        this.#reportAge(entries);
         return 0;
       }
       this.#waitsSince = undefined;
       this.#covered = batch.covers;
       this.#lanes = this.#share(batch.entries, mapping);
     }
-    this.#tellAge(entries);
+    this.#reportAge(entries);
     if (isHeld()) await Promise.all(this.#lanes.map((lane) => lane.step(mapping)));
     const open = new Set(this.#lanes.flatMap((lane) => lane.entries.map(({ entry }) => entry)));
     const first = open.size === 0 ? -1 : entries.findIndex((entry) => open.has(entry));
     const done = first < 0 ? this.#covered : first;
     this.#covered -= done;
     if (open.size === 0) this.#lanes = [];
-    this.#tellAge(entries.slice(done));
+    this.#reportAge(entries.slice(done));
     return done;
   }
 
   close(): void {
-    this.#tellAge([]);
+    this.#reportAge([]);
   }
 
-  #gather(entries: readonly Entry[], { patterns, streamArn, batchSize, parallel }: Mapping): Batch {
+  #collect(entries: readonly Entry[], { patterns, streamArn, batchSize, parallel }: Mapping): Batch {
     if (this.#patterns !== patterns) {
       this.#patterns = patterns;
       this.#matches = patterns.map((pattern) => compilePattern(pattern));
@@ -111,7 +111,7 @@ export class FunctionShard implements ShardHandler {
     return [...shares.values()].map((share) => new Lane(this.#deps, share, batchSize));
   }
 
-  #tellAge([oldest]: readonly Entry[]): void {
+  #reportAge([oldest]: readonly Entry[]): void {
     const since = oldest?.record.dynamodb.ApproximateCreationDateTime;
     this.#deps.waits(since === undefined ? 0 : Math.max(0, this.#deps.clock.wallNow() - since * 1000));
   }

@@ -5,8 +5,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { streamRetentionMs } from "@azimuth/streams/limits.ts";
 import type { Entry, StreamRecord } from "../stream-source.ts";
 import { handledOf } from "./batch-failures.ts";
-import { functionEvent, givenUpMessage, type GivenUp } from "./function-event.ts";
-import type { Answer, FunctionInvoker } from "./function-invoker.ts";
+import { functionEvent, discardMessage, type DiscardedBatch } from "./function-event.ts";
+import type { InvocationResult, FunctionInvoker } from "./function-invoker.ts";
 import { functionArn, type Mapping, type Place } from "./mapping.ts";
 
 export interface LaneDeps {
@@ -26,7 +26,7 @@ export interface LaneEntry {
 }
 
 /** Records that are discarded as soon as the on-failure destination has received the message. */
-interface Owed {
+interface PendingDiscard {
   readonly count: number;
   readonly message: object;
 }
@@ -44,7 +44,7 @@ export class Lane {
   #attempts = 0;
   #failuresInRow = 0;
   #retryAt = 0;
-  #owed: Owed | undefined;
+  #pendingDiscard: PendingDiscard | undefined;
   #lastError: "Unhandled" | null | undefined;
 
   constructor(deps: LaneDeps, entries: readonly LaneEntry[], batchMax: number) {
@@ -62,24 +62,24 @@ export class Lane {
   async step(mapping: Mapping): Promise<void> {
     const { clock, invoker, place, newRequestId, noted } = this.#deps;
     if (this.#entries.length === 0 || clock.now() < this.#retryAt) return;
-    if (this.#owed !== undefined) return this.#tell(mapping, this.#owed);
+    if (this.#pendingDiscard !== undefined) return this.#notifyAndDiscard(mapping, this.#pendingDiscard);
     this.#sizes[0] ??= Math.min(this.#batchMax, this.#entries.length);
     const batch = this.#entries.slice(0, this.#sizes[0]);
     const records = batch.map(({ entry }) => entry.record);
     const given = { requestId: newRequestId(), functionArn: functionArn(mapping, place) };
-    const young = records.findIndex((record) => !this.#isTooOld(record, mapping));
-    if (young !== 0) {
-      const old = young < 0 ? records : records.slice(0, young);
-      return this.#giveUp(mapping, old, { ...given, condition: "RecordAgeExceeded" });
+    const firstUnexpired = records.findIndex((record) => !this.#isTooOld(record, mapping));
+    if (firstUnexpired !== 0) {
+      const old = firstUnexpired < 0 ? records : records.slice(0, firstUnexpired);
+      return this.#discard(mapping, old, { ...given, condition: "RecordAgeExceeded" });
     }
     const event = functionEvent(batch.map(({ text }) => text));
-    const answer = await invoker.call(mapping.functionName, { ...given, event });
-    const handled = handledIn(answer, records, mapping);
-    noted(handled === records.length ? undefined : errorOf(answer), handled);
+    const result = await invoker.call(mapping.functionName, { ...given, event });
+    const handled = handledIn(result, records, mapping);
+    noted(handled === records.length ? undefined : errorOf(result), handled);
     if (handled > 0) this.#drop(handled);
     if (handled === records.length) return;
-    if (answer.kind === "unreachable") return this.#wait();
-    this.#lastError = answer.kind === "failed" ? "Unhandled" : null;
+    if (result.kind === "unreachable") return this.#wait();
+    this.#lastError = result.kind === "failed" ? "Unhandled" : null;
     const left = records.length - handled;
     if (mapping.bisects && left > 1) {
       const half = Math.ceil(left / 2);
@@ -88,7 +88,7 @@ export class Lane {
     }
     this.#attempts++;
     if (mapping.retries < 0 || this.#attempts <= mapping.retries) return this.#wait();
-    return this.#giveUp(mapping, records.slice(handled), { ...given, condition: "RetryAttemptsExhausted" });
+    return this.#discard(mapping, records.slice(handled), { ...given, condition: "RetryAttemptsExhausted" });
   }
 
   #isTooOld({ dynamodb }: StreamRecord, { recordAgeSeconds }: Mapping): boolean {
@@ -109,26 +109,28 @@ export class Lane {
     this.#failuresInRow = 0;
   }
 
-  #giveUp(
+  #discard(
     mapping: Mapping, records: readonly StreamRecord[],
-    what: Pick<GivenUp, "requestId" | "functionArn" | "condition">,
+    what: Pick<DiscardedBatch, "requestId" | "functionArn" | "condition">,
   ): Promise<void> {
     const { clock, shard: shardId } = this.#deps;
-    const message = givenUpMessage({
+    const message = discardMessage({
       ...what, functionError: this.#lastError, invocations: this.#attempts, streamArn: mapping.streamArn, shardId,
       records, now: clock.wallNow(),
     });
     // Only a bucket gets the records themselves. They are the first ones of the lane.
     const isBucket = /^arn:aws[a-z-]*:s3:/.test(mapping.onFailure ?? "");
     const texts = this.#entries.slice(0, records.length).map(({ text }) => text);
-    this.#owed = { count: records.length, message: isBucket ? { ...message, payload: functionEvent(texts) } : message };
-    return this.#tell(mapping, this.#owed);
+    this.#pendingDiscard = {
+      count: records.length, message: isBucket ? { ...message, payload: functionEvent(texts) } : message,
+    };
+    return this.#notifyAndDiscard(mapping, this.#pendingDiscard);
   }
 
   /** Notifies the destination and then discards the records. If that fails, they are kept and it is retried. */
-  async #tell({ onFailure = "" }: Mapping, { count, message }: Owed): Promise<void> {
+  async #notifyAndDiscard({ onFailure = "" }: Mapping, { count, message }: PendingDiscard): Promise<void> {
     if (onFailure !== "" && !await this.#deps.invoker.send(destinationName(onFailure), message)) return this.#wait();
-    this.#owed = undefined;
+    this.#pendingDiscard = undefined;
     this.#drop(count);
   }
 }
@@ -138,11 +140,11 @@ export function destinationName(arn: string): string {
   return arn.split(":").at(-1) ?? "";
 }
 
-function handledIn(answer: Answer, records: readonly StreamRecord[], { reportsFailures }: Mapping): number {
-  if (answer.kind !== "returned") return 0;
-  return reportsFailures ? handledOf(answer.output, records) : records.length;
+function handledIn(result: InvocationResult, records: readonly StreamRecord[], { reportsFailures }: Mapping): number {
+  if (result.kind !== "returned") return 0;
+  return reportsFailures ? handledOf(result.output, records) : records.length;
 }
 
-function errorOf(answer: Answer): string {
-  return answer.kind === "returned" ? "it reported records that it could not handle" : answer.error;
+function errorOf(result: InvocationResult): string {
+  return result.kind === "returned" ? "it reported batch item failures" : result.error;
 }

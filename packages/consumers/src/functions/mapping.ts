@@ -55,7 +55,7 @@ const ofOtherSources = [
   "SelfManagedKafkaEventSourceConfig", "ScalingConfig", "DocumentDBEventSourceConfig", "ProvisionedPollerConfig",
   "StartingPositionTimestamp", "LoggingConfig",
 ];
-const notKept = ["KMSKeyArn", "MetricsConfig"];
+const unsupportedMembers = ["KMSKeyArn", "MetricsConfig"];
 
 export function invalidValue(message: string): DynamoDbException {
   return new DynamoDbException("InvalidParameterValueException", message);
@@ -87,7 +87,7 @@ export function readSettings(input: Members): Partial<Mapping> {
   const responses = input["FunctionResponseTypes"] as readonly unknown[] | undefined;
   responses?.forEach((type, at) => constraints.oneOf(type, `functionResponseTypes.${at + 1}.member`, [responseType]));
   constraints.throwIfAny();
-  refuseOthers(input);
+  rejectOthers(input);
   const age = input["MaximumRecordAgeInSeconds"] as number | undefined;
   if (age !== undefined && age !== -1 && age < recordAgeSecondsMin) {
     throw invalidValue(`MaximumRecordAgeInSeconds must be -1 or at least ${recordAgeSecondsMin}.`);
@@ -118,27 +118,28 @@ function checkTypes(input: Members): void {
       const fits = typeof value === type && (type !== "number" || Number.isInteger(value))
         && (type !== "object" || Array.isArray(value) === isList);
       if (value === undefined || value === null || fits) continue;
-      throw new DynamoDbException("SerializationException", `${name} is not of the type that it should be of.`);
+      throw new DynamoDbException("SerializationException", `${name} has the wrong type.`);
     }
   }
 }
 
-function refuseOthers(input: Members): void {
+function rejectOthers(input: Members): void {
   const isGiven = (name: string): boolean => {
     const value = input[name];
     return value !== undefined && value !== null && (typeof value !== "object" || Object.keys(value).length > 0);
   };
   const other = ofOtherSources.find(isGiven);
   if (other !== undefined) throw invalidValue(`Unsupported ${other} parameter for given event source mapping type.`);
-  const unkept = notKept.find(isGiven) ?? (input["TumblingWindowInSeconds"] ? "TumblingWindowInSeconds" : undefined);
-  if (unkept !== undefined) throw invalidValue(`${unkept}: not supported by this version of Azimuth`);
+  const unsupported = unsupportedMembers.find(isGiven)
+    ?? (input["TumblingWindowInSeconds"] ? "TumblingWindowInSeconds" : undefined);
+  if (unsupported !== undefined) throw invalidValue(`${unsupported}: not supported by this version of Azimuth`);
 }
 
 function patternsIn(criteria: unknown): readonly string[] | undefined {
   if (criteria === undefined || criteria === null) return undefined;
   const filters = (criteria as Members)["Filters"] ?? [];
   if (!Array.isArray(filters)) throw new DynamoDbException("SerializationException", "Filters must be a list.");
-  if (filters.length > patternsMax) throw invalidValue(`There may be ${patternsMax} filters.`);
+  if (filters.length > patternsMax) throw invalidValue(`At most ${patternsMax} filters are allowed.`);
   return filters.map((filter: Members | null, at) => {
     const pattern = filter?.["Pattern"];
     if (typeof pattern !== "string") throw invalidValue("Invalid filter pattern definition.");

@@ -71,7 +71,7 @@ export class TableReplica {
     if (ours === undefined) throw new ReplicationError(`There is no table ${table}.`);
     if (ours.StreamSpecification === undefined || !imagesNeeded.includes(ours.StreamSpecification.StreamViewType)) {
       throw new ReplicationError(`${table} has no change stream with new images: update-table --stream-specification `
-        + "StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES makes one.");
+        + "StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES enables one.");
     }
     await this.#make(progressTable, {
       AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
@@ -79,15 +79,15 @@ export class TableReplica {
     });
     const theirs = await describe(target, table) ?? await this.#make(table, definitionOf(ours));
     if (JSON.stringify(theirs.KeySchema) !== JSON.stringify(ours.KeySchema)) {
-      throw new ReplicationError(`The table ${table} at the other end has another key.`);
+      throw new ReplicationError(`The target table ${table} has a different key schema.`);
     }
-    if (theirs.TableId === ours.TableId) throw new ReplicationError("Both ends are the same cluster.");
+    if (theirs.TableId === ours.TableId) throw new ReplicationError("The source and the target are the same cluster.");
     this.#streamArn = ours.LatestStreamArn ?? "";
     this.#copyId = `${this.#streamArn} ${theirs.TableId}`;
   }
 
   /** Copies the items, unless that is already done, and returns their number. Concurrent changes are in the stream. */
-  async copy(told: (items: number) => void): Promise<number> {
+  async copy(onProgress: (items: number) => void): Promise<number> {
     const { table: TableName, source, target } = this.#options;
     const mark = { TableName: progressTable, Key: { id: { S: this.#copyId } } };
     const { Item } = await target<{ readonly Item?: object }>("GetItem", { ...mark, ConsistentRead: true });
@@ -103,7 +103,7 @@ export class TableReplica {
       const puts = page.Items.map((Item) => ({ Put: { TableName, Item } }));
       if (puts.length > 0 && !await this.#transact([...puts, check])) return count;
       count += puts.length;
-      told(count);
+      onProgress(count);
       start = page.LastEvaluatedKey;
     } while (start !== undefined);
     await target("PutItem", { TableName: progressTable, Item: mark.Key });
@@ -268,5 +268,5 @@ function batchesOf(records: readonly StreamRecord[]): readonly Batch[] {
 function explainTrimmed(error: unknown): never {
   if ((error as { readonly type?: string }).type !== "TrimmedDataAccessException") throw error;
   throw new ReplicationError("The copy is more than a day behind, and changes that it lacks are no longer kept. Delete "
-    + "the table at the other end, and start again.");
+    + "the target table, and start again.");
 }

@@ -6,7 +6,7 @@ const of = (service: string, names: string): readonly string[] => names.split(" 
 
 const readOnly = (service: string): readonly string[] => of(service, "Describe* Get* List*");
 
-const neighbours = ["application-autoscaling", "cloudtrail", "cloudwatch", "kinesis", "kms", "lambda", "logs"];
+const relatedActions = ["application-autoscaling", "cloudtrail", "cloudwatch", "kinesis", "kms", "lambda", "logs"];
 const readTables = of("dynamodb",
   "BatchGetItem Describe* List* GetAbacStatus GetItem GetResourcePolicy Query Scan PartiQLSelect");
 const readStreams = of("dynamodb", "DescribeStream GetRecords GetShardIterator ListStreams");
@@ -17,13 +17,13 @@ const readScaling = of("application-autoscaling",
 const changeScaling = of("application-autoscaling",
   "DeleteScalingPolicy DeregisterScalableTarget PutScalingPolicy RegisterScalableTarget");
 /** All three AmazonDynamoDB policies have these actions. */
-const readNeighbours = [
+const relatedReadActions = [
   ...readScaling, ...of("cloudwatch", "DescribeAlarms GetMetricData GetMetricStatistics"), "iam:ListRoles",
   ...of("kinesis", "DescribeStream DescribeStreamSummary ListStreams"), ...of("kms", "DescribeKey ListAliases"),
   ...of("lambda", "ListEventSourceMappings ListFunctions"),
 ];
 /** AmazonDynamoDBFullAccess_v2 lacks these. */
-const readMoreNeighbours = [
+const moreRelatedReadActions = [
   ...of("cloudwatch", "DescribeAlarmHistory DescribeAlarmsForMetric ListMetrics"), "iam:GetRole",
   "lambda:GetFunctionConfiguration",
 ];
@@ -57,12 +57,12 @@ const narrowStatementsByName: Readonly<Record<string, readonly object[]>> = {
 const actionsByName: Readonly<Record<string, readonly string[]>> = {
   AdministratorAccess: ["*"],
   AmazonDynamoDBFullAccess: [
-    "dynamodb:*", ...readNeighbours, ...readMoreNeighbours, ...changeScaling,
+    "dynamodb:*", ...relatedReadActions, ...moreRelatedReadActions, ...changeScaling,
     ...of("cloudwatch", "DeleteAlarms PutMetricAlarm"),
     ...of("lambda", "CreateEventSourceMapping CreateFunction DeleteEventSourceMapping DeleteFunction"),
   ],
-  AmazonDynamoDBFullAccess_v2: ["dynamodb:*", ...readNeighbours],
-  AmazonDynamoDBReadOnlyAccess: [...readTables, ...readNeighbours, ...readMoreNeighbours],
+  AmazonDynamoDBFullAccess_v2: ["dynamodb:*", ...relatedReadActions],
+  AmazonDynamoDBReadOnlyAccess: [...readTables, ...relatedReadActions, ...moreRelatedReadActions],
   AmazonKinesisFullAccess: ["kinesis:*"],
   AWSCloudTrail_ReadOnlyAccess: of("cloudtrail", "Get* Describe* List* LookupEvents"),
   IAMFullAccess: ["iam:*"],
@@ -75,9 +75,9 @@ const actionsByName: Readonly<Record<string, readonly string[]>> = {
   ],
   "AWSLambdaInvocation-DynamoDB": ["lambda:InvokeFunction", ...readStreams],
   AmazonKinesisReadOnlyAccess: readOnly("kinesis"),
-  PowerUserAccess: [...[...neighbours, "dynamodb", "s3", "sts"].map((service) => `${service}:*`), "iam:ListRoles"],
+  PowerUserAccess: [...[...relatedActions, "dynamodb", "s3", "sts"].map((service) => `${service}:*`), "iam:ListRoles"],
   ReadOnlyAccess: [
-    ...readTables, ...readIdentities, ...[...neighbours, "dynamodb", "s3"].flatMap(readOnly),
+    ...readTables, ...readIdentities, ...[...relatedActions, "dynamodb", "s3"].flatMap(readOnly),
     "cloudtrail:LookupEvents", "logs:FilterLogEvents",
   ],
 };

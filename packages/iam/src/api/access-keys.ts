@@ -1,6 +1,6 @@
 // IAM's operations on the access keys of users. A secret is returned only once, when its key is created.
 import type { AccessKey, User } from "../account/records.ts";
-import { checkQuota, newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
+import { checkQuota, newId, newSecret, awsError, type Call, type Operations } from "./call.ts";
 import { namedIdentity, namedOrCallingUser } from "./entities.ts";
 
 export const accessKeyOperations: Operations = {
@@ -45,5 +45,5 @@ function replaceKey(call: Call, replace: (key: AccessKey) => readonly AccessKey[
 }
 
 function noSuchKey(id: string): Error {
-  return refusal("NoSuchEntity", `The Access Key with id ${id} cannot be found.`);
+  return awsError("NoSuchEntity", `The Access Key with id ${id} cannot be found.`);
 }

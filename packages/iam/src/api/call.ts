@@ -32,7 +32,7 @@ const statusByCode: Readonly<Record<string, number>> = {
   AccessDenied: 403, NoSuchEntity: 404, EntityAlreadyExists: 409, DeleteConflict: 409, LimitExceeded: 409,
 };
 
-export function refusal(code: string, message: string): DynamoDbException {
+export function awsError(code: string, message: string): DynamoDbException {
   return new DynamoDbException(code, message, statusByCode[code] ?? 400);
 }
 
@@ -44,7 +44,7 @@ const quotas = {
 };
 
 export function checkQuota(name: keyof typeof quotas, amount: number): void {
-  if (amount > quotas[name]) throw refusal("LimitExceeded", `Cannot exceed quota for ${name}: ${quotas[name]}`);
+  if (amount > quotas[name]) throw awsError("LimitExceeded", `Cannot exceed quota for ${name}: ${quotas[name]}`);
 }
 
 /**

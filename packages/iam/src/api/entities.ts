@@ -5,7 +5,7 @@ import type { IamIdentity, ManagedPolicy, RecordOf, Tags } from "../account/reco
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { readNewPolicy, type Policy, type PolicyKind } from "../policy/policy.ts";
 import { keysOf, requestTagKeys, tagKey, type ContextKeys } from "../policy/access-request.ts";
-import { checkQuota, newId, refusal, type Call } from "./call.ts";
+import { checkQuota, newId, awsError, type Call } from "./call.ts";
 
 export type Entity = IamIdentity | ManagedPolicy;
 
@@ -30,16 +30,16 @@ export function namedOrCallingUser(call: Call): RecordOf<"user"> {
   const { holder } = call.caller;
   const name = call.input.maybeText("UserName") ?? (holder?.kind === "user" ? holder.name : undefined);
   if (name !== undefined) return namedIdentity(call, "user", { name });
-  throw refusal("ValidationError", "Must specify userName when calling with non-User credentials");
+  throw awsError("ValidationError", "Must specify userName when calling with non-User credentials");
 }
 
 export function namedPolicy(call: Call, purpose: "read" | "change", keys?: ContextKeys): ManagedPolicy {
   const arn = call.input.text("PolicyArn");
   const policy = call.account.policyAt(arn);
   call.authorize(arn, { keys: (key) => keys?.(key) ?? resourceTag(key, policy) });
-  if (policy === undefined) throw refusal("NoSuchEntity", `Policy ${arn} was not found.`);
+  if (policy === undefined) throw awsError("NoSuchEntity", `Policy ${arn} was not found.`);
   if (purpose === "read" || policy.isOfAws !== true) return policy;
-  throw refusal("AccessDenied", "Cannot change policies outside your own account.");
+  throw awsError("AccessDenied", "Cannot change policies outside your own account.");
 }
 
 export function resourceTag(key: string, entity: Entity | undefined): ReturnType<ContextKeys> {
@@ -47,12 +47,12 @@ export function resourceTag(key: string, entity: Entity | undefined): ReturnType
 }
 
 export function noSuch(what: string, name: string): never {
-  throw refusal("NoSuchEntity", `The ${what} with name ${name} cannot be found.`);
+  throw awsError("NoSuchEntity", `The ${what} with name ${name} cannot be found.`);
 }
 
 export function checkAttachable({ account }: Call, arn: string): void {
   if (account.policyAt(arn) !== undefined) return;
-  throw refusal("NoSuchEntity", `Policy ${arn} does not exist or is not attachable.`);
+  throw awsError("NoSuchEntity", `Policy ${arn} does not exist or is not attachable.`);
 }
 
 /** The members that every kind of entity has. */
@@ -72,7 +72,7 @@ export function newEntity<Kind extends Entity["kind"]>(call: Call, kind: Kind, b
 
 export function checkNameFree({ account }: Call, kind: Entity["kind"], name: string): void {
   if (account.find(kind, name) === undefined) return;
-  throw refusal("EntityAlreadyExists", kind === "policy"
+  throw awsError("EntityAlreadyExists", kind === "policy"
     ? `A policy called ${name} already exists. Duplicate names are not allowed.`
     : `${titles[kind]} with name ${name} already exists.`);
 }
@@ -104,7 +104,7 @@ export function checkedPolicy(text: string, kind: PolicyKind, name = "", code = 
   try {
     return readNewPolicy(text, { name, kind });
   } catch (error) {
-    throw error instanceof MalformedPolicy ? refusal(code, error.message) : error;
+    throw error instanceof MalformedPolicy ? awsError(code, error.message) : error;
   }
 }
 

@@ -1,6 +1,6 @@
 // IAM's operations that create, read, update and delete users, groups and roles, and that manage group membership.
 import type { IamIdentity, User } from "../account/records.ts";
-import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
+import { checkQuota, awsError, type Call, type Operations } from "./call.ts";
 import {
   checkAttachable, checkedPolicy, checkNameFree, describe, namedIdentity, namedOrCallingUser, newEntity, noSuch, sizeOf,
   titles, underPath,
@@ -108,7 +108,7 @@ function remove(call: Call, holder: IamIdentity): void {
     "delete access keys": holder.kind === "user" ? holder.keys : [],
   };
   for (const [step, { length }] of Object.entries(leftovers)) {
-    if (length > 0) throw refusal("DeleteConflict", `Cannot delete entity, must ${step} first.`);
+    if (length > 0) throw awsError("DeleteConflict", `Cannot delete entity, must ${step} first.`);
   }
   call.remove(holder);
 }
@@ -135,5 +135,5 @@ function noneOf(kind: IamIdentity["kind"] | undefined, member: string): Operatio
 }
 
 function noLoginProfile(call: Call): never {
-  throw refusal("NoSuchEntity", `Login Profile for User ${namedOrCallingUser(call).name} cannot be found.`);
+  throw awsError("NoSuchEntity", `Login Profile for User ${namedOrCallingUser(call).name} cannot be found.`);
 }

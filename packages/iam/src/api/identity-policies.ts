@@ -2,7 +2,7 @@
 // boundaries. They differ between the kinds only in their names.
 import type { IamIdentity } from "../account/records.ts";
 import { keysOf } from "../policy/access-request.ts";
-import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
+import { checkQuota, awsError, type Call, type Operations } from "./call.ts";
 import { checkAttachable, checkedPolicy, namedIdentity, noSuch, sizeOf, titles, underPath } from "./entities.ts";
 
 /** The maximum total size of one identity's inline policies. */
@@ -22,7 +22,7 @@ export function inlineOperations(kind: IamIdentity["kind"]): Operations {
       const document = call.input.text("PolicyDocument");
       const inline = [...others, { name, document }];
       if (inline.reduce((sum, each) => sum + sizeOf(each.document), 0) > inlineSizeMax[kind]) {
-        throw refusal("LimitExceeded",
+        throw awsError("LimitExceeded",
           `Maximum policy size of ${inlineSizeMax[kind]} bytes exceeded for ${kind} ${holder.name}`);
       }
       checkedPolicy(document, "identity");
@@ -59,7 +59,7 @@ export function attachmentOperations(kind: IamIdentity["kind"]): Operations {
     },
     [`Detach${title}Policy`](call) {
       const { holder, arn, others } = named(call);
-      if (!holder.attached.includes(arn)) throw refusal("NoSuchEntity", `Policy ${arn} was not found.`);
+      if (!holder.attached.includes(arn)) throw awsError("NoSuchEntity", `Policy ${arn} was not found.`);
       call.put({ ...holder, attached: others });
     },
     [`ListAttached${title}Policies`](call) {

@@ -1,7 +1,7 @@
 // IAM's operations on managed policies and their versions. The default version is the one in force.
 import { awsPolicies } from "../account/aws-policies.ts";
 import type { IamIdentity, ManagedPolicy } from "../account/records.ts";
-import { checkQuota, refusal, type Call, type Operations } from "./call.ts";
+import { checkQuota, awsError, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, describe, namedPolicy, newEntity, sizeOf, titles, underPath } from "./entities.ts";
 
 type Version = ManagedPolicy["versions"][number];
@@ -40,16 +40,16 @@ export const managedPolicyOperations: Operations = {
   DeletePolicy(call) {
     const policy = namedPolicy(call, "change");
     if (Object.values(usesIn(call)(policy)).flat().length > 0) {
-      throw refusal("DeleteConflict", "Cannot delete a policy attached to entities.");
+      throw awsError("DeleteConflict", "Cannot delete a policy attached to entities.");
     }
     if (policy.versions.length === 1) return call.remove(policy);
-    throw refusal("DeleteConflict", "This policy has more than one version. Before you delete a policy, you must "
+    throw awsError("DeleteConflict", "This policy has more than one version. Before you delete a policy, you must "
       + "delete the policy's versions. The default version is deleted with the policy.");
   },
   CreatePolicyVersion(call) {
     const before = namedPolicy(call, "change");
     if (before.versions.length >= versionsMax) {
-      throw refusal("LimitExceeded", `A managed policy can have up to ${versionsMax} versions. `
+      throw awsError("LimitExceeded", `A managed policy can have up to ${versionsMax} versions. `
         + "Before you create a new version, you must delete an existing version.");
     }
     const versionsMade = before.versionsMade + 1;
@@ -73,7 +73,9 @@ export const managedPolicyOperations: Operations = {
   },
   DeletePolicyVersion(call) {
     const { policy, version: { id } } = namedVersion(call, "change");
-    if (id === policy.defaultVersion) throw refusal("DeleteConflict", "Cannot delete the default version of a policy.");
+    if (id === policy.defaultVersion) {
+      throw awsError("DeleteConflict", "Cannot delete the default version of a policy.");
+    }
     call.put({ ...policy, versions: policy.versions.filter((each) => each.id !== id) });
   },
 };
@@ -90,7 +92,7 @@ function namedVersion(call: Call, purpose: "read" | "change") {
   const id = call.input.text("VersionId");
   const version = policy.versions.find((each) => each.id === id);
   if (version !== undefined) return { policy, version };
-  throw refusal("NoSuchEntity", `Policy ${call.account.arnOf(policy)} version ${id} does not exist.`);
+  throw awsError("NoSuchEntity", `Policy ${call.account.arnOf(policy)} version ${id} does not exist.`);
 }
 
 /** Indexes policy use in one pass over the identities, however many policies are then looked up. */

@@ -3,7 +3,7 @@
 import { identityOf } from "../account/identity.ts";
 import { evaluate, type Guard, type Principal } from "../policy/evaluate.ts";
 import { keysOf, type ContextKeys, type AccessRequest } from "../policy/access-request.ts";
-import { refusal, type Call, type Operations } from "./call.ts";
+import { awsError, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, noSuch } from "./entities.ts";
 
 const listedMax = 200;
@@ -45,11 +45,11 @@ function simulate({ input }: Call, base: Principal, known: ContextKeys): object 
   const pairs = input.texts("ActionNames", listedMax)
     .flatMap((action) => (resources.length > 0 ? resources : ["*"]).map((resource) => ({ action, resource, keys })))
     .map((accessRequest, at) => ({ accessRequest, name: String(at).padStart(6, "0") }));
-  if (pairs.length === 0) throw refusal("InvalidInput", "ActionNames must name at least one action.");
+  if (pairs.length === 0) throw awsError("InvalidInput", "ActionNames must name at least one action.");
   const valuesMost = Math.max(1, ...entries.map(([, values]) => [values].flat().length));
   const onPage = Math.min(pairs.length, input.integer("MaxItems", 1, 1000) ?? 100);
   if (JSON.stringify([principal.policies, principal.boundary, guard]).length * valuesMost * onPage > workMax) {
-    throw refusal("InvalidInput", "The simulation is too large: give fewer policies, values or MaxItems.");
+    throw awsError("InvalidInput", "The simulation is too large: give fewer policies, values or MaxItems.");
   }
   return input.page("EvaluationResults", pairs, ({ accessRequest }) => resultOf(principal, accessRequest, guard));
 }

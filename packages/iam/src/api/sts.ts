@@ -7,7 +7,7 @@ import { sealSession, type Session } from "../account/sessions.ts";
 import type { Guard } from "../policy/evaluate.ts";
 import { readPolicy, type Policy } from "../policy/policy.ts";
 import { keysOf, requestTagKeys, type ContextKeys } from "../policy/access-request.ts";
-import { newId, newSecret, refusal, type Call, type Operations } from "./call.ts";
+import { newId, newSecret, awsError, type Call, type Operations } from "./call.ts";
 import { checkedPolicy, resourceTag } from "./entities.ts";
 
 const hourSeconds = 3600;
@@ -20,7 +20,7 @@ export const stsOperations: Operations = {
   GetCallerIdentity: ({ caller }) => ({ UserId: caller.userId, Account: caller.accountId, Arn: caller.arn }),
   GetSessionToken(call) {
     const { holder, session, isRoot } = call.caller;
-    if (session !== undefined) throw refusal("AccessDenied", "Cannot call GetSessionToken with session credentials");
+    if (session !== undefined) throw awsError("AccessDenied", "Cannot call GetSessionToken with session credentials");
     const seconds = call.input.integer("DurationSeconds", 900, 36 * hourSeconds) ?? 12 * hourSeconds;
     return { Credentials: issue(call, holder, isRoot ? Math.min(seconds, hourSeconds) : seconds).Credentials };
   },
@@ -32,7 +32,7 @@ export const stsOperations: Operations = {
     if (policy !== undefined) checkedPolicy(policy, "identity");
     const policyArns = input.structures("PolicyArns", 10).map((each) => each.text("arn"));
     const unknown = policyArns.find((arn) => account.policyAt(arn) === undefined);
-    if (unknown !== undefined) throw refusal("MalformedPolicyDocument", `Policy ${unknown} does not exist.`);
+    if (unknown !== undefined) throw awsError("MalformedPolicyDocument", `Policy ${unknown} does not exist.`);
     const { Credentials, session } = issue(call, role, secondsFor(call, role), { ...claims, policy, policyArns });
     const { arn: Arn, userId: AssumedRoleId } = identityOf(account, role, session);
     return { Credentials, AssumedRoleUser: { AssumedRoleId, Arn }, SourceIdentity: claims.sourceIdentity };
@@ -45,11 +45,11 @@ function claimsOf({ input, caller: { session } }: Call) {
   const among = (keys: readonly string[]): Tags => Object.fromEntries(Object.entries(given)
     .filter(([key]) => keys.some((other) => other.toLowerCase() === key.toLowerCase())));
   if (Object.keys(among(Object.keys(inherited))).length > 0) {
-    throw refusal("InvalidParameterValue", "A session tag conflicts with a transitive tag of the calling session.");
+    throw awsError("InvalidParameterValue", "A session tag conflicts with a transitive tag of the calling session.");
   }
   const sourceIdentity = input.maybeText("SourceIdentity") ?? session?.sourceIdentity;
   if ((session?.sourceIdentity ?? sourceIdentity) !== sourceIdentity) {
-    throw refusal("ValidationError", "The source identity is already set for this assume role session");
+    throw awsError("ValidationError", "The source identity is already set for this assume role session");
   }
   return {
     name: input.text("RoleSessionName"), sourceIdentity, tags: { ...given, ...inherited },
@@ -77,13 +77,13 @@ function secondsFor({ input, caller }: Call, role: Role): number {
   const seconds = input.integer("DurationSeconds", 900, 12 * hourSeconds) ?? hourSeconds;
   const isChained = caller.roleArn !== undefined;
   if (seconds <= (isChained ? hourSeconds : role.sessionSecondsMax)) return seconds;
-  throw refusal("ValidationError", `The requested DurationSeconds exceeds the ${isChained
+  throw awsError("ValidationError", `The requested DurationSeconds exceeds the ${isChained
     ? "1 hour session limit for roles assumed by role chaining" : "MaxSessionDuration set for this role"}.`);
 }
 
 function issue(call: Call, holder: IamIdentity | undefined, seconds: number, claims: Partial<Session> = {}) {
   if (call.input.has("SerialNumber")) {
-    throw refusal("AccessDenied", "MultiFactorAuthentication failed: a cluster has no MFA devices.");
+    throw awsError("AccessDenied", "MultiFactorAuthentication failed: a cluster has no MFA devices.");
   }
   const session: Session = {
     ...claims, accessKeyId: newId(call.random, "ASIA"), issuedAt: call.now, expiresAt: call.now + seconds * 1000,
@@ -92,7 +92,7 @@ function issue(call: Call, holder: IamIdentity | undefined, seconds: number, cla
   const { token, secretAccessKey } = sealSession(call.account.find("seal", "sessions") ?? newSeal(call), session);
   if (token.length > tokenLengthMax) {
     const percent = Math.ceil(100 * token.length / tokenLengthMax);
-    throw refusal("PackedPolicyTooLarge",
+    throw awsError("PackedPolicyTooLarge",
       `Packed policy consumes ${percent}% of allotted space, please use smaller policy.`);
   }
   const Credentials = {

@@ -1,5 +1,5 @@
 // The KMS operations on aliases. A change requires permission on the alias and on each key involved.
-import { refusal } from "../api/call.ts";
+import { awsError } from "../api/call.ts";
 import { allKeys, findKey, kmsArn } from "./find-key.ts";
 import type { Alias, KmsKey } from "./key-record.ts";
 import { allowedKey, checkLimit, existingKey, namedKey, pageOf, type KmsCall, type KmsOperations } from "./kms-call.ts";
@@ -10,7 +10,7 @@ export const aliasOperations: KmsOperations = {
   CreateAlias(call) {
     const name = aliasName(call);
     if (findKey(call, name) !== undefined) {
-      throw refusal("AlreadyExistsException", `An alias with the name ${kmsArn(call, name)} already exists`);
+      throw awsError("AlreadyExistsException", `An alias with the name ${kmsArn(call, name)} already exists`);
     }
     attach(call, { name, createdAt: call.now, updatedAt: call.now });
   },
@@ -31,7 +31,7 @@ function aliasName(call: KmsCall): string {
   const name = call.input.text("AliasName");
   call.authorize(kmsArn(call, name));
   if (!name.startsWith("alias/aws/")) return name;
-  throw refusal("InvalidAliasNameException", "Aliases that begin with alias/aws/ are reserved.");
+  throw awsError("InvalidAliasNameException", "Aliases that begin with alias/aws/ are reserved.");
 }
 
 function attach(call: KmsCall, alias: Alias): void {

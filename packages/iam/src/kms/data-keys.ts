@@ -2,7 +2,7 @@
 // of the key's id and an envelope whose label is the encryption context.
 import type { Random } from "@azimuth/foundation/random.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
-import { refusal } from "../api/call.ts";
+import { awsError } from "../api/call.ts";
 import { keyArn } from "./find-key.ts";
 import type { KmsKey } from "./key-record.ts";
 import { allowedKey, contextIn, existingKey, type KmsCall, type KmsOperations } from "./kms-call.ts";
@@ -40,12 +40,12 @@ export function dataKeyOperations({ seal, unseal }: Envelopes): KmsOperations {
       const blob = call.input.bytes("CiphertextBlob");
       const key = call.account.find("key", blob.toString("latin1", 0, idBytes));
       if (key !== undefined && call.input.has("KeyId") && existingKey(call) !== key) {
-        throw refusal("IncorrectKeyException",
+        throw awsError("IncorrectKeyException",
           "The key ID in the request does not identify a CMK that can perform this operation.");
       }
       const Plaintext = key && unseal(blob.subarray(idBytes), sealingOf(call, existingKey(call, key.name)));
       if (key && Plaintext) return { KeyId: keyArn(call, key), Plaintext, EncryptionAlgorithm };
-      throw refusal("InvalidCiphertextException", "The ciphertext is damaged, or has another encryption context.");
+      throw awsError("InvalidCiphertextException", "The ciphertext is damaged, or has another encryption context.");
     },
   };
 }

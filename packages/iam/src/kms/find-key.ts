@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { regionalArn } from "@azimuth/model/arn.ts";
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Account } from "../account/account.ts";
-import { refusal } from "../api/call.ts";
+import { awsError } from "../api/call.ts";
 import { stateOf, type KmsKey } from "./key-record.ts";
 
 export interface KeyScope {
@@ -36,7 +36,7 @@ export function allKeys({ account, now }: KeyScope): readonly KmsKey[] {
 export function notFound(scope: KeyScope, named: string): DynamoDbException {
   const isAlias = /(^|:)alias\//.test(named);
   const arn = named.startsWith("arn:") ? named : kmsArn(scope, isAlias ? named : `key/${named}`);
-  return refusal("NotFoundException", isAlias ? `Alias ${arn} is not found.` : `Key '${arn}' does not exist`);
+  return awsError("NotFoundException", isAlias ? `Alias ${arn} is not found.` : `Key '${arn}' does not exist`);
 }
 
 /** Returns the error for using the key, or undefined if it is enabled. */
@@ -45,9 +45,9 @@ export function problemOf(scope: KeyScope, key: KmsKey): DynamoDbException | und
     case "Enabled":
       return undefined;
     case "Disabled":
-      return refusal("DisabledException", `${keyArn(scope, key)} is disabled.`);
+      return awsError("DisabledException", `${keyArn(scope, key)} is disabled.`);
     case "PendingDeletion":
-      return refusal("KMSInvalidStateException", `${keyArn(scope, key)} is pending deletion.`);
+      return awsError("KMSInvalidStateException", `${keyArn(scope, key)} is pending deletion.`);
     case "Deleted":
       return notFound(scope, key.name);
   }

@@ -1,7 +1,7 @@
 // KMS's operations on grants, which let one principal use a key without a change of any policy (key-guard.ts).
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
-import { refusal } from "../api/call.ts";
+import { awsError } from "../api/call.ts";
 import { Input } from "../api/input.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { rootArn } from "../policy/principals.ts";
@@ -75,7 +75,7 @@ function withGrant(before: KmsKey, grant: Grant): KmsKey {
     guardOf(key);
     return key;
   } catch (error) {
-    throw error instanceof MalformedPolicy ? refusal("InvalidArnException", error.message) : error;
+    throw error instanceof MalformedPolicy ? awsError("InvalidArnException", error.message) : error;
   }
 }
 
@@ -86,5 +86,5 @@ function remove(call: KmsCall, among: readonly KmsKey[], id: string) {
     call.put({ ...key, grants: key.grants.filter((each) => each !== grant) });
     return { key, terms: grant.terms };
   }
-  throw refusal("NotFoundException", `Grant ID ${id} not found`);
+  throw awsError("NotFoundException", `Grant ID ${id} not found`);
 }

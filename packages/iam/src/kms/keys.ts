@@ -1,5 +1,5 @@
 // The KMS operations on keys: their life cycle, policies, tags and settings. Keys are symmetric and single-region.
-import { refusal } from "../api/call.ts";
+import { awsError } from "../api/call.ts";
 import { Input } from "../api/input.ts";
 import { evaluate } from "../policy/evaluate.ts";
 import { MalformedPolicy } from "../policy/malformed-policy.ts";
@@ -40,7 +40,7 @@ export const keyOperations: KmsOperations = {
   CancelKeyDeletion(call) {
     const key = namedKey(call, "any");
     const KeyId = keyArn(call, key);
-    if (key.deletionAt === undefined) throw refusal("KMSInvalidStateException", `${KeyId} is not pending deletion.`);
+    if (key.deletionAt === undefined) throw awsError("KMSInvalidStateException", `${KeyId} is not pending deletion.`);
     call.put({ ...key, deletionAt: undefined });
     return { KeyId };
   },
@@ -80,7 +80,7 @@ function createKey(call: KmsCall): object {
   if (Object.keys(tags).length > 0) call.authorize("*", { action: "kms:TagResource", keys });
   for (const [member, only] of Object.entries(onlyKind)) {
     if ((input.members[member] ?? only) === only) continue;
-    throw refusal("UnsupportedOperationException", `${member} can only be ${only} in this version of Azimuth.`);
+    throw awsError("UnsupportedOperationException", `${member} can only be ${only} in this version of Azimuth.`);
   }
   const Statement = [{
     Sid: "Enable IAM User Permissions", Effect: "Allow", Principal: { AWS: rootArn(account.id) }, Action: "kms:*",
@@ -115,7 +115,7 @@ function descriptionIn(KeyDescription: unknown): string {
 
 function policyName({ input }: KmsCall): string {
   if ((input.maybeText("PolicyName") ?? "default") === "default") return "default";
-  throw refusal("NotFoundException", "No such policy exists");
+  throw awsError("NotFoundException", "No such policy exists");
 }
 
 function withPolicy(call: KmsCall, before: KmsKey): KmsKey {
@@ -130,14 +130,14 @@ function withPolicy(call: KmsCall, before: KmsKey): KmsKey {
     if (decision === "allowed" || input.flag("BypassPolicyLockoutSafetyCheck")) return key;
     throw new MalformedPolicy("The new key policy will not allow you to update the key policy in the future.");
   } catch (error) {
-    throw error instanceof MalformedPolicy ? refusal("MalformedPolicyDocumentException", error.message) : error;
+    throw error instanceof MalformedPolicy ? awsError("MalformedPolicyDocumentException", error.message) : error;
   }
 }
 
 function tagsIn({ input }: KmsCall): KmsKey["tags"] {
   const tags = input.structures("Tags", tagsMax).map((tag) => [tag.text("TagKey"), tag.text("TagValue")] as const);
   if (!tags.some(([name]) => /^aws:/i.test(name))) return Object.fromEntries(tags);
-  throw refusal("TagException", "Tags beginning with aws: are reserved");
+  throw awsError("TagException", "Tags beginning with aws: are reserved");
 }
 
 function changeTags(call: KmsCall, added: KmsKey["tags"], removed: readonly string[]): void {

@@ -1,7 +1,7 @@
 // The code that the KMS operations share: finding and authorizing a request's key, paging, and encryption contexts.
 import { isJsonObject } from "@azimuth/model/attribute-json.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
-import { refusal, type Call } from "../api/call.ts";
+import { awsError, type Call } from "../api/call.ts";
 import type { Input } from "../api/input.ts";
 import type { ContextKeys } from "../policy/access-request.ts";
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "./find-key.ts";
@@ -23,7 +23,7 @@ export interface KeyRequest {
 export function namedKey(call: KmsCall, purpose: Purpose, request: KeyRequest = {}, member = "KeyId"): KmsKey {
   const named = call.input.text(member);
   if (/(^|:)alias\//.test(named)) {
-    throw refusal("InvalidArnException", "Key Aliases are not supported for this operation.");
+    throw awsError("InvalidArnException", "Key Aliases are not supported for this operation.");
   }
   return allowedKey(call, existingKey(call, named), purpose, request);
 }
@@ -38,7 +38,7 @@ export function allowedKey(call: KmsCall, key: KmsKey, purpose: Purpose, { conte
   const ofKey = contextKeysOf(call, key, context);
   call.authorize(keyArn(call, key), { guard: guardOf(key), keys: (name) => keys?.(name) ?? ofKey(name) });
   // The key's policy denies this too, but policies are not enforced in a cluster without authentication.
-  if (key.isOfAws && purpose !== "any") throw refusal("AccessDeniedException", `AWS manages ${keyArn(call, key)}.`);
+  if (key.isOfAws && purpose !== "any") throw awsError("AccessDeniedException", `AWS manages ${keyArn(call, key)}.`);
   const problem = problemOf(call, key);
   if (problem && (purpose === "use" || (purpose === "change" && key.deletionAt !== undefined))) throw problem;
   return key;
@@ -62,5 +62,5 @@ export function pageOf<Entry extends { readonly name: string }>(
 }
 
 export function checkLimit(what: string, amount: number, most: number): void {
-  if (amount > most) throw refusal("LimitExceededException", `A key can have at most ${most} ${what}.`);
+  if (amount > most) throw awsError("LimitExceededException", `A key can have at most ${most} ${what}.`);
 }

@@ -1,5 +1,5 @@
 // All KMS operations. Each also erases the keys whose deletion date has passed; they are unusable from that date on.
-import { refusal, type Call, type Operations } from "../api/call.ts";
+import { awsError, type Call, type Operations } from "../api/call.ts";
 import { aliasOperations } from "./aliases.ts";
 import { dataKeyOperations, type Envelopes } from "./data-keys.ts";
 import { grantOperations } from "./grants.ts";
@@ -13,7 +13,7 @@ export function kmsOperations(region: string, envelopes: Envelopes | undefined):
     eraseDeletedKeys(call);
     const output = operation({ ...call, region });
     if (!call.input.flag("DryRun")) return output;
-    throw refusal("DryRunOperationException", "The request would have succeeded, but the DryRun option is set.");
+    throw awsError("DryRunOperationException", "The request would have succeeded, but the DryRun option is set.");
   }]));
 }
 

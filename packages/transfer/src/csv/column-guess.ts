@@ -1,7 +1,7 @@
 // Infers a column's type from all its cells: number, boolean or text. One cell that is neither a number nor a boolean
 // makes the column text, so that no column has two types. An ambiguous cell is reported with its row, not guessed.
 import { documentKind } from "./console-cells.ts";
-import { isGuarded, isMarkedCell } from "./guarded-text.ts";
+import { isGuarded, isMarkedCell } from "./text-escaping.ts";
 import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
 
 export type GuessedType =
@@ -18,7 +18,7 @@ export interface Cell {
   readonly text: string;
 }
 
-const tellingCells = 1000;
+const sampledCells = 1000;
 /** 192.168.100.200 would read as billions. */
 const networkAddress = /^[12]?\d?\d(\.[12]\d\d){3}$/;
 
@@ -33,7 +33,7 @@ export class ColumnGuess {
   #text: Cell | undefined;
   readonly #readings = { ".": new Reading(), ",": new Reading() };
   /** The first cell whose value differs between a decimal point and a decimal comma. */
-  #twofold: Cell | undefined;
+  #ambiguous: Cell | undefined;
   #doubtful: { readonly cell: Cell; readonly choices: readonly string[] } | undefined;
 
   /** Records a trimmed cell. Empty cells and cells with an explicit type are ignored. */
@@ -49,7 +49,7 @@ export class ColumnGuess {
 
   /** Samples the first cells to find out whether a text column is mostly numbers. */
   #seeMore(text: string): void {
-    if (this.#cells > tellingCells) return;
+    if (this.#cells > sampledCells) return;
     if (isWord(text)) this.#words++;
     else this.#numbers++;
   }
@@ -66,7 +66,7 @@ export class ColumnGuess {
     this.#numbers++;
     this.#readings["."].see(point, { row, text });
     this.#readings[","].see(comma, { row, text });
-    if (point && comma && point.plain !== comma.plain) this.#twofold ??= { row, text };
+    if (point && comma && point.plain !== comma.plain) this.#ambiguous ??= { row, text };
     const { isSpaced, decimals, plain } = (point ?? comma) as CellNumber;
     if (!isSpaced || decimals > 0) return;
     this.#doubtful ??= { cell: { row, text }, choices: [`the number ${plain}`, "text"] };
@@ -79,13 +79,13 @@ export class ColumnGuess {
     if (this.#cells === 0 || (this.#booleans > 0 && this.#numbers > 0)) return { kind: "text" };
     if (this.#booleans > 0) return { kind: "boolean" };
     if (this.#doubtful !== undefined) return { kind: "unclear", ...this.#doubtful };
-    const misfit = usual && this.#readings[usual].misfit;
-    if (misfit !== undefined) return { kind: "text", because: misfit };
-    const marks = ([".", ","] as const).filter((mark) => this.#readings[mark].misfit === undefined);
+    const firstNonNumber = usual && this.#readings[usual].firstNonNumber;
+    if (firstNonNumber !== undefined) return { kind: "text", because: firstNonNumber };
+    const marks = ([".", ","] as const).filter((mark) => this.#readings[mark].firstNonNumber === undefined);
     const [only] = marks;
     if (only === undefined) return { kind: "text" };
-    const mark = marks.length === 1 || this.#twofold === undefined ? only : usual;
-    if (mark === undefined) return this.#unclearMark(this.#twofold as Cell);
+    const mark = marks.length === 1 || this.#ambiguous === undefined ? only : usual;
+    if (mark === undefined) return this.#unclearMark(this.#ambiguous as Cell);
     const version = mark === "." ? this.#readings[mark].version : undefined;
     return version === undefined ? { kind: "number", mark } : { kind: "text", because: version };
   }
@@ -98,8 +98,8 @@ export class ColumnGuess {
   get provenMark(): DecimalMark | undefined {
     if (this.#text !== undefined || this.#numbers === 0) return undefined;
     const { ".": point, ",": comma } = this.#readings;
-    if ((point.misfit === undefined) === (comma.misfit === undefined)) return undefined;
-    if (point.misfit === undefined) return ".";
+    if ((point.firstNonNumber === undefined) === (comma.firstNonNumber === undefined)) return undefined;
+    if (point.firstNonNumber === undefined) return ".";
     // 612.345.678 may be a telephone number.
     return comma.hasDecimals ? "," : undefined;
   }
@@ -111,9 +111,10 @@ export class ColumnGuess {
 
   /** Like `type`, for a column that is known to hold numbers: a lone point is then a decimal point. */
   numberType(usual: DecimalMark | undefined): GuessedType {
-    const hasMillions = this.#readings["."].misfit !== undefined && this.#readings[","].misfit === undefined;
-    const mark = this.provenMark ?? (hasMillions ? "," : this.#twofold?.text.includes(",") ? usual : ".");
-    return mark === undefined ? this.#unclearMark(this.#twofold as Cell) : { kind: "number", mark };
+    const hasMillions = this.#readings["."].firstNonNumber !== undefined
+      && this.#readings[","].firstNonNumber === undefined;
+    const mark = this.provenMark ?? (hasMillions ? "," : this.#ambiguous?.text.includes(",") ? usual : ".");
+    return mark === undefined ? this.#unclearMark(this.#ambiguous as Cell) : { kind: "number", mark };
   }
 
   #unclearMark(cell: Cell): GuessedType {
@@ -132,14 +133,14 @@ export function isWord(cell: string): boolean {
 /** The interpretation of a column's cells under one decimal mark. */
 class Reading {
   /** The first cell that is not a number with this mark. */
-  misfit: Cell | undefined;
+  firstNonNumber: Cell | undefined;
   isGrouped = false;
   #decimalsMin = Infinity;
   #decimalsMax = 0;
   #endingInZero: Cell | undefined;
 
   see(number: CellNumber | undefined, cell: Cell): void {
-    if (number === undefined) return void (this.misfit ??= cell);
+    if (number === undefined) return void (this.firstNonNumber ??= cell);
     this.#decimalsMin = Math.min(this.#decimalsMin, number.decimals);
     this.#decimalsMax = Math.max(this.#decimalsMax, number.decimals);
     this.isGrouped ||= number.isGrouped;

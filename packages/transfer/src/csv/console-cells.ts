@@ -32,7 +32,7 @@ export function consoleDocument(cell: string): AttributeValue {
 }
 
 export function consoleSet(cell: string, type: "SS" | "NS" | "BS"): AttributeValue {
-  if (!/^(\{[^]*\}|\[[^]*\])$/.test(cell)) throw new FileProblem(`${shown(cell)} is no set`);
+  if (!/^(\{[^]*\}|\[[^]*\])$/.test(cell)) throw new FileProblem(`${shown(cell)} is not a set`);
   const members = cell.slice(1, -1);
   // Numbers keep all their digits.
   const list: Json = type === "SS" ? parseJson(`[${members}]`)

@@ -53,7 +53,7 @@ export async function* csvRows(chunks: AsyncIterable<string>, separator: string)
       throw new FileProblem(`${place} is longer than the limit of ${figure(rowLengthMax)} bytes` +
         (quoting ? ', perhaps because it has a quote (") that does not end' : ""));
     }
-    throw error instanceof CsvError ? new FileProblem(`${place} is no CSV: ${error.message}`) : error;
+    throw error instanceof CsvError ? new FileProblem(`${place} is not valid CSV: ${error.message}`) : error;
   } finally {
     text.destroy();
   }

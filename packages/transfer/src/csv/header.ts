@@ -151,11 +151,11 @@ function rejectDuplicateColumns(columns: readonly Column[], { isOfConsole }: Hea
   const indexByName = new Map<string, number>();
   for (const { name, index, type } of columns) {
     const whole = isOfConsole === true ? `${name} (${type})` : name;
-    const twin = indexByName.get(whole);
+    const duplicate = indexByName.get(whole);
     indexByName.set(whole, index);
-    if (twin === undefined) continue;
+    if (duplicate === undefined) continue;
     throw new FileProblem(
-      `The header has ${shown(name)} twice, in columns ${twin + 1} and ${index + 1}: rename one of them`);
+      `The header has ${shown(name)} twice, in columns ${duplicate + 1} and ${index + 1}: rename one of them`);
   }
 }
 

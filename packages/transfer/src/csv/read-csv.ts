@@ -6,8 +6,8 @@
 import type { AttributeType, AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
-import { isDamaged, refuseDamage } from "../decode-text.ts";
-import { FileProblem, sentenceForFile, shown } from "../file-problem.ts";
+import { isDamaged, rejectDamage } from "../decode-text.ts";
+import { FileProblem, messageForFile, shown } from "../file-problem.ts";
 import type { ReadRow } from "../read-row.ts";
 import { parsePlainJson, typedValue, valueOfPlain } from "../json/plain-json.ts";
 import { parseJson } from "../json/read-json.ts";
@@ -16,9 +16,9 @@ import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { ColumnGuess, type GuessedType } from "./column-guess.ts";
 import { consoleDocument, consoleSet } from "./console-cells.ts";
 import { csvRows, type CsvRow } from "./csv-rows.ts";
-import { isMarkedCell, textOfCell } from "./guarded-text.ts";
+import { isMarkedCell, textOfCell } from "./text-escaping.ts";
 import { findHeader, type Column, type Header } from "./header.ts";
-import { notesOnLastRow, notesOnText } from "./surprises.ts";
+import { notesOnLastRow, notesOnText } from "./cell-warnings.ts";
 
 export interface CsvOptions {
   readonly key: KeySchema;
@@ -68,7 +68,7 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
   let lastKey = { row: 0, text: "" };
   for await (const { row, cells } of csvRows(open(), header.separator)) {
     if (row < header.row || isBlank(cells, header)) continue;
-    if (cells.some(isDamaged)) refuseDamageIn(cells, row, header);
+    if (cells.some(isDamaged)) rejectDamageIn(cells, row, header);
     if (row === header.row) continue;
     rows++;
     // Units below the header and totals below the rows are not items, and must not make a column text.
@@ -97,10 +97,10 @@ export async function openingOf(chunks: AsyncIterable<string>): Promise<string> 
   return opening.slice(0, headerEndMax);
 }
 
-function refuseDamageIn(cells: readonly string[], row: number, { columns }: Header): void {
+function rejectDamageIn(cells: readonly string[], row: number, { columns }: Header): void {
   const index = cells.findIndex(isDamaged);
   const name = columns.find((column) => column.index === index)?.name;
-  refuseDamage(cells[index] as string, `Row ${row}, column ${name === undefined ? index + 1 : shown(name)},`);
+  rejectDamage(cells[index] as string, `Row ${row}, column ${name === undefined ? index + 1 : shown(name)},`);
 }
 
 function planColumns(
@@ -116,8 +116,8 @@ function planColumns(
   const givenTypes = header.columns.map(({ name, type }) =>
     keyAttributes.find((attribute) => attribute?.name === name)?.type ?? types.get(name) ?? type);
   // A column declared as text, such as a list 1,2, is no evidence for the decimal mark.
-  const telling = guesses.filter((_, at) => (givenTypes[at] ?? "N") === "N");
-  const usual = decimalMark ?? usualMark(header.separator, telling);
+  const numericGuesses = guesses.filter((_, at) => (givenTypes[at] ?? "N") === "N");
+  const usual = decimalMark ?? usualMark(header.separator, numericGuesses);
   const columns = header.columns.map((column, at): PlannedColumn => {
     const { name } = column;
     const guess = guesses[at] as ColumnGuess;
@@ -159,7 +159,7 @@ function unclear(
 ): FileProblem {
   const isText = choices.includes("text");
   return new FileProblem(`Row ${cell.row}, column ${shown(name)}: ${cell.text} can be ${choices.join(" or ")}; `, {
-    flags: isText ? `say --types '${name}:N' or '${name}:S'` : "say --decimal . or --decimal ,",
+    flags: isText ? `pass --types '${name}:N' or '${name}:S'` : "pass --decimal . or --decimal ,",
     file: "write its numbers without separators between thousands, and with a decimal point",
   });
 }
@@ -171,7 +171,7 @@ export async function* csvItems(chunks: AsyncIterable<string>, plan: CsvPlan): A
     try {
       yield { place, item: itemOf(row, plan) };
     } catch (error) {
-      yield { place, problem: (error as Error).message, forFile: sentenceForFile(error), source: row.cells };
+      yield { place, problem: (error as Error).message, forFile: messageForFile(error), source: row.cells };
     }
   }
 }

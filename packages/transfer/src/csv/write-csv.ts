@@ -10,7 +10,7 @@ import { plainText, typedText } from "../json/plain-json.ts";
 import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { isWord } from "./column-guess.ts";
 import { documentKind } from "./console-cells.ts";
-import { cellOfText } from "./guarded-text.ts";
+import { cellOfText } from "./text-escaping.ts";
 import { endsInType, headerCell } from "./header.ts";
 
 /** The number of columns in an Excel sheet. */

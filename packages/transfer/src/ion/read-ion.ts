@@ -5,8 +5,8 @@ import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { typedValue } from "../json/plain-json.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import { base64, checkNesting, type Json } from "@azimuth/model/attribute-json.ts";
-import { FileProblem, sentenceForFile } from "../file-problem.ts";
-import { refuseDeepNesting } from "../json/brackets.ts";
+import { FileProblem, messageForFile } from "../file-problem.ts";
+import { rejectDeepNesting } from "../json/brackets.ts";
 import { jsonTexts } from "../json/json-texts.ts";
 import type { ReadRow } from "../read-row.ts";
 import { setAnnotation } from "./write-ion.ts";
@@ -20,7 +20,7 @@ export async function* ionItems(chunks: AsyncIterable<string>): AsyncGenerator<R
     try {
       for (const item of readIonItems(text)) yield { place, item };
     } catch (error) {
-      yield { place, problem: `${(error as Error).message}`, forFile: sentenceForFile(error), source: text };
+      yield { place, problem: `${(error as Error).message}`, forFile: messageForFile(error), source: text };
     }
   }
 }
@@ -30,10 +30,10 @@ export function* readIonItems(text: string): Generator<Item> {
   if (text.startsWith(binaryMarker) || text.includes("\u0000")) {
     throw new FileProblem("It is binary Ion; items are read from Ion's text format");
   }
-  refuseDeepNesting(text);
+  rejectDeepNesting(text);
   const reader = makeReader(text);
   let value = nextValue(reader);
-  if (value === undefined) throw new FileProblem("It is no Ion: there is no value");
+  if (value === undefined) throw new FileProblem("It is not valid Ion: there is no value");
   for (; value !== undefined; value = nextValue(reader)) {
     const wrapped = value.type === "M" ? value.value.get("Item") : undefined;
     if (wrapped?.type !== "M") throw new FileProblem("It has no Item");
@@ -46,7 +46,7 @@ function nextValue(reader: Reader): AttributeValue | undefined {
     return reader.next() === null ? undefined : valueOf(reader, 0);
   } catch (error) {
     if (error instanceof FileProblem) throw error;
-    throw new FileProblem(`It is no Ion: ${(error as Error).message}`);
+    throw new FileProblem(`It is not valid Ion: ${(error as Error).message}`);
   }
 }
 

@@ -24,7 +24,7 @@ export function scanBrackets(text: string): Brackets {
   return { depthMax, depthAtEnd: depth, ends };
 }
 
-export function refuseDeepNesting(text: string): void {
+export function rejectDeepNesting(text: string): void {
   if (text.length <= bracketDepthMax || scanBrackets(text).depthMax <= bracketDepthMax) return;
   throw new FileProblem(`It is nested deeper than the limit of ${bracketDepthMax} brackets`);
 }

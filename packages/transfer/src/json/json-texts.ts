@@ -12,7 +12,7 @@ export interface JsonText {
 }
 
 const openingLength = 64 * 1024;
-const scanAnswer = /^\s*\{\s*"Items"\s*:\s*(?=\[)/;
+const scanResponse = /^\s*\{\s*"Items"\s*:\s*(?=\[)/;
 
 export async function* jsonTexts(chunks: AsyncIterable<string>): AsyncGenerator<JsonText> {
   let opening = "";
@@ -40,7 +40,7 @@ interface Splitter {
 }
 
 function splitterFor(opening: string): Splitter {
-  const isList = /^\s*\[/.test(opening) || scanAnswer.test(opening);
+  const isList = /^\s*\[/.test(opening) || scanResponse.test(opening);
   const [first = "", second = ""] = opening.trimStart().split(/[\r\n]+\s*/, 2);
   const isOpen = scanBrackets(first).depthAtEnd > 0;
   return isList || (isOpen && !second.startsWith("{")) ? new ValueSplitter() : new LineSplitter();
@@ -92,7 +92,7 @@ class ValueSplitter implements Splitter {
     this.#rest += chunk;
     if (this.#isFirst) {
       this.#isFirst = false;
-      const before = scanAnswer.exec(this.#rest)?.[0] ?? "";
+      const before = scanResponse.exec(this.#rest)?.[0] ?? "";
       this.#line += before.split("\n").length - 1;
       this.#at = before.length;
     }
@@ -107,7 +107,7 @@ class ValueSplitter implements Splitter {
         // The escaped character may be in the next chunk.
         marks.lastIndex = index + 2;
         next = Math.max(next, index + 2);
-      } else if (this.#meet(mark, index)) {
+      } else if (this.#handleMark(mark, index)) {
         yield { text: this.#rest.slice(this.#begin, index + 1), line: this.#beginLine };
       }
     }
@@ -119,7 +119,7 @@ class ValueSplitter implements Splitter {
   }
 
   /** Processes a bracket or quote, and returns whether it ends a value. */
-  #meet(mark: string, index: number): boolean {
+  #handleMark(mark: string, index: number): boolean {
     if (mark === "\n") this.#line++;
     else if (mark === '"') this.#isText = !this.#isText;
     else if (!this.#isText) {
@@ -141,6 +141,6 @@ class ValueSplitter implements Splitter {
 
 function rejectOversized(text: string, line: number): void {
   if (text.length <= itemTextLengthMax) return;
-  throw new FileProblem(`What begins on line ${line} is longer than any item (the limit is ` +
+  throw new FileProblem(`The text that begins on line ${line} is longer than any item (the limit is ` +
     `${figure(itemTextLengthMax)} characters): is this a file of items in JSON?`);
 }

@@ -7,7 +7,7 @@ import {
 } from "@azimuth/model/attribute-json.ts";
 import { parseNumber } from "@azimuth/model/number.ts";
 import { parse } from "lossless-json";
-import { refuseDeepNesting } from "./brackets.ts";
+import { rejectDeepNesting } from "./brackets.ts";
 
 export const typedMember = "$dynamodb";
 
@@ -22,7 +22,7 @@ class WrittenNumber {
 
 /** Throws a SyntaxError if the text is not JSON, or if an object has a member twice with different values. */
 export function parsePlainJson(text: string): Json {
-  refuseDeepNesting(text);
+  rejectDeepNesting(text);
   return parse(text, undefined, (number) => new WrittenNumber(number));
 }
 
@@ -52,7 +52,7 @@ export function checkTyped(json: Json): void {
     checkAttributeValueType(json);
   } catch (error) {
     if ((error as Error).message !== "") throw error;
-    throw serializationException("A value has an array where none belongs, or binary data that is not base64");
+    throw serializationException("A value has an unexpected array, or binary data that is not base64");
   }
 }
 

@@ -3,10 +3,10 @@
 // them: it is always a string, a number or binary, so a key that is an object is typed.
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { isAttributeType, isJsonObject, parseItem, type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
-import { refuseDamage } from "../decode-text.ts";
-import { FileProblem, sentenceForFile } from "../file-problem.ts";
+import { rejectDamage } from "../decode-text.ts";
+import { FileProblem, messageForFile } from "../file-problem.ts";
 import type { ReadRow } from "../read-row.ts";
-import { objectsInRow, refuseDeepNesting } from "./brackets.ts";
+import { objectsInRow, rejectDeepNesting } from "./brackets.ts";
 import { jsonTexts } from "./json-texts.ts";
 import { checkTyped, parsePlainJson, valueOfPlain } from "./plain-json.ts";
 
@@ -26,10 +26,10 @@ export function exportedJsonItems(chunks: AsyncIterable<string>): AsyncGenerator
 async function* rowsOf(chunks: AsyncIterable<string>, read: (text: string) => Item): AsyncGenerator<ReadRow> {
   const rowOf = (text: string, place: string): ReadRow => {
     try {
-      refuseDamage(text, "It");
+      rejectDamage(text, "It");
       return { place, item: read(text) };
     } catch (error) {
-      return { place, problem: (error as Error).message, forFile: sentenceForFile(error), source: text };
+      return { place, problem: (error as Error).message, forFile: messageForFile(error), source: text };
     }
   };
   for await (const { text, line } of jsonTexts(chunks)) {
@@ -49,7 +49,7 @@ export function typedItem(json: JsonObject): Item {
 /** Parses an item, and throws if it is invalid. `partitionKey` names an attribute that every item has. */
 export function readJsonItem(text: string, partitionKey: string): Item {
   const json = parseJson(text);
-  if (!isJsonObject(json)) throw new FileProblem("It is no object");
+  if (!isJsonObject(json)) throw new FileProblem("It is not an object");
   const wrapped = json["Item"];
   const isWrapped = isJsonObject(wrapped) && !(partitionKey in json);
   const typed = isWrapped ? wrapped : isTyped(json[partitionKey]) ? json : undefined;
@@ -65,11 +65,11 @@ function isTyped(value: Json): boolean {
 
 /** Throws a FileProblem. */
 export function parseJson(text: string): Json {
-  refuseDeepNesting(text);
+  rejectDeepNesting(text);
   try {
     return JSON.parse(text) as Json;
   } catch (error) {
-    throw new FileProblem(`It is no JSON: ${(error as Error).message.replaceAll(/\s+/g, " ")}`);
+    throw new FileProblem(`It is not valid JSON: ${(error as Error).message.replaceAll(/\s+/g, " ")}`);
   }
 }
 
@@ -77,6 +77,6 @@ function parsedExactly(text: string): Json {
   try {
     return parsePlainJson(text);
   } catch (error) {
-    throw new FileProblem(`It is not clear: ${(error as Error).message}`);
+    throw new FileProblem(`It is ambiguous: ${(error as Error).message}`);
   }
 }

@@ -4,7 +4,7 @@
 //   a model of NoSQL Workbench    {"DataModel": [{"TableName": "Music", "TableData": […], "TableFacets": […]}]}
 import { isJsonObject, type Json, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
-import { refuseDamage } from "../decode-text.ts";
+import { rejectDamage } from "../decode-text.ts";
 import { FileProblem } from "../file-problem.ts";
 import { documentLengthMax, figure } from "../limits.ts";
 import type { ReadRow } from "../read-row.ts";
@@ -38,7 +38,7 @@ export async function readTableDocument(chunks: AsyncIterable<string>): Promise<
   }
   kind ??= kindOf(text);
   if (kind === undefined) return undefined;
-  refuseDamage(text, "It");
+  rejectDamage(text, "It");
   const documents = (objectsInRow(text) ?? [text]).map(parseJson).map(objectIn);
   if (kind === "request file") return tablesOfRequests(documents);
   const tables = documents.flatMap((model) => listIn(model["DataModel"])).map(objectIn);
@@ -56,12 +56,12 @@ function tablesOfRequests(documents: readonly JsonObject[]): readonly DocumentTa
   for (const document of documents) {
     const tables = isJsonObject(document["RequestItems"]) ? document["RequestItems"] : document;
     for (const [name, requests] of Object.entries(tables)) {
-      if (!Array.isArray(requests)) throw new FileProblem(`The requests for ${name} are no list`);
+      if (!Array.isArray(requests)) throw new FileProblem(`The requests for ${name} are not a list`);
       const rows = rowsByTable.get(name) ?? [];
       rowsByTable.set(name, rows);
       for (const request of requests.map(objectIn)) {
         const place = `request ${rows.length + 1} for ${name}`;
-        const problem = "It is no PutRequest, and an import only puts items";
+        const problem = "It is not a PutRequest, and an import only puts items";
         const put = request["PutRequest"];
         rows.push(put === undefined ? { place, problem, source: request } : rowOf(objectIn(put)["Item"], place));
       }

@@ -1,7 +1,7 @@
 // Invokes functions: over HTTP, or as modules in worker threads (real-module-function.ts). On-failure messages are
 // appended to a file, one per line, or posted to a URL.
 import { appendFile } from "node:fs/promises";
-import type { Answer, FunctionInvoker, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
+import type { InvocationResult, FunctionInvoker, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import { isAddress, type FunctionSettings } from "@azimuth/consumers/functions/function-flags.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { ModuleFunction } from "./real-module-function.ts";
@@ -27,9 +27,9 @@ export function createRealFunctions(
   for (const [name, target] of functions) {
     if (!isAddress(target)) modules.set(name, new ModuleFunction({ name, file: target, timeoutMs, log, environment }));
   }
-  const lastCallByUrl = new Map<string, Promise<Answer>>();
+  const lastCallByUrl = new Map<string, Promise<InvocationResult>>();
   /** The emulator rejects a second call, or crashes, while it handles one. */
-  const postInTurn = (url: string, invocation: Invocation): Promise<Answer> => {
+  const postInTurn = (url: string, invocation: Invocation): Promise<InvocationResult> => {
     if (!emulatorPath.test(url)) return post(url, invocation, timeoutMs);
     const call = Promise.resolve(lastCallByUrl.get(url)).then(() => post(url, invocation, timeoutMs));
     lastCallByUrl.set(url, call);
@@ -63,7 +63,7 @@ function request(url: string, body: string, timeoutMs: number): Promise<Response
 }
 
 /** Invokes a function over HTTP. This also works with Lambda's runtime interface emulator. */
-async function post(url: string, { event }: Invocation, timeoutMs: number): Promise<Answer> {
+async function post(url: string, { event }: Invocation, timeoutMs: number): Promise<InvocationResult> {
   try {
     const response = await request(url, event, timeoutMs);
     const text = await response.text();

@@ -4,7 +4,7 @@
 import { statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { Answer, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
+import type { InvocationResult, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 
 export interface ModuleFunctionOptions {
@@ -49,7 +49,7 @@ export class ModuleFunction {
     this.#options = options;
   }
 
-  async call(invocation: Invocation): Promise<Answer> {
+  async call(invocation: Invocation): Promise<InvocationResult> {
     if (this.#busy >= threadsMax) return { kind: "unreachable", error: "too many calls at the same time" };
     let thread: Thread;
     try {

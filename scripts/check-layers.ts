@@ -1,7 +1,7 @@
-// Checks the layers of ARCHITECTURE.md: a package imports only packages of lower layers, by the file that owns the
-// thing. No barrel files, no files that import each other in a circle, no reaching into a neighbour's folder by a
-// relative path, and only tests, scripts and the lab import the simulation.
-//   node scripts/check-layers.ts        prints each breach as path:line: message
+// Checks the layers of ARCHITECTURE.md: a package imports only from lower layers, and names the file that defines what
+// it imports. Barrel files, import cycles and relative imports across packages are errors. Only tests, scripts and the
+// lab may import the simulation.
+//   node scripts/check-layers.ts        prints each violation as path:line: message
 import { posix } from "node:path";
 import { findCircles, importPattern } from "./circles.ts";
 import { sourceFiles, type SourceFile } from "./source-files.ts";
@@ -31,7 +31,7 @@ export function findBreaches(files: readonly SourceFile[]): readonly Breach[] {
   return files.filter(({ path }) => /\.(tsx?|js|cjs|mjs)$/.test(path)).flatMap(breachesOf);
 }
 
-/** ARCHITECTURE.md has the layers as a table; the two must say the same. */
+/** Finds differences between ARCHITECTURE.md's table of layers and `layerOf`. */
 export function findDocumentedLayers({ path, text }: SourceFile): readonly Breach[] {
   const documented = new Map<string, { readonly layer: number; readonly line: number }>();
   for (const [index, row] of text.split("\n").entries()) {
@@ -89,7 +89,7 @@ function judgeRelative(path: string, owner: string | undefined, target: string):
   return reached === owner ? undefined : `reaches out of its package: ${target}`;
 }
 
-/** A file that only hands on what others own, or is named like one. */
+/** Returns whether a file re-exports from other files, or is named like a barrel file. */
 function isBarrel(file: SourceFile): boolean {
   if (file.path.endsWith("/src/index.ts")) return true;
   const code = file.text.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("//"));
@@ -105,7 +105,7 @@ function isTest(path: string): boolean {
 }
 
 if (import.meta.main) {
-  // The tests of this script hold what it must find.
+  // This script's tests contain deliberate violations.
   const files = sourceFiles().filter(({ path }) => !path.startsWith("scripts/test/"));
   const documents = files.filter(({ path }) => path === "ARCHITECTURE.md");
   const circles = findCircles(files.filter(({ path }) => /\.(tsx?|js|mjs)$/.test(path)));

@@ -1,6 +1,6 @@
-// npm run check: types, once more with Node 18's library for what the npm package runs there and with a browser's for
-// the two pages, lint, layers, tidiness: at the same time, each with the time it took. The findings come first,
-// the verdict is the last line.
+// npm run check: runs the type checks, the linter, the layer check and tidy.ts concurrently, and reports the duration
+// of each. Types are also checked against Node 18's library for the npm package, and against a browser's for the two
+// pages. Findings are printed first, and the last line is the result.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { root } from "./source-files.ts";
@@ -15,7 +15,7 @@ const bin = (name: string): string => join(root, "node_modules", ".bin", name);
 const script = (name: string): Step =>
   ({ name, command: process.execPath, words: ["--disable-warning=ExperimentalWarning", join(root, "scripts", name)] });
 
-/** The compiler remembers what it found, so that the next check only looks at files that an edit concerns. */
+/** The compiler runs incrementally, so the next check covers only the files that an edit affects. */
 const types = (name: string, folder: string): Step => {
   const memory = join(root, "node_modules", ".cache", `${name.replace(" ", "-")}.tsbuildinfo`);
   return { name, command: bin("tsc"), words: ["--noEmit", "--incremental", "--tsBuildInfoFile", memory, "-p", folder] };

@@ -1,15 +1,15 @@
-// Files that import each other in a circle: none of them can be understood, tested or moved alone.
+// Finds import cycles. A file in a cycle cannot be understood, tested or moved on its own.
 import { posix } from "node:path";
 import type { SourceFile } from "./source-files.ts";
 
-/** Every form of import, the one for its effects and the one at run time too. */
+/** A pattern for every form of import, including side-effect and dynamic imports. */
 export const importPattern = /\b(?:from|import)\s*\(?\s*"([^"]+)"/g;
 
-/** Each circle once, as the paths of its files in the order in which they were met. */
+/** Returns each cycle once, as the paths of its files in the order in which they were visited. */
 export function findCircles(files: readonly SourceFile[]): readonly (readonly string[])[] {
   const imports = new Map(files.map(({ path, text }) =>
     [path, Array.from(text.matchAll(importPattern), ([, target = ""]) => resolved(path, target))]));
-  // Tarjan's algorithm: files that reach each other are left on the stack together.
+  // In Tarjan's algorithm, the files of a strongly connected component remain on the stack together.
   const numbers = new Map<string, number>();
   const lowest = new Map<string, number>();
   const stack: string[] = [];

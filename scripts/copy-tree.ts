@@ -26,7 +26,7 @@ export function copyTree(): string {
   for (const folder of ["packages", "services"]) {
     for (const name of readdirSync(join(copy, folder))) {
       symlinkSync(join(copy, folder, name), join(modules, workspaceScope, name));
-      // A version that differs from the one all others use.
+      // A package may have its own version of a dependency.
       const own = join(folder, name, "node_modules");
       if (existsSync(join(root, own))) symlinkSync(join(root, own), join(copy, own));
     }

@@ -1,13 +1,13 @@
-// Checks whether the packages that package-lock.json names are really in node_modules. npm leaves a list of
-// installed packages there, but that list is not enough: an install without development dependencies has one too,
-// and so has a folder from which something was deleted. Plain CommonJS for any Node.
+// Checks that the packages in package-lock.json are really in node_modules. npm's own list of installed packages is not
+// sufficient: it also exists after an install without development dependencies, and after files were deleted. This file
+// is plain CommonJS, so that it runs on any Node.
 "use strict";
 const { chmodSync, existsSync, readdirSync, readFileSync, statSync } = require("node:fs");
 const { join } = require("node:path");
 
 /**
- * The first package that is missing or has another version; undefined when all are there. Packages for other systems
- * may be missing. `development` says whether those that only tests and checks need count.
+ * Returns the first package that is missing or has the wrong version, or undefined. Packages for other platforms may be
+ * missing. `development` includes the development dependencies.
  */
 function findMissing(root, { development }) {
   const wanted = packagesIn(join(root, "package-lock.json"));
@@ -15,7 +15,7 @@ function findMissing(root, { development }) {
   if (installed === undefined) return "node_modules";
   for (const [path, entry] of Object.entries(wanted ?? {})) {
     if (!path.includes("node_modules/") || entry.optional || entry.devOptional) continue;
-    // Of a folder that is linked only the folder itself is marked.
+    // For a linked package, only the link's target has the `dev` flag.
     const { dev } = (entry.link && wanted[entry.resolved]) || entry;
     if (dev && !development) continue;
     const isThere = existsSync(join(root, path, "package.json")) && installed[path]?.version === entry.version;
@@ -24,7 +24,7 @@ function findMissing(root, { development }) {
   return undefined;
 }
 
-/** Undefined when there is no such file, or only a part of one. */
+/** Returns undefined if the file is missing or incomplete. */
 function packagesIn(lockFile) {
   try {
     return JSON.parse(readFileSync(lockFile, "utf8")).packages;
@@ -39,14 +39,14 @@ function fixExecuteBits(root) {
   const commands = filesIn(join(modules, ".bin")).map((name) => join(modules, ".bin", name));
   const compilers = filesIn(join(modules, "@typescript"))
     .map((name) => join(modules, "@typescript", name, "lib", "tsc"));
-  // npm makes no link to a command that came only after it, as the pinned Node does without install scripts.
+  // npm does not link a command that appears after the install, as the pinned Node does without install scripts.
   const node = join(modules, "node", "bin", "node");
   for (const path of [node, ...commands, ...compilers]) {
     try {
       const { mode } = statSync(path);
       if ((mode & 0o111) === 0) chmodSync(path, mode | 0o755);
     } catch {
-      // The file is missing or may not be changed; the script that needs it reports that.
+      // The file is missing or read-only; the script that needs it reports that.
     }
   }
 }

@@ -1,6 +1,6 @@
-// Tells Node where the project's own modules are, in the processes that a checkout starts. For each import
-// Node would look at the disk and at package.json files, which is a third of a process's start. Here it is
-// asked once for each package; all other imports of TypeScript files follow from their names.
+// Speeds up module resolution in the processes that a checkout starts. For each import, Node would check the disk and
+// package.json files, which takes a third of a process's startup time. This hook asks Node once per package, and
+// derives all other imports of TypeScript files from their specifiers.
 "use strict";
 const { readFileSync } = require("node:fs");
 const { registerHooks } = require("node:module");
@@ -10,7 +10,7 @@ const { isMainThread } = require("node:worker_threads");
 const ownModule = /^(@azimuth\/[^/]+\/)(.+)$/;
 const folderByPackage = new Map();
 
-// The threads of users' functions inherit this file, and are left as they are.
+// The worker threads of users' functions inherit this file, but keep the default resolution.
 if (isMainThread) registerHooks({ resolve, load });
 
 function resolve(specifier, context, askNode) {

@@ -3,20 +3,20 @@
 import { childrenOf, readTree, type Tree } from "./syntax-tree.ts";
 
 export interface FunctionLength {
-  /** As the code calls it; where it has no name of its own, of what it is given to. */
+  /** The function's name or, if it is anonymous, the name of what it is assigned or passed to. */
   readonly name: string;
   readonly line: number;
   readonly lines: number;
 }
 
-/** Functions of fewer lines are part of the one around them: callbacks and the like. */
+/** The minimum length of a nested function that counts separately. Shorter callbacks count towards their parent. */
 const innerLinesMin = 4;
 
 export function functionLengths(text: string): readonly FunctionLength[] {
   const lineOf = (position: number): number => text.slice(0, position).split("\n").length;
   const found: FunctionLength[] = [];
 
-  /** Lines of the functions directly in `node`. */
+  /** Returns the number of lines in the functions that are nested directly in `node`. */
   const walk = (node: Tree, name: string): number => {
     const own = nameIn(node) ?? name;
     let inner = 0;

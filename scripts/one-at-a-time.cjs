@@ -1,18 +1,16 @@
-// Lets one command at a time change what is installed in a checkout: two npm processes that write to one node_modules
-// ruin each other's installation. The lock is a file with the pid of its holder. If the holder has died, the next
-// command removes the file. Only one command may do that at a time, or a slower one would remove the new lock of a
-// faster one. Plain CommonJS for any Node.
+// A lock that serializes installs in a checkout, because two npm processes that write to one node_modules corrupt it.
+// The lock is a file with its holder's pid. If the holder has died, the next command removes the file. That removal is
+// itself exclusive, or a slower command would remove the new lock of a faster one. This file is plain CommonJS, so that
+// it runs on any Node.
 "use strict";
 const { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, unlinkSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
 
 const pollMs = 100;
-/** A file that has been empty for longer was left by a process that died before it had written its number. */
+/** The time after which an empty lock file is stale: its process died before it wrote its pid. */
 const writingMs = 2_000;
 
-/**
- * Calls `work` when no other process does it, and returns its result. `say` is called with the process it waits for.
- */
+/** Calls `work` while holding the lock, and returns its result. `say` receives a message if it has to wait. */
 function oneAtATime(root, say, work) {
   const lock = join(root, ".installing");
   let told = false;
@@ -26,7 +24,7 @@ function oneAtATime(root, say, work) {
     sleep(pollMs);
   }
   const release = () => existsSync(lock) && unlinkSync(lock);
-  // Also when the work ends the process.
+  // Release the lock even if `work` exits the process.
   process.once("exit", release);
   try {
     return work();
@@ -41,12 +39,12 @@ function take(lock) {
     writeFileSync(lock, `${process.pid} ${commandLineOf(process.pid)}`, { flag: "wx" });
     return true;
   } catch (error) {
-    // A process that may not write here can do no harm either.
+    // A process that cannot write here needs no lock.
     return error.code !== "EEXIST";
   }
 }
 
-/** The pid of the process that has the lock; "" while that process is writing it, undefined when the lock is free. */
+/** Returns the pid of the lock's holder, "" while the holder is writing it, or undefined if the lock is free. */
 function holderOf(lock) {
   try {
     const text = readFileSync(lock, "utf8");
@@ -83,7 +81,7 @@ function isAlive(pid) {
   }
 }
 
-/** By which a process is told from a later one of the same number, where the system shows it in a file. */
+/** Returns a process's command line, if the system exposes it as a file. It is used to detect a reused pid. */
 function commandLineOf(pid) {
   const path = `/proc/${pid}/cmdline`;
   return existsSync(path) ? readFileSync(path, "utf8").split("\0").join(" ") : "";

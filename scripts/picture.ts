@@ -1,6 +1,6 @@
-// npm run picture: makes docs/images/console.png, the README's picture of the console. It does on the real page of a
-// fresh cluster what a newcomer does: it starts the built-in load, cuts the power of az-2, and looks when the leaders
-// have moved. It needs Chromium; every process that it starts ends with it.
+// npm run picture: generates docs/images/console.png, the README's screenshot of the console. It opens the console of a
+// fresh cluster, starts the built-in load, cuts the power of az-2, and takes the screenshot after the leaders have
+// moved. It needs Chromium, and stops every process that it starts.
 //   npm run picture -- [FILE.png]
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const browserPath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin
 const target = process.argv[2] ?? join(root, "docs/images/console.png");
 const size = { width: 1280, height: 925 };
 const bytesMax = 200_000;
-/** The load runs so long before the zone goes, and after its leaders have moved. */
+/** The time for which the load runs before the zone fails, and again after its leaders have moved. */
 const watchMs = 20_000;
 const patienceMs = 120_000;
 

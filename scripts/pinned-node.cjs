@@ -1,7 +1,7 @@
-// Finds the Node that runs Azimuth: the one that npm installed (package `node`), or else the one that runs this
-// script, if it is new enough. npm leaves the binary out when install scripts are turned off, and it runs on fewer
-// systems than Node has been built for, so this script installs the binary where that helps, and otherwise says in
-// a sentence what is wrong. Plain CommonJS for any Node.
+// Finds the Node that runs Azimuth: the one that npm installed (package `node`), or else the current one if it is new
+// enough. npm omits the binary when install scripts are disabled, and the binary supports fewer systems than Node does.
+// This script therefore installs the binary where that helps, and otherwise explains the problem. It is plain CommonJS,
+// so that it runs on any Node.
 "use strict";
 const { existsSync, mkdirSync, rmSync, symlinkSync } = require("node:fs");
 const { join } = require("node:path");
@@ -10,11 +10,11 @@ const { oneAtATime } = require("./one-at-a-time.cjs");
 
 const leastMajor = 24;
 
-/** `node` is a path to run, or undefined with a `problem` in its place. `say` hears of an installation. */
+/** Returns either `node`, the path to run, or a `problem`. `say` receives a message about an installation. */
 function findNode(root, say, own = { path: process.execPath, version: process.versions.node }) {
   const folder = join(root, "node_modules", "node");
   const pinned = join(folder, "bin", process.platform === "win32" ? "node.exe" : "node");
-  // npm puts it before all others on the path of what it runs.
+  // npm puts the pinned Node first on the PATH of its scripts.
   if (own.path === pinned) return { node: pinned };
   let complaint = complaintOf(pinned);
   if (complaint !== undefined && existsSync(folder) && explain(complaint, pinned) === undefined) {
@@ -31,7 +31,7 @@ function findNode(root, say, own = { path: process.execPath, version: process.ve
   return { problem: `Node ${leastMajor} is needed and this is ${own.version}; ${reason}.` };
 }
 
-/** Undefined when it runs; else what the system says about it. */
+/** Returns the error from running `node`, or undefined if it runs. */
 function complaintOf(node) {
   if (!existsSync(node)) return "it is missing";
   const { error, status, signal, stderr } = spawnSync(node, ["--version"], { encoding: "utf8" });
@@ -39,7 +39,7 @@ function complaintOf(node) {
   return error?.code ?? (stderr.trim().split("\n")[0] || `it ended with ${signal ?? status}`);
 }
 
-/** Explains the failures that another installation would not mend, and says what to do. */
+/** Explains the failures that a reinstall would not fix, and says what to do. */
 function explain(complaint, pinned) {
   if (/GLIBC(XX)?_/.test(complaint)) {
     return "its libraries are too old to run that one; take Debian 12, Ubuntu 22.04 or a newer system";
@@ -53,9 +53,9 @@ function explain(complaint, pinned) {
   return undefined;
 }
 
-/** Runs the package's own install script and returns what is still wrong. */
+/** Runs the package's install script and returns the remaining error, if any. */
 function reinstall(folder, pinned) {
-  // While it is there, npm would run its own scripts with it; and it is a link to the one further down.
+  // npm would run its own scripts with the broken binary, which is a link to the one in a nested package.
   rmSync(pinned, { force: true });
   rmSync(join(folder, "node_modules"), { recursive: true, force: true });
   const installer = join(folder, "installArchSpecificPackage.js");
@@ -66,7 +66,7 @@ function reinstall(folder, pinned) {
   return complaint;
 }
 
-/** `node_modules/.bin/node`, which npm leaves out when there is nothing yet to link to. */
+/** Creates `node_modules/.bin/node`, which npm omits if the binary does not exist yet. */
 function linkCommand(folder) {
   const link = join(folder, "..", ".bin", "node");
   if (process.platform === "win32" || existsSync(link)) return;

@@ -1,8 +1,8 @@
-// Makes a checkout runnable before each npm command: installs dependencies that are missing or of another version
-// than the lock file's, and finds a Node that is new enough. A user's npm settings (production, omit, ignore-scripts)
-// are meant for their own projects and must not leave this one half installed. Installed packages stay until npm has
-// the rest. An install under way is waited for, and one that was interrupted is finished by the next command. Written
-// for any Node that npm runs on, so it is plain CommonJS and uses no dependency. Exports the path of the Node to run.
+// Makes a checkout runnable before each npm command: installs dependencies that are missing or differ from the lock
+// file, and finds a Node that is new enough. A user's npm settings (production, omit, ignore-scripts) are meant for
+// their own projects and must not leave this one half installed. Installed packages are kept while npm adds the rest. A
+// command waits for an install in progress, and completes an interrupted one. This file must run on any Node that npm
+// runs on, so it is plain CommonJS without dependencies. It exports the path of the Node to run.
 "use strict";
 const { accessSync, constants, existsSync } = require("node:fs");
 const { join } = require("node:path");
@@ -12,7 +12,7 @@ const { oneAtATime } = require("./one-at-a-time.cjs");
 const { findNode } = require("./pinned-node.cjs");
 
 const root = join(__dirname, "..");
-/** Each of these may be set the other way for good in a user's .npmrc or environment. */
+/** Overrides for settings that a user's .npmrc or environment may change. */
 const npmSettings = [
   "--include=dev", "--include=optional", "--global=false", "--dry-run=false", "--package-lock=true",
   "--legacy-peer-deps=false", "--install-strategy=hoisted", "--bin-links=true",
@@ -64,7 +64,7 @@ function runNpm(words) {
   return result.status === 0;
 }
 
-/** Not to standard output: some commands are run for what they print there. */
+/** Writes to standard error, because the standard output of some commands is parsed. */
 function say(sentence) {
   process.stderr.write(`azimuth: ${sentence}\n`);
 }

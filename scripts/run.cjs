@@ -2,7 +2,7 @@
 "use strict";
 const { join } = require("node:path");
 const { spawn } = require("node:child_process");
-// Installs what is missing.
+// This installs missing dependencies.
 const { node } = require("./prepare.cjs");
 
 const modules = join(__dirname, "..", "node_modules");

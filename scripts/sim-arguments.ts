@@ -1,6 +1,5 @@
-// Parses the command line of `npm run sim`, or throws a FlagError that says in one sentence what is wrong with it. No
-// seed runs before the whole command line is valid, because a mistake must not look like a batch of seeds that ended
-// well.
+// Parses the command line of `npm run sim`, or throws a FlagError with a one-line message. No seed runs until the whole
+// command line is valid, because a usage error must not look like a batch of seeds that passed.
 import { FlagError, oneOf, parseWords, wholeNumber } from "@azimuth/foundation/flags.ts";
 import type { CorpusEntry } from "@azimuth/simulation/corpus.ts";
 import { workloadNames } from "@azimuth/simulation/random-options.ts";
@@ -57,18 +56,18 @@ const options = {
   corpus: { type: "boolean", default: false },
   first: { type: "boolean", default: false },
   help: { type: "boolean", default: false },
-  /** Used by the script itself: runs what is read from standard input and prints a line of JSON for each. */
+  /** The internal worker mode: it runs the jobs from standard input and prints a line of JSON for each. */
   worker: { type: "boolean", default: false },
   digest: { type: "boolean", default: false },
 } as const;
 
 export interface Job extends CorpusEntry {
   readonly stopAtMs?: number | undefined;
-  /** A file, or the name of a ready drill, whose faults take the place of drawn ones. */
+  /** A drill file, or the name of a built-in drill, whose faults replace the random ones. */
   readonly drill?: string | undefined;
 }
 
-/** What every seed runs under. */
+/** The settings that all seeds share. */
 export type RunRequest = Omit<Job, "seed">;
 
 export type SimArguments =
@@ -120,7 +119,7 @@ export function parseSimArguments(argv: readonly string[]): SimArguments {
   };
 }
 
-/** Refuses flags that would have no effect, because the user expects one. */
+/** Rejects flags that would have no effect, because the user expects one. */
 function refuseWhatWouldBeIgnored(flags: Flags): void {
   const refuse = (flag: keyof Flags, others: readonly (keyof Flags)[]): void => {
     const isGiven = (name: keyof Flags): boolean => flags[name] !== undefined && flags[name] !== false;
@@ -162,7 +161,7 @@ function namesIn(text: string): readonly string[] {
   return names;
 }
 
-/** The command that runs a job again. */
+/** Returns the command that replays a job. */
 export function replayOf({ seed, loadMs, stopAtMs, scenario, workloads, drill }: Job): string {
   const until = loadMs === defaultLoadMs ? "" : ` --until ${loadMs}`;
   const stop = stopAtMs === undefined ? "" : ` --stop-at ${stopAtMs}`;

@@ -1,5 +1,5 @@
-// npm run sim -- --link LINK, or --lesson FILE: a run of the lab without a browser. sim.ts starts this as a process
-// of its own, because the lab's bugs are planted while the cluster's sources are loaded.
+// npm run sim -- --link LINK, or --lesson FILE: runs the lab without a browser. sim.ts starts this script as a separate
+// process, because the lab's bugs are injected while the cluster's sources are loaded.
 import "@azimuth/lab/bugs/load-planted.ts";
 import { readFileSync } from "node:fs";
 import { between } from "@azimuth/lab/recording/recording.ts";

@@ -1,9 +1,9 @@
-// npm run sim: the whole cluster under deterministic simulation. sim-arguments.ts has its command line
-// (`npm run sim -- --help`).
+// npm run sim: runs the whole cluster under deterministic simulation. sim-arguments.ts defines the command line (`npm
+// run sim -- --help`).
 //
-// Every run starts with seed and commit and ends with a verdict. A failure prints what happened around its first
-// counter-example, its last events, where every replica stood if the run was given up, and the command that replays it.
-// Many seeds run in worker processes, which are this script again, with a line of JSON for each run.
+// Every run first prints its seed and commit, and ends with a verdict. A failure prints the events around its first
+// counter-example, its last events, the state of every replica if the run was aborted, and the command that replays it.
+// Multiple seeds run in worker processes of this script, which print a line of JSON for each run.
 import { spawn, spawnSync, execFileSync } from "node:child_process";
 import { createHash, randomInt } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -23,7 +23,7 @@ import {
 import { parseSimArguments, replayOf, usage, type Job, type SimArguments } from "./sim-arguments.ts";
 
 const progressWidth = 30;
-/** Without a terminal, progress is a line now and then. */
+/** The number of seeds between progress lines when the output is not a terminal. */
 const linesEvery = 50;
 const lineLengthMax = 300;
 
@@ -48,7 +48,7 @@ function commit(): string {
 interface RunSettings {
   readonly trace: boolean;
   readonly digest: boolean;
-  /** Where to write the histories. */
+  /** The file to which the histories are written. */
   readonly history: string | undefined;
 }
 
@@ -80,7 +80,7 @@ function stepsOf(drill: string): Drill["steps"] {
   }
 }
 
-/** A file for each workload, and one for the picture of each counter-example. */
+/** Writes a file for each workload, and a diagram for each counter-example. */
 function writeHistories(file: string, { historyByWorkload, anomaliesByWorkload }: SimulationRun): void {
   for (const [workload, events] of historyByWorkload) {
     if (events.length === 0) continue;
@@ -102,7 +102,7 @@ function fileOf(file: string, part: string, extension?: string): string {
   return `${dir === "" ? "" : `${dir}/`}${name}.${part}${extension ?? ext}`;
 }
 
-/** Before a long run, not after it. */
+/** Fails before a long run instead of after it. */
 function assertWritable(file: string): void {
   const path = fileOf(file, "try");
   try {
@@ -152,11 +152,11 @@ async function work(digest: boolean): Promise<void> {
 interface WorkersOptions {
   readonly workersMax?: number | undefined;
   readonly digests?: boolean;
-  /** The binary that runs them. */
+  /** The Node binary that runs the workers. */
   readonly node?: string | undefined;
 }
 
-/** Runs jobs in worker processes; `each` gets every line, in the order in which they end, and may stop the rest. */
+/** Runs jobs in worker processes. `each` receives every result in order of completion, and may stop the rest. */
 function runMany(
   jobs: readonly Job[],
   each: (line: WorkerLine) => boolean,
@@ -285,7 +285,7 @@ function jobsOf({ seeds, request }: ManyArguments): readonly Job[] {
 }
 
 async function main(words: SimArguments): Promise<boolean> {
-  // A drill that is none must not end the workers one by one.
+  // Validate the drill here, so that an invalid one does not crash each worker in turn.
   if ("request" in words && words.request.drill !== undefined) stepsOf(words.request.drill);
   switch (words.mode) {
     case "help":

@@ -1,5 +1,4 @@
-// Lists the repository's own files, for the checks: tracked ones and new ones, without what .gitignore leaves out.
-// Read once.
+// Lists the repository's files for the checks: tracked and new ones, except those that .gitignore excludes.
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,12 +6,12 @@ import { join } from "node:path";
 export const root = join(import.meta.dirname, "..");
 
 export interface SourceFile {
-  /** Relative to the repository, with forward slashes. */
+  /** The path relative to the repository, with forward slashes. */
   readonly path: string;
   readonly text: string;
 }
 
-/** Their content is no text, so the lists leave them out. */
+/** The extensions of binary files, which the lists omit. */
 export const binary = /\.(png|jpg|ico|woff2?|gz|zip|br)$/;
 const generated = new Set(["package-lock.json"]);
 

@@ -1,9 +1,9 @@
-// Reads a source file as a syntax tree, for the scripts that measure functions and that draw small changes. Types are
-// blanked out before parsing, so that every position in the tree is the position in the file.
+// Parses a source file into a syntax tree, for the scripts that measure functions and generate mutations. Types are
+// replaced by spaces before parsing, so positions in the tree equal positions in the file.
 import { stripTypeScriptTypes } from "node:module";
 import { parse, type Node } from "acorn";
 
-/** Any node of the tree, with the fields that the scripts look at. */
+/** A node of the tree, with the fields that the scripts use. */
 export type Tree = Node & {
   readonly [field: string]: unknown;
   readonly operator?: string;
@@ -27,7 +27,7 @@ export function readTree(text: string): Tree {
   return parse(stripTypeScriptTypes(text), { ecmaVersion: "latest", sourceType: "module" }) as unknown as Tree;
 }
 
-/** The nodes directly under `node`, in the order of the text. */
+/** Returns the direct children of `node`, in source order. */
 export function childrenOf(node: Tree): readonly Tree[] {
   return Object.values(node).flat().filter((value) => typeof (value as Tree | null)?.type === "string") as Tree[];
 }

@@ -1,8 +1,8 @@
-// For what comes only after a while, as with DynamoDB itself: a table that is being made, an index that is fed after the
-// write has been acknowledged.
+// Retries an assertion about eventually consistent state, such as a table that is being created or an index that lags
+// behind its table.
 import { setTimeout as wait } from "node:timers/promises";
 
-/** Tries until it succeeds; after `limitMs` the last error is thrown. */
+/** Calls `attempt` until it succeeds, and throws its last error after `limitMs`. */
 export async function tryFor(limitMs: number, attempt: () => Promise<unknown>): Promise<void> {
   const deadline = performance.now() + limitMs;
   for (;;) {

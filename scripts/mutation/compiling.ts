@@ -1,5 +1,5 @@
-// Finds the drawn changes that the compiler refuses, because those teach nothing about the tests. Many are tried at
-// once, one in each file, because the compiler reads the whole tree every time.
+// Filters out generated mutations that do not compile, because they say nothing about the tests. Each compiler run
+// checks the whole tree, so it tests many mutations together, one per file.
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { applied, type DrawnMutation } from "./generate.ts";
 
 const outputBytesMax = 1 << 26;
 
-/** Those of `mutations` that compile, in their order, tried in `copy`, which is left as it was. */
+/** Returns the mutations that compile, in their original order. It tests them in `copy` and then restores it. */
 export async function compiling(copy: string, mutations: readonly DrawnMutation[]): Promise<readonly DrawnMutation[]> {
   const refused = new Set<DrawnMutation>();
   let rest = [...mutations];
@@ -22,7 +22,7 @@ export async function compiling(copy: string, mutations: readonly DrawnMutation[
     for (const file of await filesWithErrors(copy)) {
       const own = byFile.get(file);
       if (own !== undefined) refused.add(own);
-      // The error is another file's, so the change it comes from is in something that this file imports.
+      // The error is in an unmutated file, so its cause is a mutation in one of that file's imports.
       else for (const culprit of importedBy(copy, file, byFile)) refused.add(culprit);
     }
     for (const [file, text] of originals) writeFileSync(join(copy, file), text);

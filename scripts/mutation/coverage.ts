@@ -1,6 +1,6 @@
-// Finds out which test runs which code, so that a change is tried only on the tests that can notice it. Each test
-// file runs once, alone, under V8's coverage; the result is kept until a file that it ran changes. Types are blanked
-// out, not removed, when Node runs TypeScript, so V8's offsets are those of the source.
+// Measures which tests execute which code, so that a mutation runs only against the tests that can detect it. Each test
+// file runs once, alone, under V8's coverage, and the result is cached until a file that it loaded changes. Node
+// replaces types by spaces when it runs TypeScript, so V8's offsets match the source.
 import { createHash } from "node:crypto";
 import {
   existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, realpathSync, rmSync, writeFileSync,
@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { failingTestOf } from "./judges.ts";
 import { root, type SourceFile } from "../source-files.ts";
 
-/** Executed stretches of a file, as [start, end, start, end, …]. */
+/** The executed ranges of a file, as [start, end, start, end, …]. */
 type Stretches = readonly number[];
 
 export interface TestRun {
@@ -22,11 +22,11 @@ export interface TestRun {
 
 export interface Coverage {
   readonly runs: readonly TestRun[];
-  /** They fail, or do not end, without any change: they cannot judge one. */
+  /** The tests that fail or time out on unmodified code, and so cannot detect a mutation. */
   readonly unfit: readonly string[];
 }
 
-/** A run as it is kept, with a digest of every file of ours that it loaded. */
+/** A cached run, with a digest of every project file that it loaded. */
 interface KeptRun extends TestRun {
   readonly digests: Readonly<Record<string, string>>;
 }
@@ -39,13 +39,13 @@ interface V8Script {
 }
 
 const cacheFolder = join(root, "node_modules", ".cache", "azimuth-coverage");
-/** The suite of requests as their users send them, here on the simulator's cluster. */
+/** The compatibility suite, which runs on the simulator's cluster here. */
 const compatibility = "test/compatibility/compatibility.test.ts";
 export const judgeEnvironment = { AZIMUTH_SIMULATED: "1" };
 const testLimitMs = 600_000;
 const othersMax = 8;
 
-/** Runs tests in every one of `copies` of the tree at once. */
+/** Measures coverage, running tests concurrently in all `copies` of the tree. */
 export async function measureCoverage(files: readonly SourceFile[], copies: readonly string[]): Promise<Coverage> {
   const ours = new Map(files.map((file) => [file.path, file]));
   const tests = globSync(["packages/*/test/*.test.ts", "services/*/test/*.test.ts"], { cwd: root }).toSorted();
@@ -69,8 +69,8 @@ export async function measureCoverage(files: readonly SourceFile[], copies: read
 }
 
 /**
- * The tests that execute the code at `position`: those of its own package, the suite of requests, and the quickest of
- * other packages' tests, which seldom notice what all these have missed.
+ * Returns the tests that execute the code at `position`: those of its own package, the compatibility suite, and only
+ * the fastest tests of other packages, which rarely detect what the first two miss.
  */
 export function testsAt(coverage: Coverage, file: string, position: number): readonly TestRun[] {
   const home = file.split("/").slice(0, 2).join("/");
@@ -140,7 +140,7 @@ function pathIn(copy: string, url: string): string {
 }
 
 function mark({ functions }: V8Script, { path, text }: SourceFile, marks: Map<string, Uint8Array>): void {
-  // Functions come outermost first, and so do the ranges of one: the innermost has the last word.
+  // V8 lists functions and their ranges outermost first, so the innermost range takes precedence.
   const executed = new Uint8Array(text.length);
   for (const { ranges } of functions) {
     for (const { startOffset, endOffset, count } of ranges) executed.fill(count > 0 ? 1 : 0, startOffset, endOffset);

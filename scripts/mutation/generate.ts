@@ -1,6 +1,6 @@
-// Draws small random changes to the code, each of a kind that happens by mistake in an ordinary edit: a bound moved
-// by one, a comparison turned, a statement or a guard left out, two arguments swapped, a constant changed. The same
-// seed gives the same changes wherever the code is the same, whatever was edited elsewhere.
+// Generates random mutations of the kinds that occur in ordinary edits: an off-by-one bound, an inverted comparison, an
+// omitted statement or guard, swapped arguments, or a changed constant. A seed yields the same mutations in unchanged
+// code, regardless of edits elsewhere.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { SourceFile } from "../source-files.ts";
 import { childrenOf, readTree, type Tree } from "../syntax-tree.ts";
@@ -8,10 +8,10 @@ import { childrenOf, readTree, type Tree } from "../syntax-tree.ts";
 export interface DrawnMutation extends Change {
   readonly file: string;
   readonly line: number;
-  /** The line as it was and as it is, without its indentation. */
+  /** The line before and after the mutation, without its indentation. */
   readonly from: string;
   readonly to: string;
-  /** What the function around it promises: its comment, else the first sentence of the file. */
+  /** The contract of the enclosing function: its comment, or else the first sentence of the file. */
   readonly promise: string;
 }
 
@@ -20,14 +20,14 @@ interface Change {
   readonly start: number;
   readonly end: number;
   readonly text: string;
-  /** Where the code runs that the change is in, if that is not at its start. */
+  /** The offset whose coverage selects the tests, if it differs from the start of the change. */
   readonly runsAt?: number;
 }
 
 interface RankedChange {
   readonly file: SourceFile;
   readonly change: Change;
-  /** The highest is drawn first. */
+  /** A random priority; the highest is selected first. */
   readonly rank: number;
 }
 
@@ -36,13 +36,13 @@ const turned: Readonly<Record<string, string>> = {
   "&": "|", "|": "&",
 };
 const movedByOne: Readonly<Record<string, string>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
-/** Statements about these only write logs or count, or act when something is already wrong. */
+/** The callees that are not mutated: they only log, count, or act when something is already wrong. */
 const spared = /^(assert\w*|[\w.#]*\blog\.(debug|info|warn|error)|metrics|\w+[mM]etrics|probe)\b/;
-/** Their arguments may stand in any order. */
+/** The functions whose argument order does not matter. */
 const symmetric = /^Math\.(max|min)$/;
 const promiseLengthMax = 160;
 
-/** `count` different changes, of which no two are in the same place. */
+/** Returns `count` mutations, each at a different position. */
 export function drawMutations(files: readonly SourceFile[], count: number, random: Random): readonly DrawnMutation[] {
   const byKind = new Map<string, RankedChange[]>();
   for (const file of files) {
@@ -67,7 +67,7 @@ export function drawMutations(files: readonly SourceFile[], count: number, rando
   return drawn;
 }
 
-/** The changes of a file, each with a random rank that depends on the seed, the file's path and the changed line. */
+/** Returns a file's changes, each with a random rank that depends on the seed, the path and the changed line. */
 function rankedChanges(file: SourceFile, random: Random): readonly RankedChange[] {
   const alike = new Map<string, number>();
   return changesOf(file.text).map((change) => {
@@ -104,7 +104,7 @@ function walk(text: string, node: Tree, visit: (node: Tree) => void): void {
   for (const child of childrenOf(node)) walk(text, child, visit);
 }
 
-/** A statement that changes nothing but what is logged or counted, or a guard of only such, which has no calls. */
+/** Returns whether a statement only logs or counts, or is a guard without calls around such statements. */
 function onlyTells(text: string, node: Tree): boolean {
   if (node.type === "ExpressionStatement") return isSpared(text, node);
   const { consequent } = node;
@@ -131,7 +131,7 @@ function changesAt(text: string, node: Tree): readonly Change[] {
       if (!consequent || !alternate) return [];
       const swapped = text.slice(alternate.start, alternate.end)
         + text.slice(consequent.end, alternate.start) + text.slice(consequent.start, consequent.end);
-      // A test that has only ever taken the second way notices as well.
+      // A test that has only ever taken the second branch detects this too.
       const runsAt = node.start;
       return [{ kind: "turn a comparison", start: consequent.start, end: alternate.end, text: swapped, runsAt }];
     }
@@ -188,7 +188,7 @@ function described({ path, text }: SourceFile, change: Change): DrawnMutation {
   };
 }
 
-/** The nearest comment above, outside of which the line is not indented less; else the first sentence of the file. */
+/** Returns the comment of the nearest enclosing declaration, by indentation, or the file's first sentence. */
 function promiseAt(text: string, position: number): string {
   const above = text.slice(0, position).split("\n");
   let depth = indentation(above.pop() ?? "");

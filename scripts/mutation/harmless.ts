@@ -1,5 +1,6 @@
-// The list of drawn changes that no user could notice, each with the reason, so that `npm run mutate -- --random`
-// neither counts them as holes nor shows them again. A change is known by its file and its line before and after.
+// The generated mutations that have no observable effect (equivalent mutants), each with the reason. `npm run mutate --
+// --random` does not count them as gaps in the tests. A mutation is identified by its file and its line before and
+// after.
 import type { DrawnMutation } from "./generate.ts";
 
 interface HarmlessMutation {
@@ -9,7 +10,7 @@ interface HarmlessMutation {
   readonly reason: string;
 }
 
-/** Harmless wherever they are: changes of which nothing is left once these texts are taken out of both lines. */
+/** Patterns that are harmless anywhere: a mutation matches if its two lines are equal without the matched text. */
 const harmlessPlaces: readonly { readonly text: RegExp; readonly reason: string }[] = [
   { text: /\? -\d : \d\)/, reason: "Any negative number puts the first of two before the second." },
   {

@@ -1,8 +1,7 @@
-// npm run mutate -- --random 200 --seed 7: tests the tests with random changes. It draws small changes all over the
-// core and drops those that do not compile. It tries each on the tests that run the changed code, nearest first, the
-// suite of real requests last, and then on a few seeds of the simulator. A change that none of them notices is listed
-// with its line and the promise it touches: a hole to be closed by a test, or a change without effect to be explained
-// in harmless.ts.
+// npm run mutate -- --random 200 --seed 7: mutation testing with random mutations. It generates mutations throughout
+// the core and drops those that do not compile. It runs each against the tests that execute the changed code, nearest
+// first, then the compatibility suite, and then a few simulator seeds. A surviving mutation is listed with its line and
+// the contract that it affects. Either add a test that detects it, or explain in harmless.ts why it has no effect.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -18,7 +17,7 @@ export interface DrawnJuryOptions {
   readonly count: number;
   readonly seed: string;
   readonly jobs: number;
-  /** How many seeds of the simulator are asked about a change that the tests miss; 0: none. */
+  /** The number of simulator seeds to run for a mutation that the tests miss, or 0 for none. */
   readonly seeds: number;
   readonly until: number;
 }
@@ -33,12 +32,12 @@ const judged = new RegExp(
   "^(packages/(raft|replication|storage|partition|operations|expression|control-plane|cluster|auth"
     + "|http|aws-protocol|access|aws-services)|services/request-router)/src/.*(?<!\\.d)\\.ts$",
 );
-/** More than the half of what is drawn compiles. */
+/** The number of mutations to generate for each one requested. More than half of them compile. */
 const drawnForEach = 2;
 const leastLimitMs = 20_000;
 const limitFactor = 8;
 
-/** True when every change was noticed or is known to be harmless. */
+/** Returns true if every mutation was detected or is known to be harmless. */
 export async function judgeDrawn(options: DrawnJuryOptions): Promise<boolean> {
   const files = sourceFiles();
   const random = createSeededRandom(options.seed);

@@ -1,9 +1,8 @@
-// Runs the two judges of a mutation: the tests of the package concerned, and seeds of the simulator. Each runs in a
-// copy of the tree and reports whether anything failed, and what failed first. Unmodified code is judged in the
-// same way.
+// Runs the two detectors of a mutation: the tests of its package, and simulator seeds. Each runs in a copy of the tree
+// and reports the first failure, if any. Unmodified code is checked in the same way.
 //
-// Mutated code may do anything: loop for ever, eat memory, end its process. So each judge's children are a process
-// group with a time limit, ended as soon as there is a verdict, and their temporary files lie inside the copy.
+// Mutated code may loop forever, exhaust memory or crash. Child processes therefore run in a process group with a
+// timeout, which is killed as soon as there is a result, and their temporary files are stored inside the copy.
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { globSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -15,23 +14,23 @@ import { mutations } from "./catalog/mutations.ts";
 import type { SourceFile } from "../source-files.ts";
 
 export interface Finding {
-  /** The test's name, or what the checker or the invariant said. */
+  /** The name of the failed test, or the message of the checker or invariant. */
   readonly what: string;
-  /** How many seeds it took. */
+  /** The number of seeds that ran until the failure. */
   readonly seeds?: number;
 }
 
 export interface SeedsOptions {
   readonly from: number;
   readonly seeds: number;
-  /** Virtual milliseconds of load of each seed. */
+  /** The duration of each seed's load, in virtual milliseconds. */
   readonly until: number;
-  /** Seeds that draw none of these workloads end well without being run. */
+  /** The relevant workloads. A seed that selects none of them passes without being run. */
   readonly seenBy: readonly string[] | undefined;
 }
 
 const testsTimeoutMs = 120_000;
-/** A seed takes about a second; one that takes so long does not end. */
+/** The time after which a seed counts as hung. A seed normally takes about a second. */
 const seedTimeoutMs = 90_000;
 const whatLengthMax = 110;
 const nodeFlags = ["--disable-warning=ExperimentalWarning"];
@@ -53,7 +52,7 @@ export function foldersThatJudge(mutation: Mutation): readonly string[] {
   return [own, ...(widerTests[own] ?? [])];
 }
 
-/** The text with the mutation in it, or why there can be none. */
+/** Returns the text with the mutation applied, or the reason why it cannot be applied. */
 export function mutate(text: string, mutation: Mutation): { readonly text: string } | { readonly problem: string } {
   const times = text.split(mutation.from).length - 1;
   if (times !== 1) return { problem: `its text is ${times} times in ${mutation.file}, not once` };
@@ -66,7 +65,7 @@ export function mutate(text: string, mutation: Mutation): { readonly text: strin
   return { text: mutated };
 }
 
-/** What the code has overtaken, as a sentence for each. */
+/** Returns a message for each mutation that no longer applies to the source. */
 export function findStaleMutations(files: readonly SourceFile[]): readonly string[] {
   const textByPath = new Map(files.map(({ path, text }) => [path, text]));
   return mutations.flatMap((mutation) => {
@@ -75,7 +74,7 @@ export function findStaleMutations(files: readonly SourceFile[]): readonly strin
   });
 }
 
-/** The first test that fails; undefined when all pass. */
+/** Returns the first test that fails, or undefined if all pass. */
 export async function findFailingTest(copy: string, folders: readonly string[]): Promise<Finding | undefined> {
   for (const folder of folders) {
     const what = await failingTest(copy, folder);
@@ -90,7 +89,7 @@ async function failingTest(copy: string, folder: string): Promise<string | undef
   return failingTestOf(copy, names.map((name) => join(folder, "test", name)), testsTimeoutMs);
 }
 
-/** The first test of these files that fails; undefined when all pass. */
+/** Returns the first test of these files that fails, or undefined if all pass. */
 export async function failingTestOf(
   copy: string, files: readonly string[], limitMs: number, environment: Readonly<Record<string, string>> = {},
 ): Promise<string | undefined> {
@@ -107,7 +106,7 @@ export async function failingTestOf(
   return failed?.slice(0, whatLengthMax);
 }
 
-/** The first seed of the swarm that fails, and how many it took; undefined when all end well. */
+/** Returns the first seed that fails and the number of seeds run, or undefined if all pass. */
 export async function findFailingSeed(copy: string, options: SeedsOptions): Promise<Finding | undefined> {
   const { from, seeds, until, seenBy } = options;
   const child = start(copy, [...nodeFlags, "scripts/sim.ts", "--worker"]);
@@ -148,7 +147,7 @@ function canSee(seed: number, seenBy: readonly string[] | undefined): boolean {
   return drawnWorkloads(String(seed), "swarm").some((name) => seenBy.includes(name));
 }
 
-/** Hands out so many copies of the tree; judges and copies are gone afterwards, also when it is interrupted. */
+/** Calls `use` with copies of the tree. It then removes the copies and child processes, even if interrupted. */
 export async function withCopies<Result>(
   count: number, use: (copies: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
@@ -156,7 +155,7 @@ export async function withCopies<Result>(
   const clean = (): void => {
     for (const child of running) end(child);
     for (const copy of copies) {
-      // A test that is ended midway leaves its small disk mounted.
+      // A test that is killed midway leaves its small disk mounted.
       const disks = globSync("tmp/azimuth-disk-*", { cwd: copy });
       for (const disk of disks) spawnSync("umount", ["--lazy", join(copy, disk)]);
       rmSync(copy, { recursive: true, force: true, maxRetries: 3 });

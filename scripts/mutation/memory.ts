@@ -1,5 +1,5 @@
-// Remembers which test noticed a drawn change, so that the next run asks that test first. It is a hint and no verdict:
-// every change is judged anew.
+// Caches which test detected a generated mutation, so that the next run tries that test first. This is only a hint:
+// every mutation is tested again.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { root } from "../source-files.ts";

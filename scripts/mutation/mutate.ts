@@ -1,16 +1,15 @@
-// npm run mutate: tests the tests. It applies small wrong changes (mutations), one at a time, to a copy of the tree.
-// It reports which were noticed by the tests of the package concerned, and which by the simulator, after how many
-// seeds.
+// npm run mutate: mutation testing. It applies small bugs (mutations), one at a time, to a copy of the tree. It reports
+// which were detected by the tests of their package, and which by the simulator, after how many seeds.
 //
 //   npm run mutate [-- --by tests|seeds|both] [--only TEXT]... [--seeds 300] [--from 1] [--until 12000] [--jobs 1]
-//   npm run mutate -- --missed             seeds only for what the tests have missed
-//   npm run mutate -- --skip-unmodified    while closing a hole
+//   npm run mutate -- --missed             runs seeds only for mutations that the tests missed
+//   npm run mutate -- --skip-unmodified    skips the run on unmodified code
 //   npm run mutate -- --list
-//   npm run mutate -- --random 200 --seed 7 [--jobs 2] [--seeds 4]     drawn ones instead: mutation/judge-generated.ts
+//   npm run mutate -- --random 200 --seed 7 [--jobs 2] [--seeds 4]     random mutations; see run-generated.ts
 //
-// The first row is the code without any mutation: every failure there is a false alarm. A mutation that neither
-// notices is a hole in the tests: the command fails, and the hole is to be closed by a test or a checker, not by
-// taking the mutation off the list. One whose text is not found (`npm run check` says so, too) fails as well.
+// The first row is the unmodified code, where every failure is a false alarm. A surviving mutation is a gap in the
+// tests and fails the command. Close the gap with a test or a checker; do not remove the mutation from the catalog. A
+// mutation whose text is not found also fails the command, and `npm run check`.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FlagError, oneOf, parseWords, wholeNumber } from "@azimuth/foundation/flags.ts";
@@ -48,16 +47,16 @@ interface MutateArguments {
   readonly seeds: { readonly from: number; readonly seeds: number; readonly until: number };
   readonly jobs: number;
   readonly list: boolean;
-  /** How many changes to draw; undefined: those of the list. */
+  /** The number of mutations to generate, or undefined to use the catalog. */
   readonly random: number | undefined;
   readonly seed: string;
 }
 
-/** What a judge said: undefined when it was not asked, false when it noticed nothing. */
+/** A detector's result: undefined if it did not run, and false if it detected nothing. */
 type Word = Finding | false | undefined;
 
 interface Row {
-  /** Undefined: the code as it is. */
+  /** The mutation, or undefined for the unmodified code. */
   readonly mutation: Mutation | undefined;
   readonly problem?: string | undefined;
   readonly tests: Word;
@@ -124,7 +123,7 @@ function isCaught({ tests, seeds }: Row): boolean {
   return Boolean(tests) || Boolean(seeds);
 }
 
-/** The rows as a table in Markdown. */
+/** Formats the rows as a Markdown table. */
 function tableOf(rows: readonly Row[], words: MutateArguments): string {
   const cell = (text: string): string => text.replaceAll("|", "\\|");
   const lines = rows.map((row) => {

@@ -1,15 +1,15 @@
-// One small wrong change that the tests must notice, as scripts/mutations*.ts list them.
+// A mutation: a small bug that the tests must detect. The files in catalog/ list them.
 
 export interface Mutation {
   readonly name: string;
-  /** Below the repository's root. */
+  /** The path relative to the repository's root. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
-  /** Why the swarm cannot see it: what its clients or its faults never do. Then only the tests are asked. */
+  /** The reason why the simulator cannot detect the mutation. If it is set, only the tests run. */
   readonly outOfSight?: string;
-  /** The test file that can see it, if the tests of its own package cannot. */
+  /** The test file that detects the mutation, if the tests of its own package cannot. */
   readonly judgedBy?: string;
-  /** The workloads that can see it: seeds without any of them are counted and not run. Absent: all. */
+  /** The workloads that can detect the mutation (default: all). Other seeds are counted but not run. */
   readonly seenBy?: readonly string[];
 }

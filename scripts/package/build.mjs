@@ -1,10 +1,10 @@
-// Builds the npm package: dist/ with the command, the processes and `startCluster` as plain JavaScript for Node 18
-// and newer. npm runs it as `prepare`, when the package is packed and when somebody installs a clone by its git URL,
-// on the user's own Node; so it is not written in TypeScript. An ordinary `npm install` in a checkout does not need
-// dist/ and skips this.
+// Builds the npm package: dist/ with the command, the processes and `startCluster` as plain JavaScript for Node 18 and
+// newer. npm runs this script as `prepare`, when the package is packed or installed from a git URL. It then runs on the
+// user's Node, so it is not written in TypeScript. An ordinary `npm install` in a checkout does not need dist/ and
+// skips the build.
 //   node scripts/package/build.mjs
 //
-// Libraries that are plain JavaScript are built in, with their licences in dist/licences.txt. So the package has one
+// Pure JavaScript libraries are bundled, with their licences in dist/licences.txt. The package therefore has one
 // dependency, the storage engine with its binaries, and its processes start in half the time.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -17,7 +17,7 @@ const target = join(root, "dist");
 const lib = join(target, "lib");
 const from = createRequire(import.meta.url);
 
-/** What is started with its own Node; each becomes a file of that name in dist/lib. */
+/** The entry points that run as separate processes. Each becomes a file of that name in dist/lib. */
 const programs = {
   azimuth: "packages/cli/src/main.ts",
   "host-agent": "services/host-agent/src/main.ts",
@@ -28,7 +28,7 @@ const programs = {
   "keep-cluster": "packages/cli/src/keep-cluster.ts",
 };
 
-/** What `import "azimuth-db"` and `require("azimuth-db")` give. */
+/** The entry point of `import "azimuth-db"` and `require("azimuth-db")`. */
 const library = "packages/cli/src/library/library.ts";
 /** The files whose declarations make up those of the library. They import types only from each other. */
 const declared = [
@@ -37,16 +37,16 @@ const declared = [
 /** Files whose declarations the library's types need, but which the library does not export. */
 const unexported = ["packages/faults/src/catalog.ts", "packages/faults/src/fault-definition.ts"];
 
-/** Native ones, and one that msgpackr takes only where it is installed. */
+/** The modules that are not bundled: native ones, and one that msgpackr loads only if it is installed. */
 const external = ["rocksdb-native", "msgpackr-extract"];
 
-/** What Node 18 has not: a bundle's `require`, and the folder that a module is in. */
+/** Definitions that an ESM bundle lacks on Node 18: `require`, and the module's directory. */
 const banner = `import { createRequire as requireFrom } from "node:module";
 import { fileURLToPath as pathOfUrl } from "node:url";
 const require = requireFrom(import.meta.url);
 const moduleFolder = pathOfUrl(new URL(".", import.meta.url));`;
 
-/** Builtin modules that have grown since Node 18: here the sources get what they lack there. */
+/** Polyfills for the built-in modules that have gained functions since Node 18. */
 const olderBuiltins = {
   name: "older-builtins",
   setup(build) {
@@ -60,7 +60,7 @@ const olderBuiltins = {
 if (isPlainInstall()) process.exit(0);
 await buildPackage(from("esbuild"));
 
-/** `npm install`, `npm ci` or `npx azimuth` in a checkout; when npm packs a folder, it names it. */
+/** Detects `npm install`, `npm ci` or `npx azimuth` in a checkout. When npm packs a folder, it names that folder. */
 function isPlainInstall() {
   const { npm_command: command, npm_package_resolved: packed, npm_config_user_agent: agent = "" } = process.env;
   const isPacked = packed !== undefined && packed !== "null";
@@ -78,7 +78,7 @@ async function buildPackage(esbuild) {
       ...common, entryPoints: programs, format: "esm", splitting: true, chunkNames: "shared-[hash]", external,
       banner: { js: banner }, define: { "import.meta.dirname": "moduleFolder" }, plugins: [olderBuiltins],
     }),
-    // What runs in the process of a test is on its own and takes nothing but Node's modules.
+    // The library runs in a test's process, so it is one self-contained file that uses only Node's modules.
     esbuild.build({
       ...common, entryPoints: { index: library }, format: "esm", banner: { js: banner },
       define: { "import.meta.dirname": "moduleFolder" },
@@ -110,7 +110,7 @@ async function writeLab(esbuild) {
   return inputs;
 }
 
-/** The library's declarations, which name no other file; once for `import` and once for `require`. */
+/** Writes the library's self-contained type declarations, once for `import` and once for `require`. */
 function writeTypes() {
   const scratch = join(target, "types");
   const words = [
@@ -134,7 +134,7 @@ function writeTypes() {
   rmSync(scratch, { recursive: true });
 }
 
-/** The licence texts of every package that a file was taken from. */
+/** Returns the licence texts of all packages that contributed a bundled file. */
 function licencesOf(files) {
   const folders = new Set(files.map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]).filter(Boolean));
   const texts = [...folders].sort().map((folder) => {

@@ -1,6 +1,6 @@
-// Adds what JavaScript's own library has gained since Node 18. The npm package's processes load it first when they
-// run there. The list and `lib` in tsconfig.json beside it say the same, and the compiler refuses whatever else is
-// newer.
+// Polyfills the parts of JavaScript's standard library that are newer than Node 18. The npm package's processes load
+// this file first on that version. The list matches `lib` in the adjacent tsconfig.json, so the compiler rejects any
+// other newer feature.
 "use strict";
 require("core-js/es/array/to-reversed");
 require("core-js/es/array/to-sorted");

@@ -1,5 +1,5 @@
-// node:zlib for the package on Node 18, whose zlib has no crc32; elsewhere the native one is used. It has no zstd
-// either: whoever asks for that finds it undefined.
+// node:zlib for the package on Node 18, whose zlib has no crc32; elsewhere the native one is used. Node 18 has no zstd
+// either, so those exports are undefined there.
 import zlib from "node:zlib";
 
 export * from "node:zlib";
@@ -11,7 +11,7 @@ for (let byte = 0; byte < 256; byte++) {
   table[byte] = remainder;
 }
 
-/** CRC-32 (IEEE) of bytes, or of a text's UTF-8, continued from an earlier checksum. */
+/** Returns the CRC-32 (IEEE) of bytes or of a string's UTF-8, continuing from an earlier checksum. */
 export function olderCrc32(data, checksum = 0) {
   const bytes = typeof data === "string" ? Buffer.from(data, "utf8") : data;
   let remainder = ~checksum;

@@ -1,6 +1,6 @@
-// Tries the npm package as its users would: packs it, installs it in empty folders, from the tarball and by the git
-// URL of this clone, and uses the command and `startCluster` there, on the oldest Node that is supported too. Ends
-// with `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
+// Tests the npm package end to end. It packs the package, installs it in empty folders from the tarball and from this
+// clone's git URL, and uses the command and `startCluster` there, also on the oldest supported Node. The last line is
+// `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
 //   node scripts/run.cjs scripts/package/try.ts
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -13,10 +13,10 @@ import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { root } from "../source-files.ts";
 
 const oldestNode = "18.20.8";
-/** Ten times what a free machine needs. */
+/** The timeout, about ten times what an idle machine needs. */
 const limitMs = 900_000;
 const packageBytesMax = 2_500_000;
-/** What npm has set for its script, and what would reach the cluster or its clients. */
+/** The variables that npm sets for its scripts, and those that would affect the cluster or its clients. */
 const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|NODE_COMPILE_CACHE|AWS_|AZIMUTH_)/;
 
 const home = mkdtempSync(join(tmpdir(), "azimuth-package-"));
@@ -25,13 +25,13 @@ const tally = { passed: 0, failed: 0 };
 
 interface Place {
   readonly folder: string;
-  /** The Node that is used there. */
+  /** The Node binary to use in that folder. */
   readonly node: string;
 }
 
 try {
   const current = placeFor("git", process.execPath);
-  // It takes longest, for npm installs all that the build needs.
+  // This takes longest, because npm installs all build dependencies.
   const cloned = check("the clone installs by its git URL in an empty folder", () =>
     install(current.folder, `git+file://${root}`));
   const [tarball, oldNode] = await Promise.all([
@@ -52,7 +52,7 @@ try {
   rmSync(home, { recursive: true, force: true });
 }
 process.stdout.write(`${seconds()} s\n${tally.passed} passed, ${tally.failed} failed\n`);
-// What a failed step has left behind must not keep it from its end.
+// Processes left over from a failed step must not keep the script alive.
 process.exit(tally.failed === 0 ? 0 : 1);
 
 function seconds(): string {
@@ -72,7 +72,7 @@ async function check<Result>(name: string, body: () => Promise<Result>): Promise
   }
 }
 
-/** The output of a command that a person gives in that folder, whose `node` is this one. */
+/** Runs a command in `folder` as a user would, with the given `node` on the path, and returns its output. */
 function run(folder: string, node: string, command: string, ...words: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     const timeout = Math.max(1, Math.round(limitMs - (performance.now() - began)));
@@ -112,7 +112,7 @@ async function pack(): Promise<string> {
 async function installOldNode(): Promise<string> {
   const folder = join(home, "old-node");
   mkdirSync(folder);
-  // Its binary comes by an install script, which npm runs only where it is allowed.
+  // An install script provides the binary, and npm runs such scripts only if they are allowed.
   writeFileSync(join(folder, "package.json"), '{ "private": true, "allowScripts": { "node": true } }\n');
   await install(folder, `node@${oldestNode}`);
   const node = join(folder, "node_modules", "node", "bin", "node");
@@ -171,12 +171,12 @@ async function putAndGet(client: DynamoDBClient): Promise<unknown> {
   return (await client.send(new GetItemCommand({ TableName, Key: item, ConsistentRead: true }))).Item;
 }
 
-/** The example of docs/guides/package.md, and a test that dies without having stopped its cluster. */
+/** Runs the example of docs/guides/package.md, and a test that dies without stopping its cluster. */
 async function useLibrary({ folder, node }: Place): Promise<void> {
   const page = readFileSync(join(root, "docs/guides/package.md"), "utf8");
   const example = /^```js\n([^`]*startCluster[^`]*)^```$/m.exec(page)?.[1];
   assert.ok(example !== undefined, "docs/guides/package.md no longer shows startCluster");
-  // Node finds what the SDK needs beside the place that the link leads to.
+  // Node resolves the SDK's dependencies relative to the link's target.
   symlinkSync(join(root, "node_modules", "@aws-sdk"), join(folder, "node_modules", "@aws-sdk"), "dir");
   writeFileSync(join(folder, "example.test.mjs"), example);
   assert.match(await run(folder, node, "node", "--test", "example.test.mjs"), /^. pass 1$/m);

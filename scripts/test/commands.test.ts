@@ -1,4 +1,4 @@
-// Tests the scripts as users start them: how they answer a mistake in the command line, and what a run leaves behind.
+// Tests the scripts as users start them: how they report usage errors, and which files a run writes.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

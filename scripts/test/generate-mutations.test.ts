@@ -1,4 +1,4 @@
-// Tests the random changes that `npm run mutate -- --random` draws.
+// Tests the mutations that `npm run mutate -- --random` generates.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";

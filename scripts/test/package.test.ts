@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { crc32 } from "node:zlib";
 import { root } from "../source-files.ts";
 
-// Not TypeScript: the build takes them as they are.
+// The polyfills are plain JavaScript, which the build uses unchanged.
 const older = async (name: string) =>
   (await import(join(root, "scripts", "package", `older-${name}.mjs`))) as Record<string, (...words: unknown[]) => unknown>;
 
@@ -30,7 +30,7 @@ test("every newer method that the check lets pass is supplied on Node 18", () =>
   const { compilerOptions } = JSON.parse(readFileSync(join(root, "scripts", "package", "tsconfig.json"), "utf8")) as {
     readonly compilerOptions: { readonly lib: readonly string[] };
   };
-  // By the part of TypeScript's library that declares them; Node 18 has findLast itself.
+  // The methods, keyed by the TypeScript library that declares them. Node 18 already has findLast.
   const methods: Readonly<Record<string, readonly string[]>> = {
     "es2022": [],
     "es2023.array": ["array/to-reversed", "array/to-sorted", "array/to-spliced", "array/with"],

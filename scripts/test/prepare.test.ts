@@ -1,5 +1,5 @@
-// Tests that the next command mends a checkout that npm's settings or accidents have left incomplete. It uses a small
-// project with the real npm, offline, whose `node` package is a stand-in for the one that brings the pinned Node.
+// Tests that the next command repairs a checkout that npm's settings or an accident left incomplete. It runs the real
+// npm, offline, on a small project whose `node` package is a stand-in for the pinned Node.
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -33,7 +33,7 @@ function writePackage(folder: string, content: object): void {
   writeFileSync(join(folder, "package.json"), JSON.stringify({ version: "1.0.0", ...content }));
 }
 
-/** A project with one dependency and two for development. */
+/** Creates a project with one dependency and two development dependencies. */
 function createCheckout(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-checkout-"));
   context.after(() => rmSync(folder, { recursive: true, force: true }));

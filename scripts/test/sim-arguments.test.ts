@@ -1,4 +1,4 @@
-// Tests the command line of `npm run sim`, above all the sentence about each mistake.
+// Tests the command line of `npm run sim`, especially the message for each usage error.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FlagError } from "@azimuth/foundation/flags.ts";

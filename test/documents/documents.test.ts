@@ -1,5 +1,5 @@
-// The examples of the README and of the documents that use its cluster, run as they are written in a copy of the
-// working tree. They name the ports 8000 and 8080, so the copy gets a network of its own where the system allows it.
+// Runs the examples of the README, and of the documents that use its cluster, verbatim in a copy of the working tree.
+// They use the ports 8000 and 8080, so the copy runs in its own network namespace where the system allows it.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { realpathSync, rmSync } from "node:fs";

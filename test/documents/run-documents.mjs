@@ -1,10 +1,9 @@
-// Runs the examples of the documents as a reader would: every code block from top to bottom, one shell after the other
-// with what the one before exported, in the folder that is given. It needs nothing but Node 18 and bash, so that it also
-// runs where nothing else is.
-//   node test/documents/run-documents.mjs [FOLDER]      prints a line for each block, the last is `N passed, N failed`
+// Runs the documents' examples as a reader would, in the given folder: every code block from top to bottom, each in a
+// shell that inherits the previous one's exports. It needs only Node 18 and bash, so it also runs on a minimal system.
+//   node test/documents/run-documents.mjs [FOLDER]      prints a line per block, and then `N passed, N failed`
 //
-// The README's cluster is used by the other documents before it is stopped. What cannot be run there is named below with
-// its reason, and nothing else is left out.
+// The other documents use the README's cluster before it is stopped. The commands that cannot run here are listed below
+// with a reason; nothing else is skipped.
 import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -28,7 +27,7 @@ const leftOut = new Map([
   ["npm run check", "continuous integration runs it beside this"],
 ]);
 
-/** What the reader is told to see: of the block that has the text, the output must have the pattern. */
+/** The expected output: a block that contains the text must print something that matches the pattern. */
 const shown = [
   ["npm start", /endpoint +http:\/\/127\.0\.0\.1:(8000|9000)/],
   ["--table-name Music --consistent-read", /"Sinnerman"/],
@@ -122,12 +121,12 @@ function isLeftOut(line) {
   return leftOut.has(line.replace(/\s+#.*/, "").trim());
 }
 
-/** The one command that asks is answered: it wants a terminal for that. */
+/** Confirms the prompt of the one interactive command, which needs a terminal. */
 function atTerminal(line) {
   return line.startsWith("npm run reset") ? "sleep 1; echo y | script -qefc 'npm run reset' /dev/null" : line;
 }
 
-/** Nothing of the machine's own settings for AWS may help or disturb. */
+/** Returns an environment without the machine's AWS settings, which could affect the examples. */
 function startingEnvironment() {
   const kept = Object.entries(process.env).filter(([name]) => /^(PATH|HOME|LANG|USER|TMPDIR|NODE_EXTRA_CA_CERTS|npm_config_.*)$/.test(name));
   const own = { AWS_CONFIG_FILE: join(scratch, "none"), AWS_EC2_METADATA_DISABLED: "true", AWS_PAGER: "" };

@@ -9,17 +9,17 @@ import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
 import type { WireRequest } from "./wire.ts";
 
 export interface Response {
-  /** 0: there was none, and the text says why. */
+  /** The HTTP status, or 0 if there was no response, in which case the text gives the reason. */
   readonly status: number;
   readonly text: string;
 }
 
 const responseMsMax = 60_000;
-/** A damaged request may leave the server waiting for the rest. */
+/** A short timeout, because a malformed request may leave the server waiting for more bytes. */
 const rawResponseMsMax = 100;
 
 export class FuzzClient {
-  /** Of the root, or of a user. */
+  /** The credentials of the root or of a user. */
   credentials: Credentials;
   readonly #url: URL;
   readonly #agent = new Agent({ keepAlive: true });
@@ -44,7 +44,7 @@ export class FuzzClient {
     }
   }
 
-  /** The request as HTTP/1.1 writes it. */
+  /** Serializes the request as HTTP/1.1. */
   bytesOf(wire: WireRequest, service: string, isChunked: boolean): Buffer {
     const { "content-length": length, ...headers } = this.#signed(wire, service);
     const framing = isChunked ? { "transfer-encoding": "chunked" } : { "content-length": length };

@@ -1,4 +1,4 @@
-// What a run of the fuzzer has found. The input of each finding is kept in a file, so that it can become a test.
+// Collects the findings of a fuzzer run. The input of each finding is saved to a file, so that it can become a test.
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ export class Findings {
     return [...this.#sentenceByKind.values()];
   }
 
-  /** Only the first of each kind is kept. */
+  /** Records a finding, unless there already is one of its kind. */
   add(kind: string, detail: string, input?: string | Buffer): void {
     if (this.#sentenceByKind.has(kind)) return;
     let sentence = `${kind}: ${detail.slice(0, 700)}`;

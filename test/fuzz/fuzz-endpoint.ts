@@ -1,8 +1,8 @@
-// Fuzzes the endpoint of a real cluster. A round has the valid scenario, requests that are generated or damaged, and
-// a clean-up. The first round also calls every operation of every SDK in each of its service's protocols.
+// Fuzzes the endpoint of a real cluster. A round consists of the valid scenario, generated or mutated requests, and a
+// clean-up. The first round also calls every operation of every SDK in each of its service's protocols.
 //
-// The cluster has no S3 endpoint, and its only function is a server of this process on loopback, so no request can
-// make it call any other address.
+// The cluster has no S3 endpoint, and its only function is a server of this process on loopback, so no request can make
+// it call any other address.
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -27,16 +27,16 @@ export interface EndpointRun {
   readonly random: Random;
   readonly findings: Findings;
   readonly requestsPerRound: number;
-  /** Asked after each request of a round; without it there is one round. */
+  /** Returns whether to continue; it is called after each request of a round. Without it there is one round. */
   readonly goesOn?: () => boolean;
-  /** Bytes that one change may add to a request. */
+  /** The maximum number of bytes that one mutation adds to a request. */
   readonly sizeMax: number;
   readonly stallMsMax: number;
 }
 
 export interface EndpointTally {
   requests: number;
-  /** Responses of 500 for an exceeded deadline that did not come again when the request was repeated. */
+  /** The number of 500 responses for an exceeded deadline that did not recur when the request was retried. */
   timeouts: number;
   longestStallMs: number;
   readonly implemented: Set<Operation>;
@@ -107,7 +107,7 @@ class EndpointFuzzer {
     return { ...this.#tally, longestStallMs: this.#watch.longestStallMs };
   }
 
-  /** Those that destroy something come last, so that the others find the resources of the scenario. */
+  /** Calls every operation. Destructive ones come last, so that the others find the scenario's resources. */
   async #callAll(all: readonly Operation[]): Promise<void> {
     for (const operation of this.#random.shuffle(all).sort((left, right) => Number(destroys(left)) - Number(destroys(right)))) {
       for (const protocol of operation.service.protocols) {
@@ -134,7 +134,7 @@ class EndpointFuzzer {
     await this.#call(operation, protocol, input !== example && random.chance(0.3) ? input : mutate(drawing, input));
   }
 
-  /** Damage before the signature reaches the parser of the protocol; damage after it, those of HTTP and SigV4. */
+  /** Corrupts a request before signing, to reach the protocol's parser, or after it, to reach HTTP and SigV4. */
   async #damageBytes(operation: Operation, wire: WireRequest): Promise<void> {
     const random = this.#random;
     if (random.chance(0.5)) return void await this.#send(operation, { ...wire, body: mutateBytes(random, wire.body, this.#run.sizeMax) });
@@ -158,7 +158,7 @@ class EndpointFuzzer {
     });
   }
 
-  /** Repeats the request while the resource that it needs is being created. Adds it to `examples`. */
+  /** Retries the request while the resource that it needs is being created, and adds it to `examples`. */
   async #callValid(operation: Operation, input: Members, examples: Example[] = []): Promise<Members> {
     for (let attempt = 1; ; attempt++) {
       const { status, text } = await this.#call(operation, operation.service.protocols[0]!, input);
@@ -191,7 +191,7 @@ class EndpointFuzzer {
     }
     const { status, text } = response;
     if (operation.name === "ReplaceRootKey" && status === 200) this.#client.credentials = this.#root = credentialsIn(outputOf(text));
-    // A server that refuses a body for its size may close the connection while the client is still writing.
+    // A server that rejects an oversized body may close the connection while the client is still writing.
     const hasFailed = status >= 500 || (status === 0 && wire.body.length <= 16 << 20);
     const isSuspect = hasFailed || performance.now() - began > slowMs;
     const input = Buffer.concat([Buffer.from(`${wire.method} ${wire.path} ${JSON.stringify([wire.query, wire.headers])}\n`), wire.body]);
@@ -232,7 +232,7 @@ class EndpointFuzzer {
   }
 
   #drawing({ service }: Operation): Drawing {
-    // Large requests are slow, and most mistakes do not need them.
+    // Large requests are slow, and most bugs do not need them.
     const sizeMax = this.#random.chance(0.2) ? this.#run.sizeMax : 20_000;
     return { random: this.#random, service, known: this.#known, sizeMax };
   }
@@ -246,7 +246,7 @@ function destroys({ name }: Operation): boolean {
   return /^(Delete(?!Item)|Disable|Deregister|Stop|ScheduleKeyDeletion|ReplaceRootKey)/.test(name);
 }
 
-/** Of XML only the leaves are read, and of CBOR nothing. */
+/** Parses a response body. It reads only the leaves of XML, and ignores CBOR. */
 function outputOf(text: string): Members {
   if (text.startsWith("<")) return Object.fromEntries(Array.from(text.matchAll(/<(\w+)>([^<]+)</g), ([, name, value]) => [name, value]));
   const output: unknown = text.startsWith("{") ? JSON.parse(text) : {};

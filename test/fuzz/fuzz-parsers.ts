@@ -1,5 +1,5 @@
-// Fuzzes the hand-written parsers in this process, with damaged copies of valid input. A parser passes if it returns,
-// or throws its own kind of error, within a bound of processor time.
+// Fuzzes the hand-written parsers in this process, with mutated copies of valid input. A parser passes if it returns,
+// or throws its own error class, within a limit of CPU time.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
@@ -35,7 +35,7 @@ import { encodeRequest } from "./wire.ts";
 interface Parser {
   readonly name: string;
   readonly samples: readonly (string | Buffer)[];
-  /** Its own kind of error; absent: it returns what is wrong. */
+  /** The parser's error class. If it is absent, the parser returns its errors. */
   readonly refusal?: new (...given: never[]) => Error;
   /** Resolves to the messages of the errors that it returns, if any. */
   parse(input: Buffer): unknown;
@@ -48,7 +48,7 @@ export interface ParserRun {
   readonly stallMsMax: number;
 }
 
-/** Messages of the JavaScript engine: a parser that passes one on has caught its own bug. */
+/** The messages of the JavaScript engine's own errors. A parser that reports one has caught its own bug. */
 const engineMessage = /Maximum call stack|Cannot read properties|is not a function|is not iterable|Invalid (string|array) length/;
 const rowsMax = 1000;
 
@@ -131,7 +131,7 @@ export const parsers: readonly Parser[] = [
     void parseLink(linkOf(input)) },
 ];
 
-/** Measures the processor time of the longest turn. A reader of files gives up its turn after each piece. */
+/** Measures the CPU time of the longest event-loop turn. A file reader yields after each chunk. */
 class Turns {
   #began = process.cpuUsage();
   #longestMs = 0;
@@ -150,7 +150,7 @@ class Turns {
 
 const turns = new Turns();
 
-/** Tries one damaged input. */
+/** Runs a parser on one mutated input. */
 export async function fuzzParser(parser: Parser, { random, findings, sizeMax, stallMsMax }: ParserRun): Promise<void> {
   const input = mutateBytes(random, Buffer.from(random.pick(parser.samples)), sizeMax);
   turns.begin();

@@ -12,12 +12,12 @@ import { operations } from "./services.ts";
 const seed = process.env["AZIMUTH_SEED"] ?? "1";
 const minutes = Number(process.env["AZIMUTH_FUZZ_MINUTES"] ?? 0);
 const isLong = minutes > 0;
-/** The bound of the short run only catches work that grows out of proportion, so a slow machine cannot fail it. */
+/** The short run's limit catches only superlinear work, so a slow machine cannot fail it. */
 const stallMsMax = isLong ? 2000 : 10_000;
 const again = `AZIMUTH_SEED=${seed}${isLong ? ` AZIMUTH_FUZZ_MINUTES=${minutes}` : ""} npm test -- fuzz`;
 const tell = (line: string): void => void (isLong && process.stdout.write(`${line}\n`));
 
-/** The result says whether that many minutes have not passed yet. */
+/** Returns a function that is true until `limit` minutes have passed. */
 function within(limit: number): () => boolean {
   const end = performance.now() + limit * 60_000;
   return () => performance.now() < end;

@@ -1,4 +1,4 @@
-// Damages a text or bytes for a parser: cuts, repeats, nests and inserts what parsers get wrong.
+// Mutates text or bytes for a parser: it cuts, repeats and nests spans, and inserts input that parsers often mishandle.
 import type { Random } from "@azimuth/foundation/random.ts";
 
 export const oddTexts: readonly string[] = [
@@ -8,7 +8,7 @@ export const oddTexts: readonly string[] = [
 ];
 const brackets = [["(", ")"], ["[", "]"], ['{"a":', "}"], ['{"L":[', "]}"], ["NOT ", ""], ["-", ""], ["ABS(", ")"], ["- ", ""]] as const;
 
-/** `lengthMax` bounds what one change adds. */
+/** Returns a mutated text. `lengthMax` limits the length that one mutation adds. */
 export function mutateText(random: Random, text: string, lengthMax: number): string {
   let result = text;
   do result = changeOnce(random, result, lengthMax);
@@ -24,7 +24,7 @@ export function mutateBytes(random: Random, bytes: Buffer, lengthMax: number): B
   return changed;
 }
 
-/** Every order of magnitude up to `most` is equally likely. */
+/** Returns a random size up to `most`. Every order of magnitude is equally likely. */
 export function drawSize(random: Random, most: number): number {
   return Math.floor(Math.max(1, most) ** random.next());
 }

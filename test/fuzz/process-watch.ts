@@ -20,7 +20,7 @@ interface Reading {
 const bytesPerMs = 1000;
 
 export class ProcessWatch {
-  /** The longest that any process has computed without a turn of its event loop. */
+  /** The longest time for which any process has blocked its event loop. */
   longestStallMs = 0;
   readonly #cluster: TestCluster;
   readonly #stallMsMax: number;
@@ -31,7 +31,10 @@ export class ProcessWatch {
     this.#stallMsMax = stallMsMax;
   }
 
-  /** What has happened since the last look. `requestBytes`: of a slow request, whose JSON is parsed in one turn. */
+  /**
+   * Returns the problems since the last poll. `requestBytes` is the size of a slow request, which is parsed in one
+   * turn.
+   */
   async look(requestBytes = 0): Promise<readonly Trouble[]> {
     const { nodes, routerHttp } = this.#cluster.cluster;
     const all = [...nodes, { name: "router-1", http: routerHttp }];
@@ -57,7 +60,7 @@ export class ProcessWatch {
     if (now.exceptions > last.exceptions) {
       for (const error of this.#errorsIn(name, unexpectedMessage).slice(last.exceptions - now.exceptions)) add("exception", error);
     }
-    // On a busy machine a process also waits for a processor, which is no stall of its own.
+    // On a busy machine a process also waits for a CPU, which does not count as a stall.
     const stallMs = 1000 * Math.min(sum("nodejs_eventloop_lag_max_seconds"), now.cpuSeconds - last.cpuSeconds);
     this.longestStallMs = Math.max(this.longestStallMs, stallMs);
     if (stallMs > stallMsMax) add("stall", `${Math.round(stallMs)} ms`);

@@ -1,4 +1,5 @@
-// What the fuzzer has found, one input each. Those that stalled a process ran for minutes, so they need no stopwatch.
+// Regression tests for the fuzzer's findings, with one input each. The inputs that stalled a process ran for minutes,
+// so their tests need no timing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deflateRawSync } from "node:zlib";

@@ -1,4 +1,4 @@
-// Valid texts of each language that the product parses. The fuzzer damages them.
+// Valid samples of each language that the product parses, which the fuzzer mutates.
 import { gzipSync } from "node:zlib";
 
 export const conditions = [

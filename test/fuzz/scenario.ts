@@ -1,5 +1,5 @@
-// Valid requests that create one resource of each kind and use it. The fuzzer sends them as they are, and then damaged:
-// a request that is wrong in one place gets further into an operation than one that is generated.
+// Valid requests that create one resource of each kind and use it. The fuzzer sends them unchanged, and then mutated: a
+// request that is wrong in one place gets further into an operation than a generated one.
 import { conditions, filterPatterns, identityPolicy, metricMath, resourcePolicy, statements, updates } from "./samples.ts";
 import type { Members } from "./values.ts";
 
@@ -195,7 +195,7 @@ async function changeSettings(call: Call, name: string): Promise<void> {
   await call("iam:PutRolePermissionsBoundary", { RoleName: name, PermissionsBoundary: `arn:aws:iam::${account}:policy/${name}` });
 }
 
-/** A user that may do everything, but only after the conditions of its policy were checked against the request. */
+/** Creates a user who may do everything, but whose policy has conditions that are evaluated for each request. */
 export async function createUser(call: Call, UserName: string): Promise<Members> {
   const never = { "dynamodb:LeadingKeys": "never*", "dynamodb:Attributes": "never", "aws:TagKeys": "never" };
   const Condition = { "ForAnyValue:StringLike": never };

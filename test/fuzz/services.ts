@@ -17,9 +17,9 @@ export type Protocol = "json" | "cbor" | "rpc" | "query" | "rest";
 export interface Service {
   readonly name: string;
   readonly signedFor: string;
-  /** What stands before the operation in X-Amz-Target, or in the path of RPC. */
+  /** The prefix of the operation in X-Amz-Target, or in the RPC path. */
   readonly target?: string;
-  /** Of the query protocol. */
+  /** The API version for the query protocol. */
   readonly version?: string;
   readonly protocols: readonly Protocol[];
   readonly sdk: Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ export interface Service {
 export interface Operation {
   readonly service: Service;
   readonly name: string;
-  /** "iam:CreateUser" */
+  /** The service and operation, such as "iam:CreateUser". */
   readonly id: string;
   readonly input: NormalizedSchema;
   /** Method and path of a REST operation. */
@@ -81,7 +81,7 @@ export function operationOf(id: string): Operation {
 
 const enumValuesByMember = new Map<string, readonly string[]>();
 
-/** Shapes do not say which strings are enumerations, so those are taken whose names resemble the member's. */
+/** Returns likely enumeration values. Shapes do not mark enumerations, so they are matched by the member's name. */
 export function enumValues({ name, sdk }: Service, member: string): readonly string[] {
   const stem = member.replace(/s$/, "");
   const known = enumValuesByMember.get(`${name}/${stem}`) ?? Object.entries(sdk)

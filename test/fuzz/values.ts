@@ -1,4 +1,4 @@
-// The inputs of requests: generated from an SDK's shape, and then damaged in one place.
+// Generates request inputs from an SDK's shapes, and mutates them in one place.
 import type { NormalizedSchema } from "@smithy/core/schema";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { drawSize, mutateText, oddTexts } from "./mutate-text.ts";
@@ -58,7 +58,7 @@ export interface Drawing {
   readonly random: Random;
   readonly service: Service;
   readonly known: KnownValues;
-  /** Of what one change adds, in bytes. */
+  /** The maximum size that one mutation adds, in bytes. */
   readonly sizeMax: number;
 }
 
@@ -90,7 +90,7 @@ export function generate(drawing: Drawing, shape: NormalizedSchema, member = "",
   return choices.length > 0 && random.chance(0.8) ? random.pick(choices) : `name${random.integer(10)}`;
 }
 
-/** A copy with one change, at any depth. */
+/** Returns a copy with one mutation, at any depth. */
 export function mutate(drawing: Drawing, value: unknown, isRoot = true): unknown {
   const { random } = drawing;
   const goesDeeper = random.chance(isRoot ? 0.98 : 0.75);

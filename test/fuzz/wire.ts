@@ -1,5 +1,5 @@
-// Writes a request in a service's protocol. The SDKs' serializers would refuse what the fuzzer has to send: members of
-// the wrong type, repeated names, and nesting deeper than the stack.
+// Serializes a request in a service's protocol. The SDKs' serializers would reject what the fuzzer has to send: members
+// of the wrong type, repeated names, and nesting deeper than the stack.
 import { cbor } from "@smithy/core/cbor";
 import type { Operation, Protocol } from "./services.ts";
 import { isMembers, Nested, Repeated, type Members } from "./values.ts";
@@ -30,7 +30,7 @@ export function encodeRequest(operation: Operation, protocol: Protocol, input: u
   }
 }
 
-/** Members in the path and the query are cut, because a longer head would be refused before any service saw it. */
+/** Encodes a REST request. Path and query members are truncated, or the HTTP layer would reject the request first. */
 function restRequest({ http, input: shape }: Operation, input: Members): WireRequest {
   const [method, pattern] = http!;
   const textOf = (value: unknown): string => (typeof value === "string" ? value : jsonOf(value)).slice(0, 500).toWellFormed();
@@ -65,7 +65,7 @@ function jsonOf(value: unknown): string {
   return value === Infinity ? "1e999" : JSON.stringify(value) ?? "null";
 }
 
-/** `unitMs`: the unit of its times. */
+/** Encodes a value as CBOR. `unitMs` is the unit of its timestamps. */
 function cborOf(value: unknown, unitMs: number): Buffer {
   const container = (first: number, parts: readonly unknown[]): Buffer =>
     Buffer.concat([Buffer.of(first), ...parts.map((part) => cborOf(part, unitMs)), Buffer.of(0xff)]);

@@ -1,6 +1,6 @@
-// What the data of earlier versions holds, and how it is read again: tables with every kind of key, index and value,
-// tags, an expiry attribute, items that transactions and conditions have touched. `store` filled the directories in this
-// folder through the versions that they are of; `readAll` is what the clients of any version see of it.
+// The test data of earlier versions, and how to read it back: tables with every kind of key, index and value, tags, a
+// time to live attribute, and items written by transactions and conditional writes. `store` filled this folder's data
+// directories through the respective versions; `readAll` returns what a client of any version sees.
 import {
   type AttributeValue, BatchWriteItemCommand, CreateTableCommand, type CreateTableCommandInput, DeleteItemCommand,
   DeleteTableCommand, DescribeTableCommand, DescribeTimeToLiveCommand, type DynamoDBClient, ListTablesCommand,
@@ -13,7 +13,7 @@ type Item = Record<string, AttributeValue>;
 const itemsPerTable = 60;
 const batchMax = 25;
 const farFuture = "4102444800";
-/** A time to live that lies in the future for as long as anybody runs this. */
+/** A time to live in the far future. */
 const expiresAt = { N: farFuture };
 
 const keyTypes = { texts: "SS", numbers: "SN", bytes: "BB", plain: "N" } as const;
@@ -93,7 +93,7 @@ export async function store(client: DynamoDBClient): Promise<void> {
   await waitUntilTableNotExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName: "deleted" });
 }
 
-/** All items, of the tables and of their indexes, and the settings that every version tells. */
+/** Reads all items of the tables and their indexes, and the settings that every version reports. */
 export async function readAll(client: DynamoDBClient): Promise<object> {
   const { TableNames = [] } = await client.send(new ListTablesCommand({}));
   const found: Record<string, object> = {};
@@ -114,7 +114,7 @@ export async function readAll(client: DynamoDBClient): Promise<object> {
   return JSON.parse(JSON.stringify(found)) as object;
 }
 
-/** As text, for a set's values are in any order and the scans of two clusters may be, too. */
+/** Returns the items as canonical text, because the order of set members and of scan results may differ. */
 async function itemsOf(client: DynamoDBClient, TableName: string, IndexName?: string): Promise<readonly string[]> {
   const items: string[] = [];
   const input = { TableName, ...(IndexName === undefined ? { ConsistentRead: true } : { IndexName }), Limit: 17 };

@@ -1,9 +1,9 @@
-// What programs could rely on in the first version (commit 27aa73f), as recorded of it: routes with the members of their
-// answers, metrics, commands with their exit codes, flags with their variables. Every later version has all of it.
+// The public interface of the first version (commit 27aa73f), as recorded from it: routes with their response members,
+// metrics, commands with their exit codes, and flags with their variables. Every later version keeps all of it.
 
 type Members = readonly string[];
 
-/** Members by path; `[]` is each element. */
+/** The response members of each route. `[]` stands for each element of a list. */
 export const routes: Readonly<Record<"node" | "router" | "agent" | "console", Readonly<Record<string, Members>>>> = {
   node: {
     "/health": ["ready"],
@@ -65,7 +65,7 @@ export const metrics: Readonly<Record<keyof typeof routes, readonly string[]>> =
   console: [...ofEveryProcess, "azimuth_process_running", "azimuth_process_starts"],
 };
 
-/** Commands of `azimuth` in this order, their exit codes, and what they begin to say on the standard output. */
+/** The `azimuth` commands to run in this order, with their exit codes and the start of their standard output. */
 export const commands: readonly (readonly [words: string, exitCode: number, output: RegExp])[] = [
   ["status", 0, /^local +http:\/\/\S+\n\nZONE +NODE +STATE/],
   ["status --json", 0, /^\{\n {2}"at": \d+,\n {2}"cluster": "local"/],
@@ -85,7 +85,7 @@ export const commands: readonly (readonly [words: string, exitCode: number, outp
   ["--help", 0, /^azimuth: /],
 ];
 
-/** Flags of the processes; each is also read from the variable of its name, --log-level from AZIMUTH_LOG_LEVEL. */
+/** The processes' flags. Each also has an environment variable, such as AZIMUTH_LOG_LEVEL for --log-level. */
 export const processFlags = {
   node: `name zone listen advertise data cluster members account-id http log-level log-file node-dead-after-ms
     partitions-per-table ttl-sweep-ms ttl-update-interval-ms partition-mb`.split(/\s+/),

@@ -1,5 +1,5 @@
-// Fills the running cluster of an earlier version and writes down what its clients see; its data directory, packed
-// while no process uses it, goes beside that.
+// Fills a running cluster of an earlier version and records what its clients see. Store the cluster's data directory
+// beside that file, packed while the cluster is stopped.
 //   node test/upgrade/make.ts ENDPOINT ACCESS_KEY SECRET_KEY FILE.json
 import { writeFileSync } from "node:fs";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";

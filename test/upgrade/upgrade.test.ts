@@ -1,6 +1,6 @@
-// What worked with an earlier version works with this one. The archive beside this file is the data directory of a
-// cluster of the first format that lost its power, with what clients saw before (make.ts); interface.ts is what programs
-// could rely on. A cluster of today starts on that data.
+// Tests backward compatibility by starting the current version on an earlier version's data. The archive beside this
+// file is the data directory of a format 1 cluster after a power failure, with what its clients saw before (make.ts).
+// interface.ts lists what programs could rely on.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -43,11 +43,11 @@ after(async () => {
 
 test("every table, item and index entry of the first format is there", async () => {
   const seen = JSON.parse(readFileSync(join(folder, "seen.json"), "utf8")) as object;
-  // Reads of an index may be a moment behind.
+  // Index reads are eventually consistent.
   await tryFor(limitMs, async () => assert.deepEqual(await readAll(client), seen));
 });
 
-/** Whether a path leads anywhere; of a list, in any of its elements, for group 0 has no table. */
+/** Returns whether a path exists. In a list any element suffices, because group 0 has no table. */
 function has(value: unknown, path: string): boolean {
   const [first = "", ...rest] = path.split(".");
   if (value === null || typeof value !== "object") return false;

@@ -14,7 +14,7 @@ declare module "node:crypto" {
 
 declare module "dns" {
   interface LookupOptions {
-    /** Not known to Node 18, which leaves the order as it is. */
+    /** An option that Node 18 ignores. */
     order?: "ipv4first" | "ipv6first" | "verbatim";
   }
 }

@@ -3,7 +3,7 @@
 // lab may import the simulation.
 //   node scripts/check-layers.ts        prints each violation as path:line: message
 import { posix } from "node:path";
-import { findCircles, importPattern } from "./circles.ts";
+import { findCycles, importPattern } from "./import-cycles.ts";
 import { sourceFiles, type SourceFile } from "./source-files.ts";
 
 const layerOf: Readonly<Record<string, number>> = {
@@ -21,18 +21,18 @@ const layerOf: Readonly<Record<string, number>> = {
   lab: 8, cli: 8,
 };
 
-export interface Breach {
+export interface Violation {
   readonly path: string;
   readonly line: number;
   readonly message: string;
 }
 
-export function findBreaches(files: readonly SourceFile[]): readonly Breach[] {
-  return files.filter(({ path }) => /\.(tsx?|js|cjs|mjs)$/.test(path)).flatMap(breachesOf);
+export function findViolations(files: readonly SourceFile[]): readonly Violation[] {
+  return files.filter(({ path }) => /\.(tsx?|js|cjs|mjs)$/.test(path)).flatMap(violationsOf);
 }
 
 /** Finds differences between ARCHITECTURE.md's table of layers and `layerOf`. */
-export function findDocumentedLayers({ path, text }: SourceFile): readonly Breach[] {
+export function findDocumentedLayers({ path, text }: SourceFile): readonly Violation[] {
   const documented = new Map<string, { readonly layer: number; readonly line: number }>();
   for (const [index, row] of text.split("\n").entries()) {
     const [, layer, names] = /^\| (\d) \| ((?:`[a-z-]+`(?:, )?)+) \|/.exec(row) ?? [];
@@ -48,14 +48,14 @@ export function findDocumentedLayers({ path, text }: SourceFile): readonly Breac
   });
 }
 
-function breachesOf(file: SourceFile): readonly Breach[] {
+function violationsOf(file: SourceFile): readonly Violation[] {
   const owner = packageOf(file.path);
-  const breaches = imports(file).flatMap(({ line, target }) => {
-    const message = judge(file.path, owner, target);
+  const violations = imports(file).flatMap(({ line, target }) => {
+    const message = checkImport(file.path, owner, target);
     return message === undefined ? [] : [{ path: file.path, line, message }];
   });
-  if (owner === undefined || !isBarrel(file)) return breaches;
-  return [...breaches, { path: file.path, line: 1, message: "is a barrel file" }];
+  if (owner === undefined || !isBarrel(file)) return violations;
+  return [...violations, { path: file.path, line: 1, message: "is a barrel file" }];
 }
 
 function imports(file: SourceFile): readonly { readonly line: number; readonly target: string }[] {
@@ -65,16 +65,16 @@ function imports(file: SourceFile): readonly { readonly line: number; readonly t
   }));
 }
 
-function judge(path: string, owner: string | undefined, target: string): string | undefined {
+function checkImport(path: string, owner: string | undefined, target: string): string | undefined {
   const from = owner === undefined ? undefined : layerOf[owner];
   if (owner !== undefined && from === undefined) return `the package ${owner} has no layer`;
-  if (target.startsWith(".")) return judgeRelative(path, owner, target);
+  if (target.startsWith(".")) return checkRelativeImport(path, owner, target);
   const match = /^@azimuth\/([^/]+)(\/.+)?$/.exec(target);
   if (match === null) return undefined;
   const to = match[1] as string;
   if (layerOf[to] === undefined) return `imports ${to}, which has no layer`;
   const namesFile = match[2] !== undefined && /\.[a-z]+$/.test(match[2]);
-  if (!namesFile) return `imports ${target}: name the file that owns the thing`;
+  if (!namesFile) return `imports ${target}: name the file that defines the import`;
   if (owner === undefined) return undefined;
   if (to === owner) return isTest(path) ? undefined : `imports its own package by name: ${target}`;
   if (isTest(path)) return undefined;
@@ -83,7 +83,7 @@ function judge(path: string, owner: string | undefined, target: string): string 
   return undefined;
 }
 
-function judgeRelative(path: string, owner: string | undefined, target: string): string | undefined {
+function checkRelativeImport(path: string, owner: string | undefined, target: string): string | undefined {
   if (owner === undefined) return undefined;
   const reached = packageOf(posix.join(posix.dirname(path), target));
   return reached === owner ? undefined : `reaches out of its package: ${target}`;
@@ -108,12 +108,12 @@ if (import.meta.main) {
   // This script's tests contain deliberate violations.
   const files = sourceFiles().filter(({ path }) => !path.startsWith("scripts/test/"));
   const documents = files.filter(({ path }) => path === "ARCHITECTURE.md");
-  const circles = findCircles(files.filter(({ path }) => /\.(tsx?|js|mjs)$/.test(path)));
-  const breaches = [
-    ...findBreaches(files), ...documents.flatMap(findDocumentedLayers),
-    ...circles.map(([path = "", ...others]) =>
-      ({ path, line: 1, message: `imports itself by way of ${others.join(", ")}` })),
+  const cycles = findCycles(files.filter(({ path }) => /\.(tsx?|js|mjs)$/.test(path)));
+  const violations = [
+    ...findViolations(files), ...documents.flatMap(findDocumentedLayers),
+    ...cycles.map(([path = "", ...others]) =>
+      ({ path, line: 1, message: `is in an import cycle with ${others.join(", ")}` })),
   ];
-  for (const { path, line, message } of breaches) process.stdout.write(`${path}:${line}: ${message}\n`);
-  if (breaches.length > 0) process.exitCode = 1;
+  for (const { path, line, message } of violations) process.stdout.write(`${path}:${line}: ${message}\n`);
+  if (violations.length > 0) process.exitCode = 1;
 }

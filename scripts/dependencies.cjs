@@ -18,8 +18,8 @@ function findMissing(root, { development }) {
     // For a linked package, only the link's target has the `dev` flag.
     const { dev } = (entry.link && wanted[entry.resolved]) || entry;
     if (dev && !development) continue;
-    const isThere = existsSync(join(root, path, "package.json")) && installed[path]?.version === entry.version;
-    if (!isThere) return path;
+    const exists = existsSync(join(root, path, "package.json")) && installed[path]?.version === entry.version;
+    if (!exists) return path;
   }
   return undefined;
 }

@@ -14,10 +14,10 @@ const size = { width: 1280, height: 925 };
 const bytesMax = 200_000;
 /** The time for which the load runs before the zone fails, and again after its leaders have moved. */
 const watchMs = 20_000;
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 
 if (browserPath === undefined) {
-  process.stderr.write("picture: there is no Chromium; `apt-get install chromium` brings it.\n");
+  process.stderr.write("picture: Chromium is missing; install it with `apt-get install chromium`.\n");
   process.exit(1);
 }
 
@@ -25,7 +25,7 @@ await using cluster = await startCluster();
 const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] });
 try {
   const page = await browser.newPage({ viewport: size, colorScheme: "light" });
-  page.setDefaultTimeout(patienceMs);
+  page.setDefaultTimeout(timeoutMs);
   await page.goto(cluster.console);
   await page.click("#drill button[type=submit]");
   await page.waitForSelector("text=Heal and check");
@@ -40,6 +40,6 @@ try {
 const bytes = statSync(target).size;
 process.stdout.write(`${target}: ${Math.ceil(bytes / 1000)} KB\n`);
 if (bytes > bytesMax) {
-  process.stderr.write(`picture: it has more than ${bytesMax / 1000} KB\n`);
+  process.stderr.write(`picture: the image is larger than ${bytesMax / 1000} KB\n`);
   process.exitCode = 1;
 }

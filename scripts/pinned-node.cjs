@@ -6,9 +6,9 @@
 const { existsSync, mkdirSync, rmSync, symlinkSync } = require("node:fs");
 const { join } = require("node:path");
 const { spawnSync } = require("node:child_process");
-const { oneAtATime } = require("./one-at-a-time.cjs");
+const { withInstallLock } = require("./install-lock.cjs");
 
-const leastMajor = 24;
+const majorMin = 24;
 
 /** Returns either `node`, the path to run, or a `problem`. `say` receives a message about an installation. */
 function findNode(root, say, own = { path: process.execPath, version: process.versions.node }) {
@@ -16,23 +16,23 @@ function findNode(root, say, own = { path: process.execPath, version: process.ve
   const pinned = join(folder, "bin", process.platform === "win32" ? "node.exe" : "node");
   // npm puts the pinned Node first on the PATH of its scripts.
   if (own.path === pinned) return { node: pinned };
-  let complaint = complaintOf(pinned);
-  if (complaint !== undefined && existsSync(folder) && explain(complaint, pinned) === undefined) {
-    complaint = oneAtATime(root, say, () => {
+  let failure = runErrorOf(pinned);
+  if (failure !== undefined && existsSync(folder) && explain(failure, pinned) === undefined) {
+    failure = withInstallLock(root, say, () => {
       // The command that held the lock may have installed it.
-      if (complaintOf(pinned) === undefined) return undefined;
-      say(`installing Node ${leastMajor} (once)`);
+      if (runErrorOf(pinned) === undefined) return undefined;
+      say(`installing Node ${majorMin} (once)`);
       return reinstall(folder, pinned);
     });
   }
-  if (complaint === undefined) return { node: pinned };
-  if (Number(own.version.split(".")[0]) >= leastMajor) return { node: own.path };
-  const reason = explain(complaint, pinned) ?? `the one that npm installs does not run: ${complaint}`;
-  return { problem: `Node ${leastMajor} is needed and this is ${own.version}; ${reason}.` };
+  if (failure === undefined) return { node: pinned };
+  if (Number(own.version.split(".")[0]) >= majorMin) return { node: own.path };
+  const reason = explain(failure, pinned) ?? `the one that npm installs does not run: ${failure}`;
+  return { problem: `Node ${majorMin} is needed and this is ${own.version}; ${reason}.` };
 }
 
 /** Returns the error from running `node`, or undefined if it runs. */
-function complaintOf(node) {
+function runErrorOf(node) {
   if (!existsSync(node)) return "it is missing";
   const { error, status, signal, stderr } = spawnSync(node, ["--version"], { encoding: "utf8" });
   if (status === 0) return undefined;
@@ -40,14 +40,14 @@ function complaintOf(node) {
 }
 
 /** Explains the failures that a reinstall would not fix, and says what to do. */
-function explain(complaint, pinned) {
-  if (/GLIBC(XX)?_/.test(complaint)) {
-    return "its libraries are too old to run that one; take Debian 12, Ubuntu 22.04 or a newer system";
+function explain(failure, pinned) {
+  if (/GLIBC(XX)?_/.test(failure)) {
+    return "its libraries are too old to run that one; use Debian 12, Ubuntu 22.04 or a newer system";
   }
-  if (complaint === "ENOENT") {
-    return "that one needs glibc, which Alpine Linux and its like do not have; `docker-compose up` runs Azimuth there";
+  if (failure === "ENOENT") {
+    return "that one needs glibc, which Alpine Linux and similar systems do not have; `docker-compose up` runs Azimuth there";
   }
-  if (complaint === "EACCES") {
+  if (failure === "EACCES") {
     return `${pinned} may not be run here; if the disk is mounted with noexec, move the checkout to another one`;
   }
   return undefined;
@@ -60,10 +60,10 @@ function reinstall(folder, pinned) {
   rmSync(join(folder, "node_modules"), { recursive: true, force: true });
   const installer = join(folder, "installArchSpecificPackage.js");
   const { stdout, stderr } = spawnSync(process.execPath, [installer], { cwd: folder, encoding: "utf8" });
-  const complaint = complaintOf(pinned);
-  if (complaint === undefined) linkCommand(folder);
+  const failure = runErrorOf(pinned);
+  if (failure === undefined) linkCommand(folder);
   else process.stderr.write(`${stdout}${stderr}`);
-  return complaint;
+  return failure;
 }
 
 /** Creates `node_modules/.bin/node`, which npm omits if the binary does not exist yet. */

@@ -8,7 +8,7 @@ const { accessSync, constants, existsSync } = require("node:fs");
 const { join } = require("node:path");
 const { spawnSync } = require("node:child_process");
 const { findMissing, fixExecuteBits } = require("./dependencies.cjs");
-const { oneAtATime } = require("./one-at-a-time.cjs");
+const { withInstallLock } = require("./install-lock.cjs");
 const { findNode } = require("./pinned-node.cjs");
 
 const root = join(__dirname, "..");
@@ -39,7 +39,7 @@ function install() {
   } catch {
     fail(`dependencies are missing and ${root} cannot be written to; run \`npm ci --include=dev\` where it can.`);
   }
-  oneAtATime(root, say, () => {
+  withInstallLock(root, say, () => {
     // The command that held the lock may have installed them.
     if (isIncomplete()) installMissing();
   });
@@ -49,7 +49,7 @@ function installMissing() {
   say("installing dependencies (once)");
   const hasSome = existsSync(join(root, "node_modules", ".package-lock.json"));
   if (hasSome && runNpm(["install", "--no-save"]) && !isIncomplete()) return;
-  if (!runNpm(["ci"])) fail("the dependencies could not be installed; mend what npm names above and try again.");
+  if (!runNpm(["ci"])) fail("the dependencies could not be installed; fix the error that npm reports above and try again.");
   const missing = findMissing(root, { development });
   if (missing !== undefined) fail(`npm left out ${missing}; look for unusual settings in \`npm config list\`.`);
 }
@@ -65,11 +65,11 @@ function runNpm(words) {
 }
 
 /** Writes to standard error, because the standard output of some commands is parsed. */
-function say(sentence) {
-  process.stderr.write(`azimuth: ${sentence}\n`);
+function say(message) {
+  process.stderr.write(`azimuth: ${message}\n`);
 }
 
-function fail(sentence) {
-  process.stderr.write(`azimuth: ${sentence}\n`);
+function fail(message) {
+  process.stderr.write(`azimuth: ${message}\n`);
   process.exit(1);
 }

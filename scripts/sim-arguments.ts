@@ -14,20 +14,20 @@ export const usage = `npm run sim: the whole cluster under deterministic simulat
   npm run sim -- --coverage [--seeds 300]              many runs, and how often each rare state was reached
   npm run sim -- --corpus                              the seeds of test/simulation/seeds.txt
   npm run sim -- --meta [--seeds 10]                   each seed twice, in two processes, compared byte for byte
-  npm run sim -- --meta --node PATH                    the second time by another Node binary
-  npm run sim -- --link LINK [--trace]                 the run that a link of the lab holds, with its verdict
-  npm run sim -- --lesson FILE [--trace]               a lesson of the lab; fails if the cluster does something else
+  npm run sim -- --meta --node PATH                    the second time with another Node binary
+  npm run sim -- --link LINK [--trace]                 the run in a lab link, with its verdict
+  npm run sim -- --lesson FILE [--trace]               a lab lesson; fails if the cluster behaves differently
 
 With one seed or many:
   --until MS        virtual time under load, ${defaultLoadMs} unless given; the seed's load is spread over it
-  --scenario NAME   which faults may be drawn: ${Object.keys(scenarios).join(", ")}
-  --drill FILE      the faults of a drill, ready or your own, instead of drawn ones: --drill slow-disk
-  --workloads a,b   instead of those that the seed draws: ${workloadNames.join(", ")}
+  --scenario NAME   the faults to choose from: ${Object.keys(scenarios).join(", ")}
+  --drill FILE      the faults of a built-in or custom drill instead of random ones: --drill slow-disk
+  --workloads a,b   instead of those that the seed selects: ${workloadNames.join(", ")}
   --stop-at MS      ends the load at this virtual time; the run up to there is the same (with less --until it is not)
   --first           stops at the first seed that fails
 
 --history FILE.jsonl writes what the clients saw, FILE.WORKLOAD.jsonl, and a picture of each counter-example,
-FILE.WORKLOAD.1.svg. Exit code 0: all ended well; 1: a violation; 2: the command line makes no sense.
+FILE.WORKLOAD.1.svg. Exit code 0: all seeds passed; 1: a violation; 2: a usage error.
 `;
 
 const seedMax = 2 ** 48;
@@ -98,7 +98,7 @@ export function parseSimArguments(argv: readonly string[]): SimArguments {
     if (other !== undefined) throw new FlagError(`--${source} holds the whole run, so --${other} has no effect`);
     return { mode: "lab", source, given, trace };
   }
-  refuseWhatWouldBeIgnored(flags);
+  rejectIneffectiveFlags(flags);
   const request = requestOf(flags);
   const number = (flag: "seed" | "seeds" | "from" | "jobs", least: number, most: number): number | undefined =>
     flags[flag] === undefined ? undefined : wholeNumber(flag, flags[flag], least, most);
@@ -120,22 +120,22 @@ export function parseSimArguments(argv: readonly string[]): SimArguments {
 }
 
 /** Rejects flags that would have no effect, because the user expects one. */
-function refuseWhatWouldBeIgnored(flags: Flags): void {
-  const refuse = (flag: keyof Flags, others: readonly (keyof Flags)[]): void => {
+function rejectIneffectiveFlags(flags: Flags): void {
+  const reject = (flag: keyof Flags, others: readonly (keyof Flags)[]): void => {
     const isGiven = (name: keyof Flags): boolean => flags[name] !== undefined && flags[name] !== false;
     const other = others.find(isGiven);
-    if (isGiven(flag) && other !== undefined) throw new FlagError(`--${flag} and --${other} do not go together`);
+    if (isGiven(flag) && other !== undefined) throw new FlagError(`--${flag} and --${other} cannot be combined`);
   };
   const need = (flag: keyof Flags, needed: "seed" | "meta"): void => {
     const isGiven = flags[flag] !== undefined && flags[flag] !== false;
     const isThere = flags[needed] !== undefined && flags[needed] !== false;
     if (isGiven && !isThere) throw new FlagError(`--${flag} needs --${needed}`);
   };
-  refuse("seed", ["seeds", "from", "corpus", "coverage", "first"]);
-  if (!flags.meta) refuse("seed", ["jobs"]);
-  refuse("corpus", ["seeds", "from", "until", "stop-at", "scenario", "workloads", "drill"]);
-  refuse("drill", ["scenario", "coverage"]);
-  refuse("meta", ["coverage", "first", "trace", "history"]);
+  reject("seed", ["seeds", "from", "corpus", "coverage", "first"]);
+  if (!flags.meta) reject("seed", ["jobs"]);
+  reject("corpus", ["seeds", "from", "until", "stop-at", "scenario", "workloads", "drill"]);
+  reject("drill", ["scenario", "coverage"]);
+  reject("meta", ["coverage", "first", "trace", "history"]);
   need("trace", "seed");
   need("history", "seed");
   need("node", "meta");

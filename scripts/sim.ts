@@ -124,7 +124,7 @@ function report({ job, result, wallMs }: WorkerLine): void {
   if (result.verdict === "ok") return;
   print("around the first counter-example", result.linesAround);
   print("the last events", result.lastLines);
-  print("where the replicas stood", result.state);
+  print("the state of the replicas", result.state);
   process.stdout.write(`options ${JSON.stringify(result.options)}\n`);
   for (const violation of result.violations) process.stdout.write(`VIOLATED ${violation}\n`);
   process.stdout.write(`replay: ${replayOf(job)} --trace --history history.jsonl   (commit ${commit()})\n`);
@@ -232,8 +232,8 @@ async function many(jobs: readonly Job[], words: ManyArguments): Promise<boolean
   process.stdout.write(
     `${process.stdout.isTTY ? "\n" : ""}${done} seeds, ${failed.length} failed, ${undecided} verdicts undecided, ` +
       `${(virtualMs / 3_600_000).toFixed(1)} virtual hours, ` +
-      `${calls} calls in ${seconds.toFixed(0)} s: ${((done / seconds) * 60).toFixed(0)} seeds a minute, ` +
-      `${(virtualMs / 1000 / seconds).toFixed(0)} virtual s and ${(calls / seconds).toFixed(0)} calls a second\n`,
+      `${calls} calls in ${seconds.toFixed(0)} s: ${((done / seconds) * 60).toFixed(0)} seeds/min, ` +
+      `${(virtualMs / 1000 / seconds).toFixed(0)} virtual s/s and ${(calls / seconds).toFixed(0)} requests/s\n`,
   );
   if (failed.length > 0) process.stdout.write(`failed seeds: ${failed.join(" ")}\n`);
   if (!coverage) return failed.length === 0;
@@ -272,7 +272,7 @@ function versionOf(node: string): string {
   try {
     return execFileSync(node, ["--version"], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
   } catch {
-    throw new FlagError(`--node: ${node} is no Node that could be run`);
+    throw new FlagError(`--node: ${node} is not a runnable Node binary`);
   }
 }
 

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { findStaleBugs } from "@azimuth/lab/bugs/plant.ts";
 import { functionLengths } from "./function-lengths.ts";
-import { findStaleMutations } from "./mutation/judges.ts";
+import { findStaleMutations } from "./mutation/detectors.ts";
 import { binary, root, sourceFiles, type SourceFile } from "./source-files.ts";
 
 /** The style aims at 110; tests may keep a case on one line. */

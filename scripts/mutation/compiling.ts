@@ -4,16 +4,16 @@ import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../source-files.ts";
-import { applied, type DrawnMutation } from "./generate.ts";
+import { applied, type GeneratedMutation } from "./generate.ts";
 
 const outputBytesMax = 1 << 26;
 
 /** Returns the mutations that compile, in their original order. It tests them in `copy` and then restores it. */
-export async function compiling(copy: string, mutations: readonly DrawnMutation[]): Promise<readonly DrawnMutation[]> {
-  const refused = new Set<DrawnMutation>();
+export async function compiling(copy: string, mutations: readonly GeneratedMutation[]): Promise<readonly GeneratedMutation[]> {
+  const rejected = new Set<GeneratedMutation>();
   let rest = [...mutations];
   while (rest.length > 0) {
-    const byFile = new Map<string, DrawnMutation>();
+    const byFile = new Map<string, GeneratedMutation>();
     for (const mutation of rest) if (!byFile.has(mutation.file)) byFile.set(mutation.file, mutation);
     const originals = new Map([...byFile.keys()].map((file) => [file, readFileSync(join(copy, file), "utf8")]));
     for (const [file, mutation] of byFile) {
@@ -21,14 +21,14 @@ export async function compiling(copy: string, mutations: readonly DrawnMutation[
     }
     for (const file of await filesWithErrors(copy)) {
       const own = byFile.get(file);
-      if (own !== undefined) refused.add(own);
+      if (own !== undefined) rejected.add(own);
       // The error is in an unmutated file, so its cause is a mutation in one of that file's imports.
-      else for (const culprit of importedBy(copy, file, byFile)) refused.add(culprit);
+      else for (const culprit of importedBy(copy, file, byFile)) rejected.add(culprit);
     }
     for (const [file, text] of originals) writeFileSync(join(copy, file), text);
     rest = rest.filter((mutation) => byFile.get(mutation.file) !== mutation);
   }
-  return mutations.filter((mutation) => !refused.has(mutation));
+  return mutations.filter((mutation) => !rejected.has(mutation));
 }
 
 function filesWithErrors(copy: string): Promise<ReadonlySet<string>> {
@@ -43,8 +43,8 @@ function filesWithErrors(copy: string): Promise<ReadonlySet<string>> {
 }
 
 function importedBy(
-  copy: string, file: string, byFile: ReadonlyMap<string, DrawnMutation>,
-): readonly DrawnMutation[] {
+  copy: string, file: string, byFile: ReadonlyMap<string, GeneratedMutation>,
+): readonly GeneratedMutation[] {
   const text = readFileSync(join(copy, file), "utf8");
   return [...byFile].filter(([path]) => text.includes(`/${path.split("/").at(-1)}"`)).map(([, mutation]) => mutation);
 }

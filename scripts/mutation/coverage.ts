@@ -8,26 +8,26 @@ import {
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { failingTestOf } from "./judges.ts";
+import { failingTestOf } from "./detectors.ts";
 import { root, type SourceFile } from "../source-files.ts";
 
 /** The executed ranges of a file, as [start, end, start, end, …]. */
-type Stretches = readonly number[];
+type Ranges = readonly number[];
 
 export interface TestRun {
   readonly test: string;
   readonly seconds: number;
-  readonly executed: Readonly<Record<string, Stretches>>;
+  readonly executed: Readonly<Record<string, Ranges>>;
 }
 
 export interface Coverage {
   readonly runs: readonly TestRun[];
   /** The tests that fail or time out on unmodified code, and so cannot detect a mutation. */
-  readonly unfit: readonly string[];
+  readonly failing: readonly string[];
 }
 
 /** A cached run, with a digest of every project file that it loaded. */
-interface KeptRun extends TestRun {
+interface CachedRun extends TestRun {
   readonly digests: Readonly<Record<string, string>>;
 }
 
@@ -41,7 +41,7 @@ interface V8Script {
 const cacheFolder = join(root, "node_modules", ".cache", "azimuth-coverage");
 /** The compatibility suite, which runs on the simulator's cluster here. */
 const compatibility = "test/compatibility/compatibility.test.ts";
-export const judgeEnvironment = { AZIMUTH_SIMULATED: "1" };
+export const testEnvironment = { AZIMUTH_SIMULATED: "1" };
 const testLimitMs = 600_000;
 const othersMax = 8;
 
@@ -52,20 +52,20 @@ export async function measureCoverage(files: readonly SourceFile[], copies: read
   const queue = [compatibility, ...tests];
   const total = queue.length;
   const runs: TestRun[] = [];
-  const unfit: string[] = [];
+  const failing: string[] = [];
   mkdirSync(cacheFolder, { recursive: true });
   const work = async (copy: string): Promise<void> => {
     for (let test = queue.shift(); test !== undefined; test = queue.shift()) {
-      const run = keptRun(test, ours) ?? await runCovered(copy, test, ours);
-      if (run === undefined) unfit.push(test);
+      const run = cachedRun(test, ours) ?? await runCovered(copy, test, ours);
+      if (run === undefined) failing.push(test);
       else runs.push(run);
-      const done = runs.length + unfit.length;
-      if (process.stderr.isTTY) process.stderr.write(`\rwhich test runs which code: ${done} of ${total} test files `);
+      const done = runs.length + failing.length;
+      if (process.stderr.isTTY) process.stderr.write(`\rmeasuring coverage: ${done} of ${total} test files `);
     }
   };
   await Promise.all(copies.map((copy) => work(realpathSync(copy))));
   if (process.stderr.isTTY) process.stderr.write("\n");
-  return { runs: runs.toSorted((left, right) => left.test.localeCompare(right.test)), unfit };
+  return { runs: runs.toSorted((left, right) => left.test.localeCompare(right.test)), failing };
 }
 
 /**
@@ -83,14 +83,14 @@ export function testsAt(coverage: Coverage, file: string, position: number): rea
   return [...own, ...suite, ...others.slice(0, othersMax)];
 }
 
-function isExecuted(stretches: Stretches, position: number): boolean {
+function isExecuted(stretches: Ranges, position: number): boolean {
   for (let index = 0; index < stretches.length; index += 2) {
     if (position >= (stretches[index] as number) && position < (stretches[index + 1] as number)) return true;
   }
   return false;
 }
 
-function placeOfKept(test: string): string {
+function cachePathOf(test: string): string {
   return join(cacheFolder, `${test.replaceAll("/", "-")}.json`);
 }
 
@@ -98,10 +98,10 @@ function digestOf(text: string | undefined): string {
   return createHash("sha256").update(text ?? "").digest("hex").slice(0, 16);
 }
 
-function keptRun(test: string, ours: ReadonlyMap<string, SourceFile>): TestRun | undefined {
-  const place = placeOfKept(test);
+function cachedRun(test: string, ours: ReadonlyMap<string, SourceFile>): TestRun | undefined {
+  const place = cachePathOf(test);
   if (!existsSync(place)) return undefined;
-  const { digests, ...run } = JSON.parse(readFileSync(place, "utf8")) as KeptRun;
+  const { digests, ...run } = JSON.parse(readFileSync(place, "utf8")) as CachedRun;
   return Object.entries(digests).every(([path, digest]) => digestOf(ours.get(path)?.text) === digest) ? run : undefined;
 }
 
@@ -111,7 +111,7 @@ async function runCovered(
   const folder = mkdtempSync(join(tmpdir(), "azimuth-coverage-"));
   const began = performance.now();
   try {
-    const environment = { ...judgeEnvironment, NODE_V8_COVERAGE: folder };
+    const environment = { ...testEnvironment, NODE_V8_COVERAGE: folder };
     const failed = await failingTestOf(copy, [test], testLimitMs, environment);
     if (failed !== undefined) return undefined;
     const seconds = (performance.now() - began) / 1000;
@@ -126,9 +126,9 @@ async function runCovered(
         if (file.path.includes("/src/")) mark(script, file, marks);
       }
     }
-    const executed = Object.fromEntries([...marks].map(([path, each]) => [path, stretchesOf(each)]));
+    const executed = Object.fromEntries([...marks].map(([path, each]) => [path, rangesOf(each)]));
     const run = { test, seconds, executed };
-    writeFileSync(placeOfKept(test), JSON.stringify({ ...run, digests } satisfies KeptRun));
+    writeFileSync(cachePathOf(test), JSON.stringify({ ...run, digests } satisfies CachedRun));
     return run;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -150,7 +150,7 @@ function mark({ functions }: V8Script, { path, text }: SourceFile, marks: Map<st
   else executed.forEach((value, index) => value === 1 && (before[index] = 1));
 }
 
-function stretchesOf(executed: Uint8Array): Stretches {
+function rangesOf(executed: Uint8Array): Ranges {
   const stretches: number[] = [];
   let last = 0;
   executed.forEach((value, index) => {

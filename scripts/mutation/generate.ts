@@ -5,14 +5,14 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { SourceFile } from "../source-files.ts";
 import { childrenOf, readTree, type Tree } from "../syntax-tree.ts";
 
-export interface DrawnMutation extends Change {
+export interface GeneratedMutation extends Change {
   readonly file: string;
   readonly line: number;
   /** The line before and after the mutation, without its indentation. */
   readonly from: string;
   readonly to: string;
   /** The contract of the enclosing function: its comment, or else the first sentence of the file. */
-  readonly promise: string;
+  readonly contract: string;
 }
 
 interface Change {
@@ -37,13 +37,13 @@ const turned: Readonly<Record<string, string>> = {
 };
 const movedByOne: Readonly<Record<string, string>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
 /** The callees that are not mutated: they only log, count, or act when something is already wrong. */
-const spared = /^(assert\w*|[\w.#]*\blog\.(debug|info|warn|error)|metrics|\w+[mM]etrics|probe)\b/;
+const exempt = /^(assert\w*|[\w.#]*\blog\.(debug|info|warn|error)|metrics|\w+[mM]etrics|probe)\b/;
 /** The functions whose argument order does not matter. */
 const symmetric = /^Math\.(max|min)$/;
-const promiseLengthMax = 160;
+const contractLengthMax = 160;
 
 /** Returns `count` mutations, each at a different position. */
-export function drawMutations(files: readonly SourceFile[], count: number, random: Random): readonly DrawnMutation[] {
+export function generateMutations(files: readonly SourceFile[], count: number, random: Random): readonly GeneratedMutation[] {
   const byKind = new Map<string, RankedChange[]>();
   for (const file of files) {
     for (const ranked of rankedChanges(file, random)) {
@@ -55,16 +55,16 @@ export function drawMutations(files: readonly SourceFile[], count: number, rando
   const kinds = [...byKind.keys()].toSorted();
   for (const list of byKind.values()) list.sort((left, right) => left.rank - right.rank);
   const taken = new Set<string>();
-  const drawn: DrawnMutation[] = [];
-  while (drawn.length < count && [...byKind.values()].some((rest) => rest.length > 0)) {
+  const generated: GeneratedMutation[] = [];
+  while (generated.length < count && [...byKind.values()].some((rest) => rest.length > 0)) {
     const next = byKind.get(random.pick(kinds))?.pop();
     if (next === undefined) continue;
     const place = `${next.file.path}:${next.change.start}`;
     if (taken.has(place)) continue;
     taken.add(place);
-    drawn.push(described(next.file, next.change));
+    generated.push(described(next.file, next.change));
   }
-  return drawn;
+  return generated;
 }
 
 /** Returns a file's changes, each with a random rank that depends on the seed, the path and the changed line. */
@@ -99,19 +99,19 @@ function changesOf(text: string): readonly Change[] {
 }
 
 function walk(text: string, node: Tree, visit: (node: Tree) => void): void {
-  if (node.type === "ImportDeclaration" || onlyTells(text, node)) return;
+  if (node.type === "ImportDeclaration" || onlyLogs(text, node)) return;
   visit(node);
   for (const child of childrenOf(node)) walk(text, child, visit);
 }
 
 /** Returns whether a statement only logs or counts, or is a guard without calls around such statements. */
-function onlyTells(text: string, node: Tree): boolean {
-  if (node.type === "ExpressionStatement") return isSpared(text, node);
+function onlyLogs(text: string, node: Tree): boolean {
+  if (node.type === "ExpressionStatement") return isExempt(text, node);
   const { consequent } = node;
   if (node.type !== "IfStatement" || node.alternate || !consequent) return false;
   const guarded = consequent.type === "BlockStatement" ? childrenOf(consequent) : [consequent];
   const condition = text.slice(node.start, consequent.start).replace("(", "");
-  return !condition.includes("(") && guarded.every((each) => onlyTells(text, each));
+  return !condition.includes("(") && guarded.every((each) => onlyLogs(text, each));
 }
 
 function changesAt(text: string, node: Tree): readonly Change[] {
@@ -151,18 +151,18 @@ function operatorChanges(text: string, { left, right, operator }: Tree): readonl
 }
 
 function leftOut(text: string, node: Tree, kind: string): readonly Change[] {
-  return isSpared(text, node) ? [] : [{ kind, start: node.start, end: node.end, text: ";" }];
+  return isExempt(text, node) ? [] : [{ kind, start: node.start, end: node.end, text: ";" }];
 }
 
-function isSpared(text: string, { start, end }: Tree): boolean {
+function isExempt(text: string, { start, end }: Tree): boolean {
   const statement = text.slice(start, end);
-  return spared.test(statement) || /^("use |if .*\bassert)/.test(statement);
+  return exempt.test(statement) || /^("use |if .*\bassert)/.test(statement);
 }
 
 function swappedArguments(text: string, node: Tree): readonly Change[] {
   const [first, second] = node.arguments ?? [];
   const callee = node.callee === undefined ? "" : text.slice(node.callee.start, node.callee.end);
-  if (!first || !second || spared.test(callee) || symmetric.test(callee)) return [];
+  if (!first || !second || exempt.test(callee) || symmetric.test(callee)) return [];
   const both = [first, second].map(({ start, end }) => text.slice(start, end));
   if (both[0] === both[1]) return [];
   const between = text.slice(first.end, second.start);
@@ -176,7 +176,7 @@ function changedConstant({ start, end, value }: Tree): readonly Change[] {
   return [];
 }
 
-function described({ path, text }: SourceFile, change: Change): DrawnMutation {
+function described({ path, text }: SourceFile, change: Change): GeneratedMutation {
   const lineStart = lineStartAt(text, change.start);
   const after = applied(text, change);
   return {
@@ -184,12 +184,12 @@ function described({ path, text }: SourceFile, change: Change): DrawnMutation {
     line: text.slice(0, change.start).split("\n").length,
     from: text.slice(lineStart, lineEndAt(text, change.start)).trim(),
     to: after.slice(lineStart, lineEndAt(after, change.start)).trim(),
-    promise: promiseAt(text, change.start),
+    contract: contractAt(text, change.start),
   };
 }
 
 /** Returns the comment of the nearest enclosing declaration, by indentation, or the file's first sentence. */
-function promiseAt(text: string, position: number): string {
+function contractAt(text: string, position: number): string {
   const above = text.slice(0, position).split("\n");
   let depth = indentation(above.pop() ?? "");
   for (let index = above.length - 1; index > 0; index--) {
@@ -201,7 +201,7 @@ function promiseAt(text: string, position: number): string {
     if (comment !== before && comment.length > 1) return comment;
   }
   const opening = (/^(?:\/\/.*\n)+/.exec(text)?.[0] ?? "").replaceAll(/\n?\/\/ ?/g, " ").trim();
-  return (/^.*?\.(?= |$)/.exec(opening)?.[0] ?? opening).slice(0, promiseLengthMax);
+  return (/^.*?\.(?= |$)/.exec(opening)?.[0] ?? opening).slice(0, contractLengthMax);
 }
 
 function indentation(line: string): number {

@@ -14,16 +14,16 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FlagError, oneOf, parseWords, wholeNumber } from "@azimuth/foundation/flags.ts";
 import {
-  findFailingSeed, findFailingTest, foldersThatJudge, mutate, packageOf, withCopies, type Finding,
-} from "./judges.ts";
-import { judgeDrawn } from "./judge-generated.ts";
+  findFailingSeed, findFailingTest, testFoldersOf, mutate, packageOf, withCopies, type Finding,
+} from "./detectors.ts";
+import { runGenerated } from "./run-generated.ts";
 import type { Mutation } from "./mutation.ts";
 import { mutations } from "./catalog/mutations.ts";
 
-const judges = ["tests", "seeds", "both"];
+const detectors = ["tests", "seeds", "both"];
 const numberMax = 2 ** 48;
 const jobsMax = 256;
-const drawnMax = 100_000;
+const generatedMax = 100_000;
 
 const options = {
   only: { type: "string", multiple: true },
@@ -53,19 +53,19 @@ interface MutateArguments {
 }
 
 /** A detector's result: undefined if it did not run, and false if it detected nothing. */
-type Word = Finding | false | undefined;
+type Detection = Finding | false | undefined;
 
 interface Row {
   /** The mutation, or undefined for the unmodified code. */
   readonly mutation: Mutation | undefined;
   readonly problem?: string | undefined;
-  readonly tests: Word;
-  readonly seeds: Word;
+  readonly tests: Detection;
+  readonly seeds: Detection;
 }
 
-async function judge(copy: string, mutation: Mutation | undefined, words: MutateArguments): Promise<Row> {
+async function testMutation(copy: string, mutation: Mutation | undefined, words: MutateArguments): Promise<Row> {
   if (mutation === undefined) {
-    return ask(copy, undefined, [...new Set(words.chosen.flatMap(foldersThatJudge))], words);
+    return runDetectors(copy, undefined, [...new Set(words.chosen.flatMap(testFoldersOf))], words);
   }
   const path = join(copy, mutation.file);
   const original = readFileSync(path, "utf8");
@@ -73,33 +73,33 @@ async function judge(copy: string, mutation: Mutation | undefined, words: Mutate
   if ("problem" in result) return { mutation, problem: result.problem, tests: undefined, seeds: undefined };
   writeFileSync(path, result.text);
   try {
-    return await ask(copy, mutation, foldersThatJudge(mutation), words);
+    return await runDetectors(copy, mutation, testFoldersOf(mutation), words);
   } finally {
     writeFileSync(path, original);
   }
 }
 
-async function ask(
+async function runDetectors(
   copy: string, mutation: Mutation | undefined, folders: readonly string[], { by, missed, seeds }: MutateArguments,
 ): Promise<Row> {
-  const byTests: Word = by === "seeds" ? undefined : await findFailingTest(copy, folders) ?? false;
+  const byTests: Detection = by === "seeds" ? undefined : await findFailingTest(copy, folders) ?? false;
   const wanted = by !== "tests" && !(missed && byTests) && mutation?.outOfSight === undefined;
   if (!wanted) return { mutation, tests: byTests, seeds: undefined };
   const found = await findFailingSeed(copy, { ...seeds, seenBy: mutation?.seenBy });
   return { mutation, tests: byTests, seeds: found ?? false };
 }
 
-async function judgeAll(words: MutateArguments): Promise<readonly Row[]> {
+async function testAll(words: MutateArguments): Promise<readonly Row[]> {
   const { chosen } = words;
   const queue: (Mutation | undefined)[] = words.skipsUnmodified ? [...chosen] : [undefined, ...chosen];
   const rows: Row[] = [];
   const work = async (copy: string): Promise<void> => {
     while (queue.length > 0) {
       const startedAt = performance.now();
-      const row = await judge(copy, queue.shift(), words);
+      const row = await testMutation(copy, queue.shift(), words);
       rows.push(row);
       const seconds = ((performance.now() - startedAt) / 1000).toFixed(0);
-      const lines = row.problem ?? `    ${told(row, words).join("\n    ")}`;
+      const lines = row.problem ?? `    ${describe(row, words).join("\n    ")}`;
       process.stdout.write(`${nameOf(row)}  (${seconds} s)\n${lines}\n`);
     }
   };
@@ -112,10 +112,10 @@ function nameOf({ mutation }: Row): string {
   return mutation?.name ?? "unmodified";
 }
 
-function told({ mutation, tests, seeds }: Row, words: MutateArguments): readonly string[] {
-  const byTests = tests === undefined ? "not asked" : tests === false ? "no test" : tests.what;
+function describe({ mutation, tests, seeds }: Row, words: MutateArguments): readonly string[] {
+  const byTests = tests === undefined ? "not run" : tests === false ? "no test" : tests.what;
   const none = `not within ${words.seeds.seeds} seeds`;
-  const bySeeds = seeds === undefined ? mutation?.outOfSight ?? "not asked" : seeds === false ? none : seeds.what;
+  const bySeeds = seeds === undefined ? mutation?.outOfSight ?? "not run" : seeds === false ? none : seeds.what;
   return [byTests, bySeeds];
 }
 
@@ -127,7 +127,7 @@ function isCaught({ tests, seeds }: Row): boolean {
 function tableOf(rows: readonly Row[], words: MutateArguments): string {
   const cell = (text: string): string => text.replaceAll("|", "\\|");
   const lines = rows.map((row) => {
-    const [byTests, bySeeds] = told(row, words) as [string, string];
+    const [byTests, bySeeds] = describe(row, words) as [string, string];
     const where = row.mutation === undefined ? "" : packageOf(row.mutation.file).split("/")[1];
     const count = row.seeds ? String(row.seeds.seeds) : "";
     const cells = [nameOf(row), where, row.problem ?? byTests, count, bySeeds];
@@ -140,12 +140,12 @@ function readArguments(argv: readonly string[]): MutateArguments {
   const flags = parseWords(options, argv);
   const { only, missed, list } = flags;
   for (const text of only ?? []) {
-    const isThere = mutations.some(({ name }) => name.includes(text));
-    if (!isThere) throw new FlagError(`--only: no mutation has "${text}" in its name`);
+    const exists = mutations.some(({ name }) => name.includes(text));
+    if (!exists) throw new FlagError(`--only: no mutation has "${text}" in its name`);
   }
   return {
     chosen: mutations.filter(({ name }) => only === undefined || only.some((text) => name.includes(text))),
-    by: oneOf("by", flags.by, judges),
+    by: oneOf("by", flags.by, detectors),
     missed,
     skipsUnmodified: flags["skip-unmodified"],
     seeds: {
@@ -155,7 +155,7 @@ function readArguments(argv: readonly string[]): MutateArguments {
     },
     jobs: wholeNumber("jobs", flags.jobs, 1, jobsMax),
     list,
-    random: flags.random === undefined ? undefined : wholeNumber("random", flags.random, 1, drawnMax),
+    random: flags.random === undefined ? undefined : wholeNumber("random", flags.random, 1, generatedMax),
     seed: flags.seed,
   };
 }
@@ -167,9 +167,9 @@ async function main(words: MutateArguments): Promise<boolean> {
   }
   if (words.random !== undefined) {
     const { random: count, seed, jobs, seeds, by } = words;
-    return judgeDrawn({ count, seed, jobs, seeds: by === "tests" ? 0 : seeds.seeds, until: seeds.until });
+    return runGenerated({ count, seed, jobs, seeds: by === "tests" ? 0 : seeds.seeds, until: seeds.until });
   }
-  const rows = await judgeAll(words);
+  const rows = await testAll(words);
   const mutated = rows.filter(({ mutation }) => mutation !== undefined);
   const alarms = rows.filter((row) => row.mutation === undefined && isCaught(row)).length;
   const caught = mutated.filter(isCaught).length;

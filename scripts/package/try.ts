@@ -43,11 +43,11 @@ try {
   await cloned;
   const places = [[old, `tarball, Node ${oldestNode}`], [current, `git URL, Node ${process.versions.node}`]] as const;
   for (const [place, name] of places) {
-    await check(`${name}: the command starts, breaks, mends, stops and deletes a cluster`, () => useCommand(place));
+    await check(`${name}: the command starts a cluster, injects and heals a fault, stops and deletes it`, () => useCommand(place));
     await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(place));
     await check(`${name}: explore finds a double count`, () => useExplore(place));
   }
-  await check("its types hold for import and for require, strictly and without any others", () => compile(old));
+  await check("its types compile strictly and on their own, for import and for require", () => compile(old));
 } finally {
   rmSync(home, { recursive: true, force: true });
 }
@@ -102,9 +102,9 @@ async function pack(): Promise<string> {
   const built = /^dist\/(lib\/[\w-]+\.(js|cjs|d\.c?ts)|(page|lab)\/[\w-]+\.(html|css|js|svg)|licences\.txt)$/;
   const drills = /^drills\/[\w-]+\.yaml$/;
   const others = paths.filter((path) => !own.includes(path) && !built.test(path) && !drills.test(path));
-  assert.deepEqual(others, [], "what does not belong there");
+  assert.deepEqual(others, [], "unexpected files");
   const needed = ["dist/lib/index.d.ts", "dist/lib/storage-node.js", "dist/page/index.html", "dist/licences.txt"];
-  assert.deepEqual(needed.filter((path) => !paths.includes(path)), [], "what is missing");
+  assert.deepEqual(needed.filter((path) => !paths.includes(path)), [], "missing files");
   assert.ok(packed.size < packageBytesMax, `${packed.size} bytes`);
   return join(home, packed.filename);
 }
@@ -181,11 +181,11 @@ async function useLibrary({ folder, node }: Place): Promise<void> {
   writeFileSync(join(folder, "example.test.mjs"), example);
   assert.match(await run(folder, node, "node", "--test", "example.test.mjs"), /^. pass 1$/m);
 
-  const deserter = `require("azimuth-db").startCluster().then(({ directory }) => {
+  const abandoningTest = `require("azimuth-db").startCluster().then(({ directory }) => {
     require("node:fs").writeFileSync("directory", directory);
     process.kill(process.pid, "SIGKILL");
   });`;
-  await assert.rejects(run(folder, node, "node", "--eval", deserter), /ended with SIGKILL/);
+  await assert.rejects(run(folder, node, "node", "--eval", abandoningTest), /ended with SIGKILL/);
   const directory = readFileSync(join(folder, "directory"), "utf8");
   while (existsSync(directory)) {
     assert.ok(performance.now() - began < limitMs, `${directory} is still there`);

@@ -1,71 +1,71 @@
 // Tests of the checks behind `npm run check`: layers, tidiness and the length of functions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findCircles } from "../circles.ts";
-import { findBreaches, findDocumentedLayers } from "../check-layers.ts";
-import { findStaleMutations, mutate } from "../mutation/judges.ts";
+import { findCycles } from "../import-cycles.ts";
+import { findViolations, findDocumentedLayers } from "../check-layers.ts";
+import { findStaleMutations, mutate } from "../mutation/detectors.ts";
 import { mutations } from "../mutation/catalog/mutations.ts";
 import { sourceFiles } from "../source-files.ts";
 import { findUntidy } from "../tidy.ts";
 
-const breaches = (path: string, text: string) => findBreaches([{ path, text }]).map(({ message }) => message);
+const violations = (path: string, text: string) => findViolations([{ path, text }]).map(({ message }) => message);
 const untidy = (path: string, text: string) =>
   findUntidy([{ path, text }, { path: "docs/there.md", text: "# There\n" }]).map(({ message }) => message);
 
 test("a package may import lower layers and nothing beside or above it", () => {
   const raft = "packages/raft/src/core.ts";
-  assert.deepEqual(breaches(raft, 'import { assert } from "@azimuth/foundation/assert.ts";\n'), []);
-  assert.match(breaches(raft, 'import { x } from "@azimuth/model/table.ts";\n').join(), /layer 1 imports model of layer 1/);
-  assert.match(breaches(raft, 'import type { x } from "@azimuth/replication/host-api.ts";\n').join(), /layer 3/);
-  assert.match(breaches(raft, 'const x = await import("@azimuth/rpc/transport.ts");\n').join(), /layer 2/);
-  assert.match(breaches(raft, 'import {\n  a,\n  b,\n} from "@azimuth/rpc/transport.ts";\n').join(), /layer 2/);
+  assert.deepEqual(violations(raft, 'import { assert } from "@azimuth/foundation/assert.ts";\n'), []);
+  assert.match(violations(raft, 'import { x } from "@azimuth/model/table.ts";\n').join(), /layer 1 imports model of layer 1/);
+  assert.match(violations(raft, 'import type { x } from "@azimuth/replication/host-api.ts";\n').join(), /layer 3/);
+  assert.match(violations(raft, 'const x = await import("@azimuth/rpc/transport.ts");\n').join(), /layer 2/);
+  assert.match(violations(raft, 'import {\n  a,\n  b,\n} from "@azimuth/rpc/transport.ts";\n').join(), /layer 2/);
 });
 
-test("a breach is reported with the line of the import", () => {
+test("a violation is reported with the line of the import", () => {
   const text = '// what\n\nimport { x } from "@azimuth/rpc/transport.ts";\n';
-  assert.equal(findBreaches([{ path: "packages/raft/src/core.ts", text }])[0]?.line, 3);
+  assert.equal(findViolations([{ path: "packages/raft/src/core.ts", text }])[0]?.line, 3);
 });
 
-test("the document's table of layers says what the check says", () => {
+test("ARCHITECTURE's table of layers matches the check", () => {
   const [document] = sourceFiles().filter(({ path }) => path === "ARCHITECTURE.md");
   assert.ok(document !== undefined);
-  const told = (text: string) => findDocumentedLayers({ ...document, text }).map(({ message }) => message);
-  assert.deepEqual(told(document.text), []);
-  assert.deepEqual(told(document.text.replace("| 1 | `model`", "| 1 | `modal`")), [
+  const findings = (text: string) => findDocumentedLayers({ ...document, text }).map(({ message }) => message);
+  assert.deepEqual(findings(document.text), []);
+  assert.deepEqual(findings(document.text.replace("| 1 | `model`", "| 1 | `modal`")), [
     "has model on layer none, not 1", "has modal on layer 1, not none",
   ]);
 });
 
-test("files that import each other in a circle are found, whichever way they name each other", () => {
+test("import cycles are found for every form of import", () => {
   const at = (name: string) => `packages/raft/src/${name}.ts`;
   const file = (name: string, ...targets: readonly string[]) =>
     ({ path: at(name), text: targets.map((target) => `import { x } from "${target}";\n`).join("") });
   const line = [file("a", "./b.ts", "./c.ts"), file("b", "./c.ts"), file("c")];
-  assert.deepEqual(findCircles(line), []);
-  const circles = findCircles([...line, file("d", "./e.ts", "./a.ts"), file("e", "@azimuth/raft/d.ts", "./b.ts")]);
-  assert.deepEqual(circles, [[at("d"), at("e")]]);
-  const effects = findCircles([{ path: at("f"), text: 'import "./g.ts";\n' }, file("g", "./f.ts")]);
+  assert.deepEqual(findCycles(line), []);
+  const cycles = findCycles([...line, file("d", "./e.ts", "./a.ts"), file("e", "@azimuth/raft/d.ts", "./b.ts")]);
+  assert.deepEqual(cycles, [[at("d"), at("e")]]);
+  const effects = findCycles([{ path: at("f"), text: 'import "./g.ts";\n' }, file("g", "./f.ts")]);
   assert.deepEqual(effects, [[at("f"), at("g")]]);
 });
 
-test("nobody imports the simulation but tests and scripts", () => {
+test("only tests and scripts import the simulation", () => {
   const text = 'import { world } from "@azimuth/simulation/world/world.ts";\n';
-  assert.match(breaches("packages/cli/src/main.ts", text).join(), /simulation/);
-  assert.deepEqual(breaches("packages/raft/test/core.test.ts", text), []);
-  assert.deepEqual(breaches("scripts/sim.ts", text), []);
+  assert.match(violations("packages/cli/src/main.ts", text).join(), /simulation/);
+  assert.deepEqual(violations("packages/raft/test/core.test.ts", text), []);
+  assert.deepEqual(violations("scripts/sim.ts", text), []);
 });
 
-test("barrel files, whole packages, unknown packages and ways round by a relative path are refused", () => {
+test("barrel files, whole packages, unknown packages and relative imports across packages are rejected", () => {
   const rpc = "packages/rpc/src/all.ts";
-  assert.match(breaches(rpc, 'export * from "./transport.ts";\n').join(), /barrel/);
-  assert.match(breaches("packages/rpc/src/index.ts", "export const one = 1;\n").join(), /barrel/);
-  assert.match(breaches(rpc, 'import { a } from "@azimuth/model";\n').join(), /name the file/);
-  assert.match(breaches(rpc, 'import { a } from "@azimuth/nothing/a.ts";\n').join(), /no layer/);
-  assert.match(breaches(rpc, 'import { a } from "../../raft/src/core.ts";\n').join(), /reaches out/);
-  assert.match(breaches("packages/newcomer/src/a.ts", 'import "./b.ts";\n').join(), /no layer/);
+  assert.match(violations(rpc, 'export * from "./transport.ts";\n').join(), /barrel/);
+  assert.match(violations("packages/rpc/src/index.ts", "export const one = 1;\n").join(), /barrel/);
+  assert.match(violations(rpc, 'import { a } from "@azimuth/model";\n').join(), /name the file/);
+  assert.match(violations(rpc, 'import { a } from "@azimuth/nothing/a.ts";\n').join(), /no layer/);
+  assert.match(violations(rpc, 'import { a } from "../../raft/src/core.ts";\n').join(), /reaches out/);
+  assert.match(violations("packages/newcomer/src/a.ts", 'import "./b.ts";\n').join(), /no layer/);
 });
 
-test("long lines, leftovers and files without an opening comment are found", () => {
+test("long lines, to-do markers and files without an opening comment are found", () => {
   const path = "packages/raft/src/core.ts";
   const word = ["TO", "DO"].join("");
   assert.deepEqual(untidy(path, "// what it is\nlet a = 1;\n"), []);
@@ -85,13 +85,13 @@ test("a long function is found, without the lines of the functions in it", () =>
   assert.deepEqual(untidy("packages/raft/src/sample.ts", source(69)), ["outer has 71 lines, more than 70"]);
 });
 
-test("a document has one title and links that lead somewhere; code in it is left alone", () => {
+test("a document has one title and no broken links; its code blocks are ignored", () => {
   assert.deepEqual(untidy("README.md", "# One\n\n[there](docs/there.md) [web](https://example.com)\n\n```\n# two\n```\n"), []);
   assert.match(untidy("README.md", "## None\n").join(), /0 titles/);
   assert.match(untidy("README.md", "# One\n\n[gone](docs/gone.md)\n").join(), /does not exist/);
 });
 
-test("a mutation whose text the code has overtaken is found, and so is one that does not parse", () => {
+test("a mutation whose text no longer matches the source is found, and so is one that does not parse", () => {
   const mutation = { name: "one", file: "a.ts", from: "a + b", to: "a - b" };
   assert.deepEqual(mutate("const c = a + b;\n", mutation), { text: "const c = a - b;\n" });
   assert.deepEqual(mutate("a - b", mutation), { problem: "its text is 0 times in a.ts, not once" });

@@ -14,24 +14,24 @@ function run(script: string, ...words: string[]): { code: number | null; out: st
   return { code: status, out: stdout, error: stderr };
 }
 
-test("a mistake ends each command with one sentence and exit code 2, before anything is run", () => {
+test("a usage error ends each command with a one-line message and exit code 2, before anything runs", () => {
   const missing = join(tmpdir(), "no", "such", "place", "h.jsonl");
   const mistakes: [string, string[], RegExp][] = [
     ["scripts/sim.ts", ["--until", "5s"], /^npm run sim: --until is a whole number from 1 to \d+, not "5s"\n$/],
     ["scripts/sim.ts", ["--seed", "1", "--history", missing], /^npm run sim: --history: .* cannot be written .*\n$/],
-    ["scripts/sim.ts", ["--meta", "--node", "/none"], /^npm run sim: --node: \/none is no Node that could be run\n$/],
+    ["scripts/sim.ts", ["--meta", "--node", "/none"], /^npm run sim: --node: \/none is not a runnable Node binary\n$/],
     ["scripts/mutation/mutate.ts", ["--jobs", "x"], /^npm run mutate: --jobs is a whole number from 1 to \d+, not "x"\n$/],
     ["scripts/mutation/mutate.ts", ["--only", "nothing so"], /^npm run mutate: --only: no mutation has "nothing so" .*\n$/],
     ["packages/raft/test/fuzz-main.ts", ["--steps", "many"], /^fuzz: --steps is a whole number .*, not "many"\n$/],
   ];
-  for (const [script, words, sentence] of mistakes) {
+  for (const [script, words, message] of mistakes) {
     const { code, out, error } = run(script, ...words);
-    assert.match(error, sentence);
+    assert.match(error, message);
     assert.deepEqual([code, out], [2, ""], error);
   }
 });
 
-test("a run with a history leaves a file for each workload, and one that is stopped is the beginning of the whole", (t) => {
+test("--history writes a file per workload, and a stopped run is a prefix of the whole run", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-sim-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const words = ["--seed", "5", "--until", "2000", "--scenario", "calm", "--workloads", "bank,list-append"];

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { applied, drawMutations } from "../mutation/generate.ts";
+import { applied, generateMutations } from "../mutation/generate.ts";
 import { reasonOfHarmless } from "../mutation/harmless.ts";
 
 const path = "packages/raft/src/sample.ts";
@@ -19,24 +19,24 @@ export function wins(votes: number, voters: number): boolean {
 `;
 
 const changes = (seed: string, count = 100) =>
-  drawMutations([{ path, text }], count, createSeededRandom(seed));
+  generateMutations([{ path, text }], count, createSeededRandom(seed));
 
-test("the same seed draws the same changes, and another one others", () => {
+test("the same seed generates the same mutations, and another seed different ones", () => {
   assert.deepEqual(changes("7", 3), changes("7", 3));
   assert.notDeepEqual(changes("7", 3), changes("8", 3));
 });
 
-test("an edit elsewhere changes no draw", () => {
+test("an edit elsewhere does not change the generated mutations", () => {
   const other = { path: "packages/raft/src/other.ts", text: "// Another file.\nexport const answer = 6 * 7;\n" };
   const edited = text.replace("// Counts votes.", "// Counts votes.\n// It does so twice.");
-  const draw = (files: Parameters<typeof drawMutations>[0]) =>
-    drawMutations(files, 100, createSeededRandom("7")).map(({ to }) => to);
+  const generate = (files: Parameters<typeof generateMutations>[0]) =>
+    generateMutations(files, 100, createSeededRandom("7")).map(({ to }) => to);
   const own = (all: readonly string[]) => all.filter((to) => !to.includes("answer"));
-  assert.deepEqual(own(draw([other, { path, text: edited }])).toSorted(), draw([{ path, text }]).toSorted());
-  assert.deepEqual(draw([{ path, text: edited }]).slice(0, 4), draw([{ path, text }]).slice(0, 4));
+  assert.deepEqual(own(generate([other, { path, text: edited }])).toSorted(), generate([{ path, text }]).toSorted());
+  assert.deepEqual(generate([{ path, text: edited }]).slice(0, 4), generate([{ path, text }]).slice(0, 4));
 });
 
-test("every kind of slip is drawn, each in its place, and assertions and imports are left alone", () => {
+test("every kind of mutation is generated, and assertions and imports are left alone", () => {
   const lines = changes("7").map(({ kind, from, to }) => `${kind}: ${from} → ${to}`).toSorted();
   assert.deepEqual(lines, [
     "change a constant: if (votes > voters) return false; → if (votes > voters) return true;",
@@ -50,36 +50,36 @@ test("every kind of slip is drawn, each in its place, and assertions and imports
   ]);
 });
 
-test("what only logs or counts is left alone, and so is the order of what has none", () => {
+test("logging, counting and the arguments of symmetric functions are not mutated", () => {
   const idle = `export function tell(lag: number): number {
   if (lag > limit) {
     probe("a replica lags");
-    doors.log.warn("lags", { lag: lag + 1 });
+    deps.log.warn("lags", { lag: lag + 1 });
   }
   if (lag > limit) log.append(lag);
   if (isOver(lag)) probe("it ended");
   return Math.max(lag, limit);
 }
 `;
-  const drawn = drawMutations([{ path, text: idle }], 100, createSeededRandom("7")).map(({ line, to }) => `${line}: ${to}`);
-  assert.deepEqual(drawn.toSorted(), ["6: ;", "6: if (lag > limit) ;", "6: if (lag >= limit) log.append(lag);", "7: ;"]);
+  const generated = generateMutations([{ path, text: idle }], 100, createSeededRandom("7")).map(({ line, to }) => `${line}: ${to}`);
+  assert.deepEqual(generated.toSorted(), ["6: ;", "6: if (lag > limit) ;", "6: if (lag >= limit) log.append(lag);", "7: ;"]);
 });
 
-test("a change says where it is and which promise it touches", () => {
+test("a mutation has its line and the contract that it affects", () => {
   const [bound] = changes("7").filter(({ to }) => to === "return votes * 2 >= voters;");
   assert.equal(bound?.line, 9);
-  assert.equal(bound?.promise, "True when more than a half agrees.");
+  assert.equal(bound?.contract, "True when more than a half agrees.");
   assert.equal(applied(text, bound!).split("\n")[8], "  return votes * 2 >= voters;");
 });
 
-test("a choice whose ways change places is judged by all that choose", () => {
+test("swapped branches are tested by every test that evaluates the condition", () => {
   const choice = "export const nameOf = (vote: boolean): string => (vote ? yes : no);\n";
-  const [turned] = drawMutations([{ path, text: choice }], 100, createSeededRandom("7"));
+  const [turned] = generateMutations([{ path, text: choice }], 100, createSeededRandom("7"));
   assert.equal(turned?.to, "export const nameOf = (vote: boolean): string => (vote ? no : yes);");
   assert.equal(turned.runsAt, choice.indexOf("vote ?"));
 });
 
-test("a writer may be begun in another size, and nothing beside it changed", () => {
+test("changing a writer's initial size is harmless, but other changes on its line are not", () => {
   const reason = (from: string, to: string): string | undefined =>
     reasonOfHarmless({ ...changes("7")[0]!, file: path, from, to });
   assert.ok(reason("const writer = new ByteWriter(12).uint32(7);", "const writer = new ByteWriter(13).uint32(7);"));

@@ -25,7 +25,7 @@ test("checksums and hashes of the package on Node 18 are those of newer ones", a
   }
 });
 
-test("every newer method that the check lets pass is supplied on Node 18", () => {
+test("every newer method that the type check allows is polyfilled on Node 18", () => {
   const supplied = readFileSync(join(root, "scripts", "package", "older-language.cjs"), "utf8");
   const { compilerOptions } = JSON.parse(readFileSync(join(root, "scripts", "package", "tsconfig.json"), "utf8")) as {
     readonly compilerOptions: { readonly lib: readonly string[] };

@@ -58,7 +58,7 @@ function prepare(folder: string, settings: Readonly<Record<string, string>> = {}
   return stderr;
 }
 
-test("settings for production, without scripts, leave no checkout half installed", posixOnly, (context) => {
+test("npm's production and ignore-scripts settings do not leave a checkout half installed", posixOnly, (context) => {
   const folder = createCheckout(context);
   const settings = { NODE_ENV: "production", npm_config_omit: "dev", npm_config_ignore_scripts: "true" };
   prepare(folder, settings);
@@ -78,7 +78,7 @@ test("an install without the development dependencies serves the cluster and is 
   assert.equal(readFileSync(join(folder, "package-lock.json"), "utf8"), lock);
 });
 
-test("what was deleted comes back, and what lost its execute bits gets them again", posixOnly, (context) => {
+test("deleted packages and lost execute bits are restored", posixOnly, (context) => {
   const folder = createCheckout(context);
   prepare(folder);
   const node = join(folder, "node_modules", "node", "bin", "node");
@@ -92,7 +92,7 @@ test("what was deleted comes back, and what lost its execute bits gets them agai
   for (const path of [node, join(folder, "node_modules", ".bin", "tool")]) assert.equal(statSync(path).mode & 0o111, 0o111);
 });
 
-test("an install under way is waited for, and what it leaves to do is done", posixOnly, async (context) => {
+test("a command waits for an install in progress, and completes it", posixOnly, async (context) => {
   const folder = createCheckout(context);
   const scripts = join(folder, "scripts");
   const start = (...words: string[]) => {
@@ -100,7 +100,7 @@ test("an install under way is waited for, and what it leaves to do is done", pos
     context.after(() => child.kill("SIGKILL"));
     return child;
   };
-  const holder = start("-e", `require(${JSON.stringify(join(scripts, "one-at-a-time.cjs"))}).oneAtATime(
+  const holder = start("-e", `require(${JSON.stringify(join(scripts, "install-lock.cjs"))}).withInstallLock(
     ${JSON.stringify(folder)}, console.log, () => { console.log("held"); require("node:fs").readSync(0, Buffer.alloc(1)); })`);
   await once(holder.stdout, "data");
   const waiting = start(join(scripts, "prepare.cjs"));
@@ -112,7 +112,7 @@ test("an install under way is waited for, and what it leaves to do is done", pos
   assert.ok(existsSync(join(folder, "node_modules", "tool", "package.json")));
 });
 
-test("of commands that begin together on a fresh clone one installs, and whoever died over it is passed over", posixOnly,
+test("only one of several concurrent commands installs, and the lock of a dead process is ignored", posixOnly,
   async (context) => {
     const folder = createCheckout(context);
     writeFileSync(join(folder, ".installing"), `${spawnSync("true").pid} true`);
@@ -129,7 +129,7 @@ test("of commands that begin together on a fresh clone one installs, and whoever
     assert.equal(existsSync(join(folder, ".installing")), false);
   });
 
-test("a pinned Node that does not run here is explained, unless this one will do", posixOnly, (context) => {
+test("a pinned Node that does not run here is explained, unless the current one is new enough", posixOnly, (context) => {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-node-"));
   context.after(() => rmSync(folder, { recursive: true, force: true }));
   const bin = join(folder, "node_modules", "node", "bin");

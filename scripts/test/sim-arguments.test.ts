@@ -6,49 +6,49 @@ import { parseSimArguments, replayOf, usage } from "../sim-arguments.ts";
 
 const read = (words: string) => parseSimArguments(words === "" ? [] : words.split(" "));
 
-function refused(words: string, sentence: RegExp): void {
+function rejected(words: string, message: RegExp): void {
   assert.throws(() => read(words), (error) => {
     assert.ok(error instanceof FlagError, String(error));
-    assert.match(error.message, sentence);
+    assert.match(error.message, message);
     assert.doesNotMatch(error.message, /\n/, "one line");
     return true;
   }, words);
 }
 
-test("numbers that are none are refused, not run for ever or not at all", () => {
+test("invalid numbers are rejected", () => {
   for (const flag of ["until", "stop-at", "seed", "seeds", "from", "jobs"]) {
-    for (const text of ["abc", "5s", "1.5", "0x10"]) refused(`--${flag} ${text}`, new RegExp(`^--${flag} is a whole number`));
+    for (const text of ["abc", "5s", "1.5", "0x10"]) rejected(`--${flag} ${text}`, new RegExp(`^--${flag} is a whole number`));
   }
-  refused("--seeds 0", /from 1 to/);
-  refused("--jobs 0", /from 1 to/);
-  refused("--until 0", /from 1 to/);
-  refused("--seeds=-3", /from 1 to/);
+  rejected("--seeds 0", /from 1 to/);
+  rejected("--jobs 0", /from 1 to/);
+  rejected("--until 0", /from 1 to/);
+  rejected("--seeds=-3", /from 1 to/);
 });
 
-test("names that there are not are refused, and the sentence says which there are", () => {
-  refused("--scenario nope", /no "nope"; there are swarm, calm, .*membership$/);
-  refused("--scenario toString", /no "toString"/);
-  refused("--workloads nope", /no "nope"; there are registers, /);
-  refused("--workloads bank,", /no ""/);
-  refused("--workloads=", /no ""/);
-  refused("--workloads bank,bank", /names bank twice/);
+test("unknown names are rejected, and the message lists the valid ones", () => {
+  rejected("--scenario nope", /no "nope"; there are swarm, calm, .*membership$/);
+  rejected("--scenario toString", /no "toString"/);
+  rejected("--workloads nope", /no "nope"; there are registers, /);
+  rejected("--workloads bank,", /no ""/);
+  rejected("--workloads=", /no ""/);
+  rejected("--workloads bank,bank", /names bank twice/);
 });
 
-test("words that it does not know are refused", () => {
-  refused("--sede 4", /^Unknown option '--sede'$/);
-  refused("--seed", /argument missing$/);
-  refused("42", /^Unexpected argument '42'/);
+test("unknown arguments are rejected", () => {
+  rejected("--sede 4", /^Unknown option '--sede'$/);
+  rejected("--seed", /argument missing$/);
+  rejected("42", /^Unexpected argument '42'/);
 });
 
-test("a flag that would have no effect is refused", () => {
-  refused("--seeds 3 --history h.jsonl", /^--history needs --seed$/);
-  refused("--seeds 3 --trace", /^--trace needs --seed$/);
-  refused("--seed 3 --coverage", /^--seed and --coverage do not go together$/);
-  refused("--seed 3 --seeds 4", /^--seed and --seeds do not go together$/);
-  refused("--seed 3 --jobs 4", /^--seed and --jobs do not go together$/);
-  refused("--corpus --until 4", /^--corpus and --until do not go together$/);
-  refused("--seed 3 --meta --history h", /^--meta and --history do not go together$/);
-  refused("--node x", /^--node needs --meta$/);
+test("a flag that would have no effect is rejected", () => {
+  rejected("--seeds 3 --history h.jsonl", /^--history needs --seed$/);
+  rejected("--seeds 3 --trace", /^--trace needs --seed$/);
+  rejected("--seed 3 --coverage", /^--seed and --coverage cannot be combined$/);
+  rejected("--seed 3 --seeds 4", /^--seed and --seeds cannot be combined$/);
+  rejected("--seed 3 --jobs 4", /^--seed and --jobs cannot be combined$/);
+  rejected("--corpus --until 4", /^--corpus and --until cannot be combined$/);
+  rejected("--seed 3 --meta --history h", /^--meta and --history cannot be combined$/);
+  rejected("--node x", /^--node needs --meta$/);
 });
 
 test("a seed alone is one run, replayed by the command that it prints", () => {
@@ -63,7 +63,7 @@ test("a seed alone is one run, replayed by the command that it prints", () => {
   assert.equal(plain.mode === "one" && replayOf(plain.job), "npm run sim -- --seed 7");
 });
 
-test("many seeds are counted from where one says, else from anywhere", () => {
+test("multiple seeds start at --from, or else at a random seed", () => {
   const shown = (words: string): unknown => {
     const many = read(words);
     return "seeds" in many ? [many.mode, many.seeds, many.jobs] : many.mode;

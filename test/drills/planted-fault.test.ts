@@ -9,7 +9,7 @@ import { test } from "node:test";
 import type * as LocalCluster from "@azimuth/local-cluster/local-cluster.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { copyTree } from "../../scripts/copy-tree.ts";
-import { mutate } from "../../scripts/mutation/judges.ts";
+import { mutate } from "../../scripts/mutation/detectors.ts";
 import type { Mutation } from "../../scripts/mutation/mutation.ts";
 import { mutations } from "../../scripts/mutation/catalog/mutations.ts";
 import { runDrill } from "./drill-command.ts";

@@ -4,28 +4,28 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export class Findings {
-  readonly #sentenceByKind = new Map<string, string>();
-  readonly #tell: (line: string) => void;
+  readonly #messageByKind = new Map<string, string>();
+  readonly #report: (line: string) => void;
   #folder: string | undefined;
 
-  constructor(tell: (line: string) => void = () => {}) {
-    this.#tell = tell;
+  constructor(report: (line: string) => void = () => {}) {
+    this.#report = report;
   }
 
-  get sentences(): readonly string[] {
-    return [...this.#sentenceByKind.values()];
+  get messages(): readonly string[] {
+    return [...this.#messageByKind.values()];
   }
 
   /** Records a finding, unless there already is one of its kind. */
   add(kind: string, detail: string, input?: string | Buffer): void {
-    if (this.#sentenceByKind.has(kind)) return;
-    let sentence = `${kind}: ${detail.slice(0, 700)}`;
+    if (this.#messageByKind.has(kind)) return;
+    let message = `${kind}: ${detail.slice(0, 700)}`;
     if (input !== undefined) {
-      const file = join(this.#folder ??= mkdtempSync(join(tmpdir(), "azimuth-fuzz-findings-")), String(this.#sentenceByKind.size + 1));
+      const file = join(this.#folder ??= mkdtempSync(join(tmpdir(), "azimuth-fuzz-findings-")), String(this.#messageByKind.size + 1));
       writeFileSync(file, input);
-      sentence += `\n  The input is in ${file}.`;
+      message += `\n  The input is in ${file}.`;
     }
-    this.#sentenceByKind.set(kind, sentence);
-    this.#tell(sentence);
+    this.#messageByKind.set(kind, message);
+    this.#report(message);
   }
 }

@@ -20,7 +20,7 @@ import { ProcessWatch } from "./process-watch.ts";
 import { compressedFile, files } from "./samples.ts";
 import { bucket, createUser, functionName, runScenario, smallTable } from "./scenario.ts";
 import { operationOf, operations, type Operation, type Protocol } from "./services.ts";
-import { generate, isMembers, KnownValues, mutate, type Drawing, type Members } from "./values.ts";
+import { generate, isMembers, KnownValues, mutate, type Generation, type Members } from "./values.ts";
 import { encodeRequest, type WireRequest } from "./wire.ts";
 
 export interface EndpointRun {
@@ -28,7 +28,7 @@ export interface EndpointRun {
   readonly findings: Findings;
   readonly requestsPerRound: number;
   /** Returns whether to continue; it is called after each request of a round. Without it there is one round. */
-  readonly goesOn?: () => boolean;
+  readonly shouldContinue?: () => boolean;
   /** The maximum number of bytes that one mutation adds to a request. */
   readonly sizeMax: number;
   readonly stallMsMax: number;
@@ -48,7 +48,7 @@ type Example = readonly [Operation, Members];
 
 const unsupported = /UnknownOperation|InvalidAction|AccessDeniedException/;
 const deadlineExceeded = /This attempt changed nothing|could not be (told|looked up) in time/;
-const requestsPerLook = 100;
+const requestsPerPoll = 100;
 const slowMs = 500;
 
 export async function fuzzEndpoint(run: EndpointRun): Promise<EndpointTally> {
@@ -88,22 +88,22 @@ class EndpointFuzzer {
   }
 
   async run(): Promise<EndpointTally> {
-    const { requestsPerRound, goesOn } = this.#run;
-    await this.#watch.look();
-    for (let round = 1; round === 1 || goesOn?.() === true; round++) {
+    const { requestsPerRound, shouldContinue } = this.#run;
+    await this.#watch.poll();
+    for (let round = 1; round === 1 || shouldContinue?.() === true; round++) {
       const examples: Example[] = [];
       await runScenario((id, input) => this.#callValid(operationOf(id), input, examples), `round${round}x`);
       const user = credentialsIn(await createUser((id, input) => this.#callValid(operationOf(id), input), `caller${round}x`));
       if (round === 1) await this.#callAll(operations.filter((operation) => !destroys(operation)));
-      for (let count = 0; count < requestsPerRound && goesOn?.() !== false; count++) {
+      for (let count = 0; count < requestsPerRound && shouldContinue?.() !== false; count++) {
         this.#client.credentials = this.#random.chance(0.3) ? user : this.#root;
         await this.#step(examples);
       }
       this.#client.credentials = this.#root;
       await this.#callAll(round === 1 ? operations.filter(destroys) : [...this.#tally.implemented]);
-      if (goesOn?.() === true) await this.#cleanUp();
+      if (shouldContinue?.() === true) await this.#cleanUp();
     }
-    await this.#look("the last requests");
+    await this.#poll("the last requests");
     return { ...this.#tally, longestStallMs: this.#watch.longestStallMs };
   }
 
@@ -111,11 +111,11 @@ class EndpointFuzzer {
   async #callAll(all: readonly Operation[]): Promise<void> {
     for (const operation of this.#random.shuffle(all).sort((left, right) => Number(destroys(left)) - Number(destroys(right)))) {
       for (const protocol of operation.service.protocols) {
-        const input = generate(this.#drawing(operation), operation.input);
+        const input = generate(this.#generation(operation), operation.input);
         const { text } = await this.#call(operation, protocol, input);
         if (unsupported.test(text)) continue;
         this.#tally.implemented.add(operation);
-        await this.#call(operation, protocol, mutate(this.#drawing(operation), input));
+        await this.#call(operation, protocol, mutate(this.#generation(operation), input));
       }
     }
   }
@@ -126,12 +126,12 @@ class EndpointFuzzer {
     if (choice < 0.01) return this.#importFile();
     const [operation, example] = choice < 0.55 ? random.pick(examples) : [random.pick([...this.#tally.implemented]), undefined];
     if (destroys(operation) && random.chance(0.9)) return;
-    const drawing = this.#drawing(operation);
+    const generation = this.#generation(operation);
     const protocol = random.pick(operation.service.protocols);
-    const generated = generate(drawing, operation.input) as Members;
+    const generated = generate(generation, operation.input) as Members;
     const input = example === undefined ? generated : random.chance(0.2) ? { ...generated, ...example } : example;
     if (choice < 0.1) return this.#damageBytes(operation, encodeRequest(operation, protocol, input));
-    await this.#call(operation, protocol, input !== example && random.chance(0.3) ? input : mutate(drawing, input));
+    await this.#call(operation, protocol, input !== example && random.chance(0.3) ? input : mutate(generation, input));
   }
 
   /** Corrupts a request before signing, to reach the protocol's parser, or after it, to reach HTTP and SigV4. */
@@ -196,17 +196,17 @@ class EndpointFuzzer {
     const isSuspect = hasFailed || performance.now() - began > slowMs;
     const input = Buffer.concat([Buffer.from(`${wire.method} ${wire.path} ${JSON.stringify([wire.query, wire.headers])}\n`), wire.body]);
     if (hasFailed) this.#run.findings.add(`${status || "no response"} for ${operation.id}`, text, input);
-    if (++this.#tally.requests % requestsPerLook === 0 || isSuspect) {
-      await this.#look(isSuspect ? operation.id : "background work", isSuspect ? input : undefined);
+    if (++this.#tally.requests % requestsPerPoll === 0 || isSuspect) {
+      await this.#poll(isSuspect ? operation.id : "background work", isSuspect ? input : undefined);
     }
     return response;
   }
 
-  async #look(during: string, input?: Buffer): Promise<void> {
-    for (const { kind, process, detail } of await this.#watch.look(input?.length)) {
+  async #poll(during: string, input?: Buffer): Promise<void> {
+    for (const { kind, process, detail } of await this.#watch.poll(input?.length)) {
       const place = kind === "stall" ? `during ${during}` : detail.split("\n").find((line) => line.includes("/src/"))?.trim() ?? "";
       this.#run.findings.add(`${kind} in ${process} ${place}`, detail, input);
-      if (kind === "crash") throw new Error(`${process} has ended:\n${this.#run.findings.sentences.join("\n")}`);
+      if (kind === "crash") throw new Error(`${process} has ended:\n${this.#run.findings.messages.join("\n")}`);
     }
   }
 
@@ -231,7 +231,7 @@ class EndpointFuzzer {
     for (const { Name } of await listed<Members>("cloudtrail:DescribeTrails", "trailList")) await call("cloudtrail:DeleteTrail", { Name });
   }
 
-  #drawing({ service }: Operation): Drawing {
+  #generation({ service }: Operation): Generation {
     // Large requests are slow, and most bugs do not need them.
     const sizeMax = this.#random.chance(0.2) ? this.#run.sizeMax : 20_000;
     return { random: this.#random, service, known: this.#known, sizeMax };

@@ -36,7 +36,7 @@ interface Parser {
   readonly name: string;
   readonly samples: readonly (string | Buffer)[];
   /** The parser's error class. If it is absent, the parser returns its errors. */
-  readonly refusal?: new (...given: never[]) => Error;
+  readonly errorClass?: new (...given: never[]) => Error;
   /** Resolves to the messages of the errors that it returns, if any. */
   parse(input: Buffer): unknown;
 }
@@ -88,33 +88,33 @@ export const parsers: readonly Parser[] = [
       { version: "2010-08-01", namespace: "" }),
   },
   {
-    name: "condition", samples: samples.conditions, refusal: DynamoDbException,
+    name: "condition", samples: samples.conditions, errorClass: DynamoDbException,
     parse: (input) => void compileCondition(String(input), "ConditionExpression"),
   },
-  { name: "update", samples: samples.updates, refusal: DynamoDbException, parse: (input) => void compileUpdate(String(input)) },
-  { name: "PartiQL", samples: samples.statements, refusal: DynamoDbException, parse: (input) => void parseStatement(String(input)) },
+  { name: "update", samples: samples.updates, errorClass: DynamoDbException, parse: (input) => void compileUpdate(String(input)) },
+  { name: "PartiQL", samples: samples.statements, errorClass: DynamoDbException, parse: (input) => void parseStatement(String(input)) },
   {
-    name: "filter pattern", samples: samples.filterPatterns, refusal: PatternError,
+    name: "filter pattern", samples: samples.filterPatterns, errorClass: PatternError,
     parse: (input) => void compilePattern(String(input), 100)(changeRecord),
   },
   {
-    name: "policy", samples: [samples.identityPolicy], refusal: MalformedPolicy,
+    name: "policy", samples: [samples.identityPolicy], errorClass: MalformedPolicy,
     parse: (input) => void readPolicy(String(input), { name: "policy", kind: "identity" }),
   },
   {
-    name: "CSV", samples: samples.files.CSV, refusal: FileProblem,
+    name: "CSV", samples: samples.files.CSV, errorClass: FileProblem,
     async parse(input) {
       const plan = await surveyCsv(() => textOf(input), csvOptions);
       return problemsIn(csvItems(textOf(input), plan));
     },
   },
   {
-    name: "JSON file", samples: samples.files.DYNAMODB_JSON, refusal: FileProblem,
+    name: "JSON file", samples: samples.files.DYNAMODB_JSON, errorClass: FileProblem,
     parse: (input) => problemsIn(jsonItems(textOf(input), "id")),
   },
-  { name: "Ion file", samples: samples.files.ION, refusal: FileProblem, parse: (input) => problemsIn(ionItems(textOf(input))) },
+  { name: "Ion file", samples: samples.files.ION, errorClass: FileProblem, parse: (input) => problemsIn(ionItems(textOf(input))) },
   {
-    name: "request file or model", samples: samples.tableDocuments, refusal: FileProblem,
+    name: "request file or model", samples: samples.tableDocuments, errorClass: FileProblem,
     parse: async (input) => problemsIn((await readTableDocument(textOf(input)) ?? []).flatMap(({ rows }) => rows)),
   },
   {
@@ -124,10 +124,10 @@ export const parsers: readonly Parser[] = [
       return file.kind === "error" ? file.message : undefined;
     },
   },
-  { name: "lab lesson", samples: filesIn("packages/lab/lessons"), refusal: ExperimentError, parse: (input) =>
+  { name: "lab lesson", samples: filesIn("packages/lab/lessons"), errorClass: ExperimentError, parse: (input) =>
     void parseLesson(String(input)) },
-  { name: "lab link", samples: [formatLink(link)], refusal: ExperimentError, parse: (input) => void parseLink(String(input)) },
-  { name: "content of a lab link", samples: [JSON.stringify(link)], refusal: ExperimentError, parse: (input) =>
+  { name: "lab link", samples: [formatLink(link)], errorClass: ExperimentError, parse: (input) => void parseLink(String(input)) },
+  { name: "content of a lab link", samples: [JSON.stringify(link)], errorClass: ExperimentError, parse: (input) =>
     void parseLink(linkOf(input)) },
 ];
 
@@ -159,7 +159,7 @@ export async function fuzzParser(parser: Parser, { random, findings, sizeMax, st
     said = await parser.parse(input);
   } catch (error) {
     said = (error as Error).message;
-    if (parser.refusal === undefined || !(error instanceof parser.refusal)) {
+    if (parser.errorClass === undefined || !(error instanceof parser.errorClass)) {
       return findings.add(`${parser.name} throws a ${(error as Error).name}`, (error as Error).stack ?? "", input);
     }
   }

@@ -23,26 +23,26 @@ function within(limit: number): () => boolean {
   return () => performance.now() < end;
 }
 
-test("no damaged input makes a parser throw anything but its own error, or stall", async () => {
+test("no mutated input makes a parser throw anything but its own error, or stall", async () => {
   const sizeMax = isLong ? 1 << 20 : 30_000;
   const run = { random: createSeededRandom(`parsers/${seed}`), findings: new Findings(tell), sizeMax, stallMsMax };
   let rounds = 0;
-  for (const goesOn = within(minutes / 5); rounds < 100 || goesOn(); rounds++) for (const parser of parsers) await fuzzParser(parser, run);
+  for (const shouldContinue = within(minutes / 5); rounds < 100 || shouldContinue(); rounds++) for (const parser of parsers) await fuzzParser(parser, run);
   tell(`${rounds} inputs for each of ${parsers.length} parsers`);
-  assert.deepEqual(run.findings.sentences, [], `${run.findings.sentences.join("\n")}\n${again}`);
+  assert.deepEqual(run.findings.messages, [], `${run.findings.messages.join("\n")}\n${again}`);
 });
 
 test("no request for any operation gets a 500, ends a process or stalls it", async () => {
   const findings = new Findings(tell);
   const { requests, timeouts, longestStallMs, implemented, succeeded } = await fuzzEndpoint({
     random: createSeededRandom(`endpoint/${seed}`), findings, stallMsMax,
-    ...(isLong ? { requestsPerRound: 3000, sizeMax: 4 << 20, goesOn: within(minutes) } : { requestsPerRound: 600, sizeMax: 100_000 }),
+    ...(isLong ? { requestsPerRound: 3000, sizeMax: 4 << 20, shouldContinue: within(minutes) } : { requestsPerRound: 600, sizeMax: 100_000 }),
   });
   tell(`${requests} requests for ${operations.length} operations, of which ${implemented.size} are implemented and ` +
     `${succeeded.size} have succeeded; ${timeouts} timeouts; the longest stall took ${Math.round(longestStallMs)} ms`);
-  const refused = [...implemented].filter((operation) => !succeeded.has(operation));
-  tell(`Never succeeded: ${refused.map(({ id }) => id).join(", ")}`);
-  assert.deepEqual(findings.sentences, [], `${findings.sentences.join("\n")}\n${again}`);
+  const rejected = [...implemented].filter((operation) => !succeeded.has(operation));
+  tell(`Never succeeded: ${rejected.map(({ id }) => id).join(", ")}`);
+  assert.deepEqual(findings.messages, [], `${findings.messages.join("\n")}\n${again}`);
   const names = new Set(Array.from(implemented, ({ name }) => name));
   assert.deepEqual([...routerOperations.keys(), ...streamOperations.keys()].filter((name) => !names.has(name)), []);
   assert.ok(succeeded.size > implemented.size / 2, `only ${succeeded.size} of ${implemented.size} operations were given a valid request`);

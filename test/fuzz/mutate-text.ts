@@ -25,14 +25,14 @@ export function mutateBytes(random: Random, bytes: Buffer, lengthMax: number): B
 }
 
 /** Returns a random size up to `most`. Every order of magnitude is equally likely. */
-export function drawSize(random: Random, most: number): number {
+export function randomSize(random: Random, most: number): number {
   return Math.floor(Math.max(1, most) ** random.next());
 }
 
 function changeOnce(random: Random, text: string, lengthMax: number): string {
-  const [from, to] = drawSpan(random, text);
+  const [from, to] = randomSpan(random, text);
   const [before, span, after] = [text.slice(0, from), text.slice(from, to), text.slice(to)];
-  const repeated = (part: string): string => part.repeat(drawSize(random, lengthMax / Math.max(1, part.length)));
+  const repeated = (part: string): string => part.repeat(randomSize(random, lengthMax / Math.max(1, part.length)));
   switch (random.integer(8)) {
     case 0: return before + after;
     case 1: return before;
@@ -40,10 +40,10 @@ function changeOnce(random: Random, text: string, lengthMax: number): string {
     case 3: return before + random.pick(oddTexts) + after;
     case 4: return before + repeated(span) + after;
     case 5: return before + repeated(random.pick([...oddTexts, "a", "1"])) + span + after;
-    case 6: return before + text.slice(...drawSpan(random, text)) + after;
+    case 6: return before + text.slice(...randomSpan(random, text)) + after;
     default: {
       const [open, close] = random.pick(brackets);
-      const depth = drawSize(random, lengthMax / (open + close).length);
+      const depth = randomSize(random, lengthMax / (open + close).length);
       const nested = (inner: string): string => open.repeat(depth) + inner + close.repeat(depth);
       return random.chance(0.3) ? nested(text) : before + nested(span) + after;
     }
@@ -51,12 +51,12 @@ function changeOnce(random: Random, text: string, lengthMax: number): string {
 }
 
 /** Most spans are whole tokens, so that the parser gets past them. */
-function drawSpan(random: Random, text: string): readonly [number, number] {
+function randomSpan(random: Random, text: string): readonly [number, number] {
   const from = random.integer(text.length + 1);
-  if (random.chance(0.3)) return [from, Math.min(text.length, from + drawSize(random, 64))];
+  if (random.chance(0.3)) return [from, Math.min(text.length, from + randomSize(random, 64))];
   const tokens = [...text.slice(0, 4096).matchAll(/"[^"]*"|[\w.]+|[^]/g)];
   if (tokens.length === 0) return [0, 0];
   const first = random.integer(tokens.length);
-  const last = tokens[Math.min(tokens.length - 1, first + drawSize(random, 8) - 1)]!;
+  const last = tokens[Math.min(tokens.length - 1, first + randomSize(random, 8) - 1)]!;
   return [tokens[first]!.index, last.index + last[0].length];
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { unexpectedMessage } from "@azimuth/foundation/logger.ts";
 import type { TestCluster } from "../cluster/test-cluster.ts";
 
-export interface Trouble {
+export interface Problem {
   readonly kind: "crash" | "exception" | "stall";
   readonly process: string;
   readonly detail: string;
@@ -35,15 +35,15 @@ export class ProcessWatch {
    * Returns the problems since the last poll. `requestBytes` is the size of a slow request, which is parsed in one
    * turn.
    */
-  async look(requestBytes = 0): Promise<readonly Trouble[]> {
+  async poll(requestBytes = 0): Promise<readonly Problem[]> {
     const { nodes, routerHttp } = this.#cluster.cluster;
     const all = [...nodes, { name: "router-1", http: routerHttp }];
-    return (await Promise.all(all.map(({ name, http }) => this.#lookAt(name, http, this.#stallMsMax + requestBytes / bytesPerMs)))).flat();
+    return (await Promise.all(all.map(({ name, http }) => this.#pollProcess(name, http, this.#stallMsMax + requestBytes / bytesPerMs)))).flat();
   }
 
-  async #lookAt(name: string, address: string, stallMsMax: number): Promise<readonly Trouble[]> {
-    const troubles: Trouble[] = [];
-    const add = (kind: Trouble["kind"], detail: string): number => troubles.push({ kind, process: name, detail });
+  async #pollProcess(name: string, address: string, stallMsMax: number): Promise<readonly Problem[]> {
+    const problems: Problem[] = [];
+    const add = (kind: Problem["kind"], detail: string): number => problems.push({ kind, process: name, detail });
     const text = await fetch(`http://${address}/metrics`, { signal: AbortSignal.timeout(60_000) })
       .then((response) => response.text(), () => "");
     const lastError = (): string => this.#errorsIn(name, "this (router|node) stops").at(-1) ?? "it has logged no cause";
@@ -64,7 +64,7 @@ export class ProcessWatch {
     const stallMs = 1000 * Math.min(sum("nodejs_eventloop_lag_max_seconds"), now.cpuSeconds - last.cpuSeconds);
     this.longestStallMs = Math.max(this.longestStallMs, stallMs);
     if (stallMs > stallMsMax) add("stall", `${Math.round(stallMs)} ms`);
-    return troubles;
+    return problems;
   }
 
   #errorsIn(name: string, mark: string): readonly string[] {

@@ -13,7 +13,7 @@ import { smallTable } from "./scenario.ts";
 import { operationOf } from "./services.ts";
 import { encodeRequest } from "./wire.ts";
 
-const refusals: readonly (readonly [what: string, operation: string, input: object, error: RegExp])[] = [
+const rejections: readonly (readonly [what: string, operation: string, input: object, error: RegExp])[] = [
   ["a long bucket name with a wrong last character", "dynamodb:ImportTable",
     { S3BucketSource: { S3Bucket: `${"a".repeat(20_000)}!` }, InputFormat: "CSV", TableCreationParameters: smallTable("any") },
     /must satisfy regular expression pattern/],
@@ -29,11 +29,11 @@ const refusals: readonly (readonly [what: string, operation: string, input: obje
   }, /1000000|1,000,000/],
 ];
 
-test("requests that once ended in a 500 or a stall are refused", async (t) => {
+test("requests that once ended in a 500 or a stall are rejected", async (t) => {
   const cluster = new SmallCluster("fuzz-regressions", { routers: 1, partitionsPerTable: 1 });
   await cluster.within(cluster.call("ListTables", {}));
   const { router } = cluster.world.routers.get("router-1")!.life!;
-  for (const [what, id, input, error] of refusals) {
+  for (const [what, id, input, error] of rejections) {
     await t.test(what, async () => {
       const operation = operationOf(id);
       const request = { ...encodeRequest(operation, operation.service.protocols[0]!, input), id, query: "" };
@@ -53,16 +53,16 @@ test("deeply nested functions and NOT give DynamoDB's error, not a stack overflo
   }
 });
 
-test("YAML that is too long or too deep is refused with the limit", () => {
-  const sentenceFor = (text: string): unknown => (readDrillFile(text) as { readonly message?: string }).message;
-  assert.equal(sentenceFor("a: 1\n".repeat(100_000)), "the file is longer than the limit of 131072 characters");
+test("YAML that is too long or too deep is rejected with the limit", () => {
+  const errorMessageFor = (text: string): unknown => (readDrillFile(text) as { readonly message?: string }).message;
+  assert.equal(errorMessageFor("a: 1\n".repeat(100_000)), "the file is longer than the limit of 131072 characters");
   for (const deep of ["[".repeat(20_000), "- ".repeat(20_000)]) {
-    assert.equal(sentenceFor(deep), "the file is nested deeper than the limit of 32 levels");
+    assert.equal(errorMessageFor(deep), "the file is nested deeper than the limit of 32 levels");
     assert.throws(() => parseLesson(deep), /limit of 32 levels/);
   }
 });
 
-test("a link of the lab that is too long or too deep is refused with the limit", () => {
+test("a lab link that is too long or too deep is rejected with the limit", () => {
   const linkOf = (json: string): string => `#run=${deflateRawSync(json).toString("base64url")}`;
   assert.throws(() => parseLink(linkOf(`"${"a".repeat(2 << 20)}"`)), /limit of 1 MB/);
   assert.throws(() => parseLink(linkOf("[".repeat(20_000) + "]".repeat(20_000))), /limit of 100 levels/);

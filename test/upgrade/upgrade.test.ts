@@ -59,18 +59,18 @@ function has(value: unknown, path: string): boolean {
   return Array.isArray(member) && (member.length === 0 || member.some((each) => has(each, rest.join("."))));
 }
 
-test("every route answers with the members that it had", async () => {
+test("every route responds with the members that it had", async () => {
   for (const [process, paths] of Object.entries(routes)) {
     for (const [path, members] of Object.entries(paths)) {
       const response = await fetch(`${addresses[process as keyof typeof routes]}${path}`);
       assert.equal(response.status, 200, `${process} ${path}`);
-      const answer = await response.json() as unknown;
-      assert.deepEqual(members.filter((member) => !has(answer, member)), [], `${process} ${path} lacks these`);
+      const body = await response.json() as unknown;
+      assert.deepEqual(members.filter((member) => !has(body, member)), [], `${process} ${path} lacks these`);
     }
   }
 });
 
-test("every metric is still told", async () => {
+test("every metric is still exported", async () => {
   for (const [process, names] of Object.entries(metrics)) {
     const text = await (await fetch(`${addresses[process as keyof typeof routes]}/metrics`)).text();
     const told = new Set(Array.from(text.matchAll(/^# TYPE (\S+)/gm), ([, name]) => name));

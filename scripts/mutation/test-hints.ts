@@ -3,13 +3,13 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { root } from "../source-files.ts";
-import type { DrawnMutation } from "./generate.ts";
+import type { GeneratedMutation } from "./generate.ts";
 
 const place = join(root, "node_modules", ".cache", "azimuth-mutations.json");
 
-const nameOf = ({ file, from, to }: DrawnMutation): string => `${file}\n${from}\n${to}`;
+const nameOf = ({ file, from, to }: GeneratedMutation): string => `${file}\n${from}\n${to}`;
 
-export class Memory {
+export class TestHints {
   readonly #testByMutation: Map<string, string>;
 
   constructor() {
@@ -17,11 +17,11 @@ export class Memory {
     this.#testByMutation = new Map(JSON.parse(text) as [string, string][]);
   }
 
-  testFor(mutation: DrawnMutation): string | undefined {
+  testFor(mutation: GeneratedMutation): string | undefined {
     return this.#testByMutation.get(nameOf(mutation));
   }
 
-  note(mutation: DrawnMutation, test: string): void {
+  note(mutation: GeneratedMutation, test: string): void {
     this.#testByMutation.set(nameOf(mutation), test);
     mkdirSync(dirname(place), { recursive: true });
     writeFileSync(place, JSON.stringify([...this.#testByMutation]));

@@ -46,7 +46,7 @@ export function packageOf(file: string): string {
   return file.split("/").slice(0, 2).join("/");
 }
 
-export function foldersThatJudge(mutation: Mutation): readonly string[] {
+export function testFoldersOf(mutation: Mutation): readonly string[] {
   if (mutation.judgedBy !== undefined) return [mutation.judgedBy];
   const own = packageOf(mutation.file);
   return [own, ...(widerTests[own] ?? [])];
@@ -111,7 +111,7 @@ export async function findFailingSeed(copy: string, options: SeedsOptions): Prom
   const { from, seeds, until, seenBy } = options;
   const child = start(copy, [...nodeFlags, "scripts/sim.ts", "--worker"]);
   let seed = from;
-  let complaint = "";
+  let failure = "";
   let failed: string | undefined;
   let timer: NodeJS.Timeout | undefined;
   const next = (): void => {
@@ -125,7 +125,7 @@ export async function findFailingSeed(copy: string, options: SeedsOptions): Prom
     child.stdin?.write(`${JSON.stringify({ seed: String(seed), loadMs: until, scenario: "swarm" })}\n`);
   };
   child.stdin?.on("error", () => undefined);
-  child.stderr?.setEncoding("utf8").on("data", (text: string) => (complaint = `${complaint}${text}`.slice(-4000)));
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => (failure = `${failure}${text}`.slice(-4000)));
   next();
   await eachLine(child, (line) => {
     const { result } = JSON.parse(line) as { readonly result: SimulationResult };
@@ -137,7 +137,7 @@ export async function findFailingSeed(copy: string, options: SeedsOptions): Prom
     next();
   });
   clearTimeout(timer);
-  if (seed < from + seeds) failed ??= /^\w*Error.*$/m.exec(complaint)?.[0] ?? "its process ended";
+  if (seed < from + seeds) failed ??= /^\w*Error.*$/m.exec(failure)?.[0] ?? "its process ended";
   if (failed === undefined) return undefined;
   return { what: `seed ${seed}: ${failed.slice(0, whatLengthMax)}`, seeds: seed - from + 1 };
 }

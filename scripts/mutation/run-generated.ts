@@ -5,15 +5,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { failingTestOf, findFailingSeed, withCopies } from "./judges.ts";
+import { failingTestOf, findFailingSeed, withCopies } from "./detectors.ts";
 import { sourceFiles } from "../source-files.ts";
 import { compiling } from "./compiling.ts";
-import { judgeEnvironment, measureCoverage, testsAt, type Coverage } from "./coverage.ts";
-import { applied, drawMutations, type DrawnMutation } from "./generate.ts";
+import { testEnvironment, measureCoverage, testsAt, type Coverage } from "./coverage.ts";
+import { applied, generateMutations, type GeneratedMutation } from "./generate.ts";
 import { reasonOfHarmless } from "./harmless.ts";
-import { Memory } from "./memory.ts";
+import { TestHints } from "./test-hints.ts";
 
-export interface DrawnJuryOptions {
+export interface GeneratedRunOptions {
   readonly count: number;
   readonly seed: string;
   readonly jobs: number;
@@ -23,37 +23,37 @@ export interface DrawnJuryOptions {
 }
 
 interface Verdict {
-  readonly mutation: DrawnMutation;
-  readonly noticedBy?: string | undefined;
+  readonly mutation: GeneratedMutation;
+  readonly detectedBy?: string | undefined;
   readonly harmless?: string | undefined;
 }
 
-const judged = new RegExp(
+const mutatedFiles = new RegExp(
   "^(packages/(raft|replication|storage|partition|operations|expression|control-plane|cluster|auth"
     + "|http|aws-protocol|access|aws-services)|services/request-router)/src/.*(?<!\\.d)\\.ts$",
 );
 /** The number of mutations to generate for each one requested. More than half of them compile. */
-const drawnForEach = 2;
+const generatedPerRequested = 2;
 const leastLimitMs = 20_000;
 const limitFactor = 8;
 
 /** Returns true if every mutation was detected or is known to be harmless. */
-export async function judgeDrawn(options: DrawnJuryOptions): Promise<boolean> {
+export async function runGenerated(options: GeneratedRunOptions): Promise<boolean> {
   const files = sourceFiles();
   const random = createSeededRandom(options.seed);
-  const drawn = drawMutations(files.filter(({ path }) => judged.test(path)), options.count * drawnForEach, random);
+  const generated = generateMutations(files.filter(({ path }) => mutatedFiles.test(path)), options.count * generatedPerRequested, random);
   return withCopies(options.jobs, async (copies) => {
-    const mutations = (await compiling(copies[0] as string, drawn)).slice(0, options.count);
+    const mutations = (await compiling(copies[0] as string, generated)).slice(0, options.count);
     const coverage = await measureCoverage(files, copies);
-    for (const test of coverage.unfit) process.stdout.write(`not asked, for it fails without any change: ${test}\n`);
+    for (const test of coverage.failing) process.stdout.write(`skipped, because it fails on unmodified code: ${test}\n`);
     const queue = [...mutations];
     const verdicts: Verdict[] = [];
-    const memory = new Memory();
+    const hints = new TestHints();
     const work = async (copy: string): Promise<void> => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-        const verdict = await judge(copy, next, coverage, memory, options);
+        const verdict = await testMutation(copy, next, coverage, hints, options);
         verdicts.push(verdict);
-        process.stdout.write(`${verdicts.length}/${mutations.length} ${told(verdict)}\n`);
+        process.stdout.write(`${verdicts.length}/${mutations.length} ${describe(verdict)}\n`);
       }
     };
     await Promise.all(copies.map(work));
@@ -63,8 +63,8 @@ export async function judgeDrawn(options: DrawnJuryOptions): Promise<boolean> {
   });
 }
 
-async function judge(
-  copy: string, mutation: DrawnMutation, coverage: Coverage, memory: Memory, { seeds, until }: DrawnJuryOptions,
+async function testMutation(
+  copy: string, mutation: GeneratedMutation, coverage: Coverage, hints: TestHints, { seeds, until }: GeneratedRunOptions,
 ): Promise<Verdict> {
   const harmless = reasonOfHarmless(mutation);
   if (harmless !== undefined) return { mutation, harmless };
@@ -72,41 +72,41 @@ async function judge(
   const original = readFileSync(path, "utf8");
   writeFileSync(path, applied(original, mutation));
   try {
-    const known = memory.testFor(mutation);
+    const known = hints.testFor(mutation);
     const tests = testsAt(coverage, mutation.file, mutation.runsAt ?? mutation.start)
       .toSorted((left, right) => Number(right.test === known) - Number(left.test === known));
     for (const { test, seconds } of tests) {
       const limitMs = Math.max(leastLimitMs, seconds * 1000 * limitFactor);
-      const what = await failingTestOf(copy, [test], limitMs, judgeEnvironment);
+      const what = await failingTestOf(copy, [test], limitMs, testEnvironment);
       if (what === undefined) continue;
-      memory.note(mutation, test);
-      return { mutation, noticedBy: `${test}: ${what}` };
+      hints.note(mutation, test);
+      return { mutation, detectedBy: `${test}: ${what}` };
     }
     const found = seeds === 0 ? undefined : await findFailingSeed(copy, { from: 1, seeds, until, seenBy: undefined });
-    return { mutation, noticedBy: found?.what };
+    return { mutation, detectedBy: found?.what };
   } finally {
     writeFileSync(path, original);
   }
 }
 
-function told({ mutation, noticedBy, harmless }: Verdict): string {
-  const { file, line, kind, from, to, promise } = mutation;
+function describe({ mutation, detectedBy, harmless }: Verdict): string {
+  const { file, line, kind, from, to, contract } = mutation;
   const place = `${file}:${line} ${kind}`;
-  if (noticedBy !== undefined) return `noticed   ${place}\n      ${noticedBy}`;
+  if (detectedBy !== undefined) return `detected  ${place}\n      ${detectedBy}`;
   const change = `\n      - ${from}\n      + ${to}`;
   if (harmless !== undefined) return `harmless  ${place}${change}\n      ${harmless}`;
-  return `SURVIVED  ${place}${change}\n      promise: ${promise}`;
+  return `SURVIVED  ${place}${change}\n      contract: ${contract}`;
 }
 
-function conclude(verdicts: readonly Verdict[], { seed, count }: DrawnJuryOptions): boolean {
-  const survivors = verdicts.filter(({ noticedBy, harmless }) => noticedBy === undefined && harmless === undefined);
+function conclude(verdicts: readonly Verdict[], { seed, count }: GeneratedRunOptions): boolean {
+  const survivors = verdicts.filter(({ detectedBy, harmless }) => detectedBy === undefined && harmless === undefined);
   const harmless = verdicts.filter((verdict) => verdict.harmless !== undefined).length;
   const real = verdicts.length - harmless;
   const percent = real === 0 ? 100 : (100 * (real - survivors.length)) / real;
-  if (survivors.length > 0) process.stdout.write(`\nNobody noticed:\n\n${survivors.map(told).join("\n")}\n`);
+  if (survivors.length > 0) process.stdout.write(`\nSurviving mutations:\n\n${survivors.map(describe).join("\n")}\n`);
   process.stdout.write(
-    `\n${real - survivors.length} of ${real} drawn mutations noticed (${percent.toFixed(1)} %), `
-      + `${harmless} more are harmless; again: npm run mutate -- --random ${count} --seed ${seed}\n`,
+    `\n${real - survivors.length} of ${real} generated mutations detected (${percent.toFixed(1)} %), `
+      + `${harmless} more are harmless; replay: npm run mutate -- --random ${count} --seed ${seed}\n`,
   );
   return survivors.length === 0;
 }

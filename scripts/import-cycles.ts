@@ -6,14 +6,14 @@ import type { SourceFile } from "./source-files.ts";
 export const importPattern = /\b(?:from|import)\s*\(?\s*"([^"]+)"/g;
 
 /** Returns each cycle once, as the paths of its files in the order in which they were visited. */
-export function findCircles(files: readonly SourceFile[]): readonly (readonly string[])[] {
+export function findCycles(files: readonly SourceFile[]): readonly (readonly string[])[] {
   const imports = new Map(files.map(({ path, text }) =>
     [path, Array.from(text.matchAll(importPattern), ([, target = ""]) => resolved(path, target))]));
   // In Tarjan's algorithm, the files of a strongly connected component remain on the stack together.
   const numbers = new Map<string, number>();
   const lowest = new Map<string, number>();
   const stack: string[] = [];
-  const circles: string[][] = [];
+  const cycles: string[][] = [];
   const visit = (path: string): number => {
     const number = numbers.size;
     numbers.set(path, number);
@@ -25,13 +25,13 @@ export function findCircles(files: readonly SourceFile[]): readonly (readonly st
       lowest.set(path, Math.min(lowest.get(path) as number, reached ?? Infinity));
     }
     if (lowest.get(path) === number) {
-      const circle = stack.splice(stack.indexOf(path));
-      if (circle.length > 1) circles.push(circle);
+      const cycle = stack.splice(stack.indexOf(path));
+      if (cycle.length > 1) cycles.push(cycle);
     }
     return lowest.get(path) as number;
   };
   for (const path of imports.keys()) if (!numbers.has(path)) visit(path);
-  return circles;
+  return cycles;
 }
 
 function resolved(from: string, target: string): string {

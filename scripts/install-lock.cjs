@@ -11,15 +11,15 @@ const pollMs = 100;
 const writingMs = 2_000;
 
 /** Calls `work` while holding the lock, and returns its result. `say` receives a message if it has to wait. */
-function oneAtATime(root, say, work) {
+function withInstallLock(root, say, work) {
   const lock = join(root, ".installing");
-  let told = false;
+  let announced = false;
   while (!take(lock)) {
     const holder = holderOf(lock);
-    if (holder === undefined) removeLeft(lock);
-    else if (!told && holder !== "") {
+    if (holder === undefined) removeStale(lock);
+    else if (!announced && holder !== "") {
       say(`process ${holder} is installing dependencies here; waiting for it`);
-      told = true;
+      announced = true;
     }
     sleep(pollMs);
   }
@@ -57,7 +57,7 @@ function holderOf(lock) {
   }
 }
 
-function removeLeft(lock) {
+function removeStale(lock) {
   const guard = `${lock}-left`;
   try {
     mkdirSync(guard);
@@ -91,4 +91,4 @@ function sleep(ms) {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-module.exports = { oneAtATime };
+module.exports = { withInstallLock };

@@ -17,8 +17,8 @@ const script = (name: string): Step =>
 
 /** The compiler runs incrementally, so the next check covers only the files that an edit affects. */
 const types = (name: string, folder: string): Step => {
-  const buildInfo = join(root, "node_modules", ".cache", `${name.replace(" ", "-")}.tsbuildinfo`);
-  return { name, command: bin("tsc"), words: ["--noEmit", "--incremental", "--tsBuildInfoFile", buildInfo, "-p", folder] };
+  const cache = join(root, "node_modules", ".cache", `${name.replace(" ", "-")}.tsbuildinfo`);
+  return { name, command: bin("tsc"), words: ["--noEmit", "--incremental", "--tsBuildInfoFile", cache, "-p", folder] };
 };
 
 const steps: readonly Step[] = [

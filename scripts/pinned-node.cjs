@@ -45,7 +45,7 @@ function explain(failure, pinned) {
     return "its libraries are too old to run that one; use Debian 12, Ubuntu 22.04 or a newer system";
   }
   if (failure === "ENOENT") {
-    return "that one needs glibc, which Alpine Linux and similar systems do not have; `docker-compose up` runs Azimuth there";
+    return "that one needs glibc, which Alpine Linux and similar systems lack; `docker-compose up` runs Azimuth there";
   }
   if (failure === "EACCES") {
     return `${pinned} may not be run here; if the disk is mounted with noexec, move the checkout to another one`;

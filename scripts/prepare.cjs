@@ -49,7 +49,7 @@ function installMissing() {
   say("installing dependencies (once)");
   const hasSome = existsSync(join(root, "node_modules", ".package-lock.json"));
   if (hasSome && runNpm(["install", "--no-save"]) && !isIncomplete()) return;
-  if (!runNpm(["ci"])) fail("the dependencies could not be installed; fix the error that npm reports above and try again.");
+  if (!runNpm(["ci"])) fail("the dependencies could not be installed; fix npm's error above and try again.");
   const missing = findMissing(root, { development });
   if (missing !== undefined) fail(`npm left out ${missing}; look for unusual settings in \`npm config list\`.`);
 }

@@ -9,7 +9,9 @@ import { applied, type GeneratedMutation } from "./generate.ts";
 const outputBytesMax = 1 << 26;
 
 /** Returns the mutations that compile, in their original order. It tests them in `copy` and then restores it. */
-export async function compiling(copy: string, mutations: readonly GeneratedMutation[]): Promise<readonly GeneratedMutation[]> {
+export async function compiling(
+  copy: string, mutations: readonly GeneratedMutation[],
+): Promise<readonly GeneratedMutation[]> {
   const rejected = new Set<GeneratedMutation>();
   let rest = [...mutations];
   while (rest.length > 0) {

@@ -43,7 +43,9 @@ const symmetric = /^Math\.(max|min)$/;
 const contractLengthMax = 160;
 
 /** Returns `count` mutations, each at a different position. */
-export function generateMutations(files: readonly SourceFile[], count: number, random: Random): readonly GeneratedMutation[] {
+export function generateMutations(
+  files: readonly SourceFile[], count: number, random: Random,
+): readonly GeneratedMutation[] {
   const byKind = new Map<string, RankedChange[]>();
   for (const file of files) {
     for (const ranked of rankedChanges(file, random)) {

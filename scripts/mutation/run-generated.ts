@@ -41,11 +41,12 @@ const limitFactor = 8;
 export async function runGenerated(options: GeneratedRunOptions): Promise<boolean> {
   const files = sourceFiles();
   const random = createSeededRandom(options.seed);
-  const generated = generateMutations(files.filter(({ path }) => mutatedFiles.test(path)), options.count * generatedPerRequested, random);
+  const sources = files.filter(({ path }) => mutatedFiles.test(path));
+  const generated = generateMutations(sources, options.count * generatedPerRequested, random);
   return withCopies(options.jobs, async (copies) => {
     const mutations = (await compiling(copies[0] as string, generated)).slice(0, options.count);
     const coverage = await measureCoverage(files, copies);
-    for (const test of coverage.failing) process.stdout.write(`skipped, because it fails on unmodified code: ${test}\n`);
+    for (const test of coverage.failing) process.stdout.write(`skipped, as it fails on unmodified code: ${test}\n`);
     const queue = [...mutations];
     const verdicts: Verdict[] = [];
     const hints = new TestHints();
@@ -64,7 +65,8 @@ export async function runGenerated(options: GeneratedRunOptions): Promise<boolea
 }
 
 async function testMutation(
-  copy: string, mutation: GeneratedMutation, coverage: Coverage, hints: TestHints, { seeds, until }: GeneratedRunOptions,
+  copy: string, mutation: GeneratedMutation, coverage: Coverage, hints: TestHints,
+  { seeds, until }: GeneratedRunOptions,
 ): Promise<Verdict> {
   const harmless = reasonOfHarmless(mutation);
   if (harmless !== undefined) return { mutation, harmless };

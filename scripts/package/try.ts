@@ -43,7 +43,7 @@ try {
   await cloned;
   const places = [[old, `tarball, Node ${oldestNode}`], [current, `git URL, Node ${process.versions.node}`]] as const;
   for (const [place, name] of places) {
-    await check(`${name}: the command starts a cluster, injects and heals a fault, stops and deletes it`, () => useCommand(place));
+    await check(`${name}: the command starts, breaks, heals, stops and deletes a cluster`, () => useCommand(place));
     await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(place));
     await check(`${name}: explore finds a double count`, () => useExplore(place));
   }

@@ -27,7 +27,9 @@ test("no mutated input makes a parser throw anything but its own error, or stall
   const sizeMax = isLong ? 1 << 20 : 30_000;
   const run = { random: createSeededRandom(`parsers/${seed}`), findings: new Findings(tell), sizeMax, stallMsMax };
   let rounds = 0;
-  for (const shouldContinue = within(minutes / 5); rounds < 100 || shouldContinue(); rounds++) for (const parser of parsers) await fuzzParser(parser, run);
+  for (const shouldContinue = within(minutes / 5); rounds < 100 || shouldContinue(); rounds++) {
+    for (const parser of parsers) await fuzzParser(parser, run);
+  }
   tell(`${rounds} inputs for each of ${parsers.length} parsers`);
   assert.deepEqual(run.findings.messages, [], `${run.findings.messages.join("\n")}\n${again}`);
 });
@@ -36,7 +38,8 @@ test("no request for any operation gets a 500, ends a process or stalls it", asy
   const findings = new Findings(tell);
   const { requests, timeouts, longestStallMs, implemented, succeeded } = await fuzzEndpoint({
     random: createSeededRandom(`endpoint/${seed}`), findings, stallMsMax,
-    ...(isLong ? { requestsPerRound: 3000, sizeMax: 4 << 20, shouldContinue: within(minutes) } : { requestsPerRound: 600, sizeMax: 100_000 }),
+    ...(isLong ? { requestsPerRound: 3000, sizeMax: 4 << 20, shouldContinue: within(minutes) }
+      : { requestsPerRound: 600, sizeMax: 100_000 }),
   });
   tell(`${requests} requests for ${operations.length} operations, of which ${implemented.size} are implemented and ` +
     `${succeeded.size} have succeeded; ${timeouts} timeouts; the longest stall took ${Math.round(longestStallMs)} ms`);

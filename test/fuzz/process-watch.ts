@@ -38,7 +38,8 @@ export class ProcessWatch {
   async poll(requestBytes = 0): Promise<readonly Problem[]> {
     const { nodes, routerHttp } = this.#cluster.cluster;
     const all = [...nodes, { name: "router-1", http: routerHttp }];
-    return (await Promise.all(all.map(({ name, http }) => this.#pollProcess(name, http, this.#stallMsMax + requestBytes / bytesPerMs)))).flat();
+    const stallMsMax = this.#stallMsMax + requestBytes / bytesPerMs;
+    return (await Promise.all(all.map(({ name, http }) => this.#pollProcess(name, http, stallMsMax)))).flat();
   }
 
   async #pollProcess(name: string, address: string, stallMsMax: number): Promise<readonly Problem[]> {

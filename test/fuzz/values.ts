@@ -71,7 +71,8 @@ export function generate(generation: Generation, shape: NormalizedSchema, member
   const some = <Value>(make: () => Value): Value[] => Array.from({ length: depth > 5 ? 0 : random.between(1, 2) }, make);
   if (shape.isListSchema()) return some(() => generate(generation, shape.getValueSchema(), `${member}[]`, depth + 1));
   if (shape.isMapSchema()) {
-    return Object.fromEntries(some(() => [random.pick(["id", "n", ":v", "#n"]), generate(generation, shape.getValueSchema(), "", depth + 1)]));
+    return Object.fromEntries(some(() =>
+      [random.pick(["id", "n", ":v", "#n"]), generate(generation, shape.getValueSchema(), "", depth + 1)]));
   }
   if (shape.isStructSchema()) {
     const members = [...shape.structIterator()];

@@ -16,7 +16,7 @@ function run(script: string, ...words: string[]): { code: number | null; out: st
 
 test("a usage error ends each command with a one-line message and exit code 2, before anything runs", () => {
   const missing = join(tmpdir(), "no", "such", "place", "h.jsonl");
-  const mistakes: [string, string[], RegExp][] = [
+  const usageErrors: [string, string[], RegExp][] = [
     ["scripts/sim.ts", ["--until", "5s"], /^npm run sim: --until is a whole number from 1 to \d+, not "5s"\n$/],
     ["scripts/sim.ts", ["--seed", "1", "--history", missing], /^npm run sim: --history: .* cannot be written .*\n$/],
     ["scripts/sim.ts", ["--meta", "--node", "/none"], /^npm run sim: --node: \/none is not a runnable Node binary\n$/],
@@ -24,7 +24,7 @@ test("a usage error ends each command with a one-line message and exit code 2, b
     ["scripts/mutation/mutate.ts", ["--only", "nothing so"], /^npm run mutate: --only: no mutation has "nothing so" .*\n$/],
     ["packages/raft/test/fuzz-main.ts", ["--steps", "many"], /^fuzz: --steps is a whole number .*, not "many"\n$/],
   ];
-  for (const [script, words, message] of mistakes) {
+  for (const [script, words, message] of usageErrors) {
     const { code, out, error } = run(script, ...words);
     assert.match(error, message);
     assert.deepEqual([code, out], [2, ""], error);

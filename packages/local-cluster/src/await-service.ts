@@ -11,6 +11,8 @@ import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
 
 const pollMs = 15;
+/** A replica with more unapplied entries than this is replaying its log. */
+const backlogMin = 100;
 const checkEveryMs = 500;
 const notifyAfterMs = 5_000;
 const notifyAgainMs = 30_000;
@@ -118,11 +120,16 @@ function statusOf(fetchJson: FetchJson, { cluster, nodes, routers, agents }: Loc
   return collectStatus(fetchJson, { cluster, nodes, routers, agents, timeoutMs: statusMs }, Date.now());
 }
 
-/** Returns a fingerprint that changes whenever a starting cluster makes progress. */
-function progressOf({ nodes, routers, partitions }: ClusterStatus): string {
+/**
+ * Returns a fingerprint that changes whenever a starting cluster makes progress. Replaying a log is progress. Ordinary
+ * writes are not: the routers write heartbeats, which would keep a start that cannot succeed waiting forever.
+ */
+export function progressOf({ nodes, routers, partitions }: ClusterStatus): string {
   return JSON.stringify([
     [...nodes, ...routers].map(({ state, since, revision }) => [state, since, revision]),
-    partitions.map(({ group, leader, replicas }) => [group, leader, replicas.map(({ applied }) => applied)]),
+    partitions.map(({ group, leader, replicas }) => [
+      group, leader, replicas.map(({ applied, lastIndex }) => (lastIndex - applied > backlogMin ? applied : null)),
+    ]),
   ]);
 }
 

@@ -26,7 +26,7 @@ const rejections: readonly (readonly [what: string, operation: string, input: ob
       { Id: "m", MetricStat: { Metric: { Namespace: "AWS/DynamoDB", MetricName: "a" }, Period: 60, Stat: "Sum" } },
       { Id: "e", Expression: "FILL(m, 0)" },
     ],
-  }, /1000000|1,000,000/],
+  }, /at most 100800 data points/],
 ];
 
 test("requests that once ended in a 500 or a stall are rejected", async (t) => {

@@ -36,6 +36,13 @@ export function refuseWithoutTarget(body: Buffer): HttpResponse {
   return errorResponse(new DynamoDbException(isDocument ? "UnknownOperationException" : "SerializationException", ""));
 }
 
+/** The response to a request that is signed for S3, in S3's format. `azimuth env --all-services` sends these here. */
+export const s3NotServed: HttpResponse = {
+  status: 400,
+  body: "<Error><Code>UnknownOperationException</Code><Message>Azimuth does not serve S3.</Message></Error>\n",
+  contentType: "application/xml",
+};
+
 /** DynamoDB's response to an unsupported method or content type. */
 export const notOfTheProtocol: HttpResponse = {
   status: 404,

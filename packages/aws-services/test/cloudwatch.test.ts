@@ -164,7 +164,12 @@ test("an expression that gives a list has a result for each series, and the work
   assert.deepEqual(MetricDataResults.map(({ Label }: { readonly Label: string }) => Label),
     Array(2).fill("Twice ConsumedReadCapacityUnits"));
   const filled = await ask([{ Id: "e", Expression: "FILL(q0, 0)" }], { ...span, EndTime: 4e9 });
-  assert.match(filled.message, /at most 1000000 data points/);
+  assert.match(filled.message, /at most 100800 data points/);
+  const days = (count: number) => ({ StartTime: 0, EndTime: count * 86_400 });
+  assert.match((await ask([{ Id: "e", Expression: "TIME_SERIES(1)" }], days(300)))
+    .message, /at most 100800 data points, and this one has 432000/);
+  const many = Array.from({ length: 20 }, (_, at) => ({ Id: `e${at}`, Expression: "TIME_SERIES(1)" }));
+  assert.match((await ask(many, days(30))).message, /at most 1000000 data points, intermediate/);
   const chain = Array.from({ length: 499 }, (_, at) =>
     ({ Id: `q${499 - at}`, ReturnData: at === 0, Expression: `${"(".repeat(45)}q${498 - at}${")".repeat(45)}` }));
   assert.deepEqual((await ask(chain)).MetricDataResults[0].Values, [240, 120, 60]);

@@ -117,6 +117,17 @@ test("a GET is answered as healthy, in DynamoDB's words", timeouts, async () => 
   });
 });
 
+test("a request for S3 gets an error that names the cause, not the health check's 200", timeouts, async () => {
+  await withServer({}, async ({ connect }) => {
+    const authorization = "AWS4-HMAC-SHA256 Credential=KEY/20260101/us-east-1/s3/aws4_request, SignedHeaders=host, Signature=0";
+    for (const line of ["GET /", "PUT /bucket"]) {
+      const { status, body } = await connect().send(`${line} HTTP/1.1\r\nHost: a\r\nAuthorization: ${authorization}\r\n\r\n`).response();
+      assert.equal(status, 400);
+      assert.match(body, /<Message>Azimuth does not serve S3/);
+    }
+  });
+});
+
 test("/health follows the service, and other paths may be served", timeouts, async () => {
   let healthy = true;
   const options = {

@@ -161,5 +161,6 @@ function tokensOf(text: string): readonly string[] {
 }
 
 function wrong(text: string, problem: string): Error {
-  return refusal("ValidationError", `Error in expression '${text}': ${problem}.`);
+  const excerpt = text.length > 200 ? `${text.slice(0, 200)}...` : text;
+  return refusal("ValidationError", `Error in expression '${excerpt}': ${problem}.`);
 }

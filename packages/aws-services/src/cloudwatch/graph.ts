@@ -17,6 +17,8 @@ export type Value = number | string | Graph | readonly Graph[];
 
 /** The number of data points that all expressions of one request may compute, intermediate results included. */
 const computedPointsMax = 1_000_000;
+/** The number of data points in one generated series, which is CloudWatch's limit for one response. */
+const seriesPointsMax = 100_800;
 
 export function isList(value: Value | undefined): value is readonly Graph[] {
   return Array.isArray(value);
@@ -35,7 +37,7 @@ export class GraphBuilder {
     this.#computed += points;
     if (this.#computed <= computedPointsMax) return;
     throw refusal("ValidationError", `The expressions of a request may compute at most ${computedPointsMax} data `
-      + "points. Increase the period or shorten the time range.");
+      + "points, intermediate results included. Increase the period or shorten the time range.");
   }
 
   /** `times` ascend. A time whose value is undefined or not finite, as after a division by zero, has no point. */
@@ -59,6 +61,10 @@ export class GraphBuilder {
   /** Returns the start of every period in the series' range. */
   periodsOf({ periodMs, range: [first, last] }: Graph): readonly number[] {
     const length = Math.floor((last - first) / periodMs) + 1;
+    if (length > seriesPointsMax) {
+      throw refusal("ValidationError", `A series may have at most ${seriesPointsMax} data points, and this one has `
+        + `${length}. Increase the period or shorten the time range.`);
+    }
     this.count(length);
     return Array.from({ length }, (_unused, at) => first + at * periodMs);
   }

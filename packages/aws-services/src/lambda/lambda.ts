@@ -68,7 +68,8 @@ class Lambda {
 
   constructor(deps: LambdaParts) {
     this.#deps = deps;
-    this.#locks = new MappingLocks({ clock: deps.clock, random: deps.random.split("locks"), table: deps.readers.table });
+    this.#locks =
+      new MappingLocks({ clock: deps.clock, random: deps.random.split("locks"), table: deps.readers.table });
   }
 
   async create(input: Members): Promise<object> {

@@ -17,7 +17,7 @@ const forms = {
   Write: {
     fields: [
       key, amount, <Field key="colour" label="Colour (optional)" name="colour" />,
-      <Field key="expected" label="Expected number (optional)" name="expected" />,
+      <Field key="expected" label="Expected (optional)" name="expected" />,
     ],
     make: (typed) => put(typed("id"), typed("v"), { colour: typed("colour"), expected: typed("expected") }),
   },

@@ -94,7 +94,7 @@ test("a copy that does not come is reported", async () => {
   const { world, operator } = await startSmallCluster();
   world.crashNode("node-3");
   const [missing] = await waitForCopies(world, operator, false);
-  assert.match(missing ?? "", /has copies on node-1 node-2 only/);
+  assert.match(missing ?? "", /has replicas on node-1 node-2 only/);
 });
 
 test("a map whose partitions leave a gap, overlap or begin or end too late is reported", async () => {

@@ -236,7 +236,7 @@ test("the picture of partitions over time is read with the arrow keys, from befo
   assert.match(await reading(), /partition 2 \(hashes 8000 to ffff\): 0 units read and 6 written per second, 60% .*; nothing/);
   await page.keyboard.press("ArrowLeft");
   assert.match(await reading(), /partition 1 \(hashes 0000 to ffff\): .* 100% of its limit; 90 requests throttled\.$/);
-  await page.click("text=The same as a table");
+  await page.click("text=Show as a table");
   assert.deepEqual(await page.locator("#heat-table tbody th").allTextContents(), ["1", "2"]);
   assert.deepEqual(errors, []);
 });

@@ -686,8 +686,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "services/request-router/src/load-shedding/request-queue.ts",
-    from: "if (waitedMs >= this.#limits.slowMs(0)) this.#tell(waitedMs);",
-    to: "if (waitedMs > this.#limits.slowMs(0)) this.#tell(waitedMs);",
+    from: "if (waitedMs >= this.#limits.slowMs(0)) this.#warn(waitedMs);",
+    to: "if (waitedMs > this.#limits.slowMs(0)) this.#warn(waitedMs);",
     reason: "Whether a wait of exactly one second is logged does not matter, because the next one is.",
   },
   {

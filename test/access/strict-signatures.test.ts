@@ -77,7 +77,7 @@ async function azimuth(...words: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, program)).stdout;
 }
 
-const repeated = /^ThrottlingException: Rate exceeded: this router lets a signature in once/;
+const repeated = /^ThrottlingException: Rate exceeded: this router accepts a signature only once/;
 const elsewhere = /^InvalidSignatureException: The request is signed for the host '.+', which is not an address of this endpoint/;
 
 test("a captured request is carried out once, at whichever port it is sent again", async () => {

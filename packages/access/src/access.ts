@@ -71,10 +71,10 @@ export function createAccess(deps: AccessDeps): Access {
     },
     gate: {
       ...withTableKeys(createTableGate(parts), parts),
-      answered(request, { caller, operation: { name: operation }, input }, answer) {
+      completed(request, { caller, operation: { name: operation }, input }, response) {
         noteKeyUse(caller, "dynamodb");
         const call = { service: dynamoDb, operation, input };
-        if (trail.takes(call)) trail.noteOfTables(senderOf(request, caller), call, answer);
+        if (trail.mayRecord(call)) trail.auditTableCall(senderOf(request, caller), call, response);
       },
     },
     serviceGate: {
@@ -84,7 +84,7 @@ export function createAccess(deps: AccessDeps): Access {
       },
       completed(sender, call, result) {
         noteKeyUse(sender, call.service.api.signingName);
-        trail.noteOfService(sender, call, result);
+        trail.auditServiceCall(sender, call, result);
       },
     },
     services: [

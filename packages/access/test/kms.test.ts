@@ -1,4 +1,4 @@
-// Tests the operations of KMS on an account in memory, as its root. Permissions and tables are in test/access.
+// Tests the KMS operations as the root user of an in-memory account. test/access covers permissions and tables.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -29,7 +29,7 @@ function newAccount() {
   return { kms, KeyId: kms("CreateKey").KeyMetadata.KeyId as string, other: kms("CreateKey").KeyMetadata.KeyId as string };
 }
 
-test("a data key comes back only with its key enabled and its context, in any order", () => {
+test("a data key decrypts only with its key enabled and its encryption context, in any order", () => {
   const { kms, KeyId, other } = newAccount();
   const { Plaintext, CiphertextBlob } = kms("GenerateDataKey", { KeyId, KeySpec: "AES_256", EncryptionContext: { a: "1", b: "2" } });
   const request = { CiphertextBlob, EncryptionContext: { b: "2", a: "1" } };
@@ -71,7 +71,7 @@ test("tags, rotation and named grants are found as they were set", () => {
   assert.throws(() => kms("CreateKey", { KeySpec: "RSA_2048" }), { type: "UnsupportedOperationException" });
 });
 
-test("a member of any wrong form gets an error of KMS, and breaks nothing", () => {
+test("a malformed member gets a KMS error and breaks nothing", () => {
   const odd = [null, -1, "", "x", true, [], [null], ["x"], { a: 1 }, { EncryptionContextEquals: { "": "${" } }];
   const usual = {
     AliasName: "alias/a", GranteePrincipal: "000000000000", Operations: ["Decrypt"], Plaintext: "eA==", NumberOfBytes: 1,

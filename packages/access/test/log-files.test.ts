@@ -1,4 +1,4 @@
-// The bounds of the trail's files.
+// Tests the limits on the trail's log files.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
@@ -17,7 +17,7 @@ function add(files: LogFiles, ...days: number[]): void {
 
 const daysOf = async (files: LogFiles) => (await files.list()).map(({ began }) => began / dayMs);
 
-test("the oldest files go when they are too old, too many or too large, and nothing else in the store", async () => {
+test("the oldest files are deleted when too old, too many or too large, and nothing else in the store is", async () => {
   for (const [limits, kept] of [[{}, [100, 99, 11]], [{ files: 2 }, [100, 99]], [{ bytes: 140 }, [100]]] as const) {
     const store = createMemoryObjectStore();
     await store.put("t/notes.json.gz", new Uint8Array(500));
@@ -29,7 +29,7 @@ test("the oldest files go when they are too old, too many or too large, and noth
   }
 });
 
-test("records wait for a store that fails, as far as there is room, and the rest is counted", async () => {
+test("records are buffered up to a limit while the store fails, and the rest are counted as lost", async () => {
   const store = createMemoryObjectStore();
   const failing = { ...store, put: (): Promise<void> => Promise.reject(new StoreProblem("Unavailable", "full")) };
   const files = new LogFiles(failing, "t/", { ...logLimits, unwrittenFiles: 2 });

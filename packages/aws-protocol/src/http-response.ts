@@ -30,7 +30,7 @@ export function errorResponse(exception: DynamoDbException): HttpResponse {
 }
 
 /** Returns the error for a request that names no known API. Invalid JSON takes precedence. */
-export function refuseWithoutTarget(body: Buffer): HttpResponse {
+export function unknownTargetResponse(body: Buffer): HttpResponse {
   const isRead = body.length > 0 && body.length <= unauthenticatedBodyBytesMax;
   const isDocument = !isRead || parseDocument(body) !== undefined;
   return errorResponse(new DynamoDbException(isDocument ? "UnknownOperationException" : "SerializationException", ""));

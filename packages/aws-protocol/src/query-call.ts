@@ -24,7 +24,7 @@ export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi):
   const form = new URLSearchParams(isRead ? body.toString("utf8") : "");
   if (isRead && form.get("Version") !== api.version) return undefined;
   const operation = form.get("Action") ?? "";
-  const answer = (status: number, text: string): HttpResponse => ({ status, contentType: xmlType, body: text });
+  const response = (status: number, text: string): HttpResponse => ({ status, contentType: xmlType, body: text });
   const request = element("RequestId", id);
   return {
     operation,
@@ -33,12 +33,12 @@ export function queryCall({ id, headers, body }: ServiceRequest, api: QueryApi):
       const result = Object.keys(output).length === 0 ? "" : element(`${operation}Result`, output);
       const metadata = `<ResponseMetadata>${request}</ResponseMetadata>`;
       const name = `${operation}Response`;
-      return answer(200, `<${name} xmlns="${api.namespace}">${result}${metadata}</${name}>\n`);
+      return response(200, `<${name} xmlns="${api.namespace}">${result}${metadata}</${name}>\n`);
     },
-    reject({ type: code, message: said, status }) {
-      const message = isRead ? said : `The request is longer than ${unauthenticatedBodyBytesMax} bytes.`;
-      const told = element("Error", { Type: status < 500 ? "Sender" : "Receiver", Code: code, Message: message });
-      return answer(status, `<ErrorResponse xmlns="${api.namespace}">${told}${request}</ErrorResponse>\n`);
+    reject({ type: code, message: given, status }) {
+      const message = isRead ? given : `The request is longer than ${unauthenticatedBodyBytesMax} bytes.`;
+      const error = element("Error", { Type: status < 500 ? "Sender" : "Receiver", Code: code, Message: message });
+      return response(status, `<ErrorResponse xmlns="${api.namespace}">${error}${request}</ErrorResponse>\n`);
     },
   };
 }

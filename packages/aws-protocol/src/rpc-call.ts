@@ -9,14 +9,14 @@ const pathForm = /^\/service\/([A-Za-z0-9_]+)\/operation\/([A-Za-z]+)$/;
 export function rpcCall({ path, body }: ServiceRequest, service: string): ServiceCall | undefined {
   const [, named, operation] = pathForm.exec(path) ?? [];
   if (named !== service || operation === undefined) return undefined;
-  const answer = async (status: number, output: object): Promise<HttpResponse> => ({
+  const response = async (status: number, output: object): Promise<HttpResponse> => ({
     status, body: await encodeCbor(output), contentType: "application/cbor",
     headers: ["smithy-protocol", "rpc-v2-cbor"],
   });
   return {
     operation,
     input: decodeCbor(body),
-    reply: (output) => answer(200, output),
-    reject: ({ type, message, status }) => answer(status, { __type: type, message }),
+    reply: (output) => response(200, output),
+    reject: ({ type, message, status }) => response(status, { __type: type, message }),
   };
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { gzipSync, deflateSync } from "node:zlib";
 import { chooseEncoding, decodeBody } from "../src/encodings.ts";
 
-/** As the service chose, on 24 November 2025 and after. */
+/** DynamoDB's choices, as recorded on 24 November 2025 and later. */
 const choices: Readonly<Record<string, "gzip" | "deflate" | undefined>> = {
   "gzip": "gzip", "deflate": "deflate", "": undefined, "identity": undefined, "br": undefined, "x-gzip": undefined,
   "gzip, deflate": "gzip", "br, identity, deflate, gzip": "deflate", "GZIP, identity": "gzip",
@@ -20,7 +20,7 @@ const choices: Readonly<Record<string, "gzip" | "deflate" | undefined>> = {
   "br,identity;q=0.5,gzip;q=0.0001": "gzip",
 };
 
-test("an encoding is chosen from Accept-Encoding as the service does", () => {
+test("an encoding is chosen from Accept-Encoding as DynamoDB does", () => {
   for (const [accepted, expected] of Object.entries(choices)) assert.equal(chooseEncoding(accepted), expected, accepted);
 });
 
@@ -34,7 +34,7 @@ test("a compressed request is read, also one of several pieces", () => {
   assert.deepEqual(decodeBody("gzip", pieces, 100), body);
 });
 
-test("what cannot be undone is answered as the service does, with the reason", () => {
+test("a body that cannot be decoded gets DynamoDB's error, with the reason", () => {
   const body = Buffer.from("{}");
   const bomb = gzipSync(Buffer.alloc(5000));
   const cases = [

@@ -27,7 +27,7 @@ test("some exceptions spell the message with a capital, and an empty one is left
   assert.deepEqual(members("SerializationException", ""), ["__type"]);
 });
 
-test("a document is parsed, and bytes that are none are told apart from null", () => {
+test("a document is parsed, and invalid bytes are distinguished from null", () => {
   assert.deepEqual(parseDocument(Buffer.from('{"a":[1]}')), { document: { a: [1] } });
   assert.deepEqual(parseDocument(Buffer.from("null")), { document: null });
   for (const text of ["", "{", "{'a':1}", "undefined"]) assert.equal(parseDocument(Buffer.from(text)), undefined);

@@ -1,4 +1,4 @@
-// How the documents of the services beside DynamoDB are decoded, and their limits.
+// Tests the decoding of requests to services other than DynamoDB, and its limits.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cbor, tag } from "@smithy/core/cbor";
@@ -19,14 +19,14 @@ test("CBOR of indefinite length is read, as the SDKs for Java write it", async (
   assert.deepEqual(await decodeCbor(hex("bf 6161 9f 01 f6 ff 6162 7f 6178 6179 ff 6163 80 ff")), { a: [1, null], b: "xy", c: [] });
 });
 
-test("CBOR that is cut off, goes on, or has NaN or a number of millions of digits is malformed", async () => {
+test("CBOR that is truncated, has trailing bytes, NaN or a number of millions of digits is malformed", async () => {
   const numbers = ["a1 6161 f9 7e00", "a1 6161 c1 6161", "a1 6161 c4 82 1a 0fffffff 01"];
   for (const text of [...numbers, "a1 6161", "a0 00", "a1 6161 5a ffffffff", "ff", "bf 6161 ff", "a1 01 01", "a1 6161 7f 01 ff"]) {
     assert.equal(await decodeCbor(hex(text)), undefined, text);
   }
 });
 
-test("a document beyond a limit is refused with that limit", async () => {
+test("a document that exceeds a limit is rejected with that limit", async () => {
   const nested = (depth: number): object => (depth === 1 ? { a: '[{"\\' } : { a: nested(depth - 1) });
   for (const decode of [(value: object) => decodeJson(Buffer.from(JSON.stringify(value))), (value: object) => decodeCbor(encoded(value))]) {
     assert.deepEqual(await decode(nested(32)), nested(32));

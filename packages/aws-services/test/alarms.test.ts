@@ -1,4 +1,4 @@
-// Tests CloudWatch's alarms: what they may be, how they are judged by the last periods, and what is told of them.
+// Tests CloudWatch alarms: their validation, their evaluation over the last periods, and their descriptions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
@@ -7,7 +7,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { parseAlarm } from "../src/cloudwatch/alarm-settings.ts";
 import { Alarms, type AlarmDeps } from "../src/cloudwatch/alarms.ts";
 import type { Members } from "../src/cloudwatch/input.ts";
-import { judgeAlarm } from "../src/cloudwatch/evaluate-alarm.ts";
+import { evaluateAlarm } from "../src/cloudwatch/evaluate-alarm.ts";
 import type { Attributes } from "@azimuth/consumers/state-table.ts";
 import { minuteAt, type Minute } from "../src/metrics/minute-series.ts";
 
@@ -17,7 +17,7 @@ const alarm = {
   Threshold: 5, ComparisonOperator: "GreaterThanThreshold",
 };
 
-/** The table's reads in the minutes before `now`, the last one last. */
+/** Returns a source with the table's reads in the minutes before `now`, oldest first. */
 function metricsOf(values: readonly (number | undefined)[], now: number) {
   const minutes = new Map<number, Minute>();
   values.forEach((sum, at) => {
@@ -29,9 +29,9 @@ function metricsOf(values: readonly (number | undefined)[], now: number) {
 }
 
 const stateOf = async (change: Members, ...values: readonly (number | undefined)[]): Promise<string | undefined> =>
-  (await judgeAlarm(metricsOf(values, 6_030_000), parseAlarm({ ...alarm, ...change }), 6_030_000))?.value;
+  (await evaluateAlarm(metricsOf(values, 6_030_000), parseAlarm({ ...alarm, ...change }), 6_030_000))?.value;
 
-test("an alarm goes off when enough of its last whole periods are beyond the threshold", async () => {
+test("an alarm fires when enough of its last complete periods breach the threshold", async () => {
   assert.equal(await stateOf({}, 9, 0, 0, 9), "OK", "the first is too long ago");
   assert.equal(await stateOf({}, 0, 9, 0, 9), "ALARM");
   assert.equal(await stateOf({ DatapointsToAlarm: undefined }, 0, 9, 9), "OK");
@@ -45,7 +45,7 @@ test("an alarm goes off when enough of its last whole periods are beyond the thr
   }
 });
 
-test("periods without data count as the alarm says", async () => {
+test("periods without data follow TreatMissingData", async () => {
   const none = undefined;
   for (const [TreatMissingData, ...expected] of [
     ["missing", "INSUFFICIENT_DATA", "ALARM", "OK", "ALARM"], ["notBreaching", "OK", "OK", "OK", "ALARM"],
@@ -74,7 +74,7 @@ test("an alarm on a percentile that ignores low sample counts keeps its state", 
   assert.equal(parseAlarm({ ...alarm, EvaluateLowSampleCountPercentile: "ignore" }).told["EvaluateLowSampleCountPercentile"], "ignore");
 });
 
-test("what cannot be watched is refused", () => {
+test("invalid alarms are rejected", () => {
   const longest = { EvaluationPeriods: 7, DatapointsToAlarm: 7, Period: 86_400, AlarmName: "a".repeat(255) };
   assert.equal(parseAlarm({ ...alarm, ...longest }).periodMs, 86_400_000);
   for (const [change, message] of [
@@ -88,8 +88,8 @@ test("what cannot be watched is refused", () => {
   ] as const) assert.throws(() => parseAlarm({ ...alarm, ...change }), { message }, JSON.stringify(change).slice(0, 80));
 });
 
-/** The table $metrics, with the two conditions that alarms set. */
-class StateTable {
+/** A fake of the table $metrics that supports the two conditions that alarms use. */
+class FakeMetricsTable {
   table: AlarmDeps["table"]["table"];
   readonly #items = new Map<string, Attributes>();
 
@@ -120,36 +120,36 @@ class StateTable {
 
 function alarmBench(...values: readonly number[]) {
   const clock = new ManualClock();
-  const table = new StateTable();
-  let judged = 0;
+  const table = new FakeMetricsTable();
+  let evaluated = 0;
   const metrics = {
     minutes: async (first: number, last: number) => {
-      judged++;
+      evaluated++;
       return metricsOf(values, clock.wallNow()).minutes(first, last);
     },
   };
   const deps = { clock, log: silentLogger, metrics, table, region: "eu-west-1", accountId: "1" };
-  return { clock, alarms: new Alarms(deps), other: new Alarms(deps), judged: () => judged };
+  return { clock, alarms: new Alarms(deps), other: new Alarms(deps), evaluated: () => evaluated };
 }
 
-const listIn = (answer: object): readonly Record<string, unknown>[] => Object.values(answer).findLast(Array.isArray) as never;
-const textsOf = (answer: object, member: string): readonly unknown[] => listIn(answer).map((each) => each[member]);
+const listIn = (response: object): readonly Record<string, unknown>[] => Object.values(response).findLast(Array.isArray) as never;
+const textsOf = (response: object, member: string): readonly unknown[] => listIn(response).map((each) => each[member]);
 
-test("one router judges the alarms of a minute, and a change of state is told with its time", async () => {
-  const { clock, alarms, other, judged } = alarmBench(9, 9, 9);
+test("one router evaluates the alarms each minute, and a state change is reported with its time", async () => {
+  const { clock, alarms, other, evaluated } = alarmBench(9, 9, 9);
   await alarms.put(alarm);
   const setAt = clock.wallNow();
   clock.advance(60_000);
-  await alarms.judge();
-  await other.judge();
-  assert.equal(judged(), 1);
+  await alarms.evaluate();
+  await other.evaluate();
+  assert.equal(evaluated(), 1);
   const [told] = listIn(await other.describe({}));
   assert.deepEqual([told?.["StateValue"], told?.["StateUpdatedTimestamp"], told?.["AlarmConfigurationUpdatedTimestamp"]],
     ["ALARM", new Date(setAt + 60_000), new Date(setAt)]);
   assert.match(String(told?.["StateReason"]), /^Threshold Crossed: 3 datapoints \[9, 9, 9\] in 3 periods, 3 of them GreaterThanT/);
   clock.advance(60_000);
-  await other.judge();
-  assert.equal(judged(), 2);
+  await other.evaluate();
+  assert.equal(evaluated(), 2);
   const changes = ["Alarm updated from INSUFFICIENT_DATA to ALARM", 'Alarm "busy" created'];
   assert.deepEqual(textsOf(await alarms.describeHistory({}), "HistorySummary"), changes, "the same state is no change");
   assert.deepEqual(textsOf(await alarms.describeHistory({ ScanBy: "TimestampAscending" }), "HistorySummary"), changes.toReversed());

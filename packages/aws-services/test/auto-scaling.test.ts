@@ -23,8 +23,8 @@ interface Answer {
   readonly ScalingPolicies: readonly { readonly PolicyARN: string; readonly TargetTrackingScalingPolicyConfiguration: object }[];
 }
 
-/** A router whose control plane keeps what it is told about the table Orders; `answer` is its answer to that. */
-function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlResult) {
+/** Creates the service over a fake control plane that stores the targets of the table Orders and returns `response`. */
+function scalingBench(scaling: readonly ScalableTarget[] = [], response?: ControlResult) {
   const follower = new MapFollower();
   let revision = 0;
   let isGone = false;
@@ -44,8 +44,8 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
           return done({ status: "ok", outcome: command.name === "Orders" && !isGone ? { table: orders } : {} });
         }
         assert.ok(command.operation === "SetScaling");
-        isGone = answer?.status === "ok";
-        if (answer !== undefined) return done(answer);
+        isGone = response?.status === "ok";
+        if (response !== undefined) return done(response);
         const others = (orders.scaling ?? []).filter((each) => !isSameTarget(each, command.whose));
         orders = { ...orders, scaling: command.target === undefined ? others : [...others, command.target] };
         publish(orders);
@@ -60,8 +60,8 @@ function scalingBench(scaling: readonly ScalableTarget[] = [], answer?: ControlR
     const body = Buffer.from(typeof input === "string" ? input : JSON.stringify({ ServiceNamespace: "dynamodb", ...input }));
     const headers = { "x-amz-target": `AnyScaleFrontendService.${operation}` };
     const request = { id: "1", method: "POST", path: "/", query: "", headers, body };
-    const answer = await handleServiceRequest({ ...deps, log: silentLogger }, request);
-    return { status: answer?.status, ...JSON.parse(String(answer?.body)) } as Answer;
+    const response = await handleServiceRequest({ ...deps, log: silentLogger }, request);
+    return { status: response?.status, ...JSON.parse(String(response?.body)) } as Answer;
   };
 }
 
@@ -74,7 +74,7 @@ const tracking = {
   },
 };
 
-test("targets and policies are registered, described, changed and taken away", async () => {
+test("targets and policies are registered, described, changed and removed", async () => {
   const send = scalingBench();
   const { ScalableTargetARN } = await send("RegisterScalableTarget", { ...table, MinCapacity: 5, MaxCapacity: 50 });
   assert.match(ScalableTargetARN, /^arn:aws:application-autoscaling:eu-west-1:123456789012:scalable-target\/\w+$/);
@@ -97,7 +97,7 @@ test("targets and policies are registered, described, changed and taken away", a
   assert.equal((await send("DescribeScalableTargets", {})).ScalableTargets.length, 1);
 });
 
-test("what cannot be scaled is refused with the service's exceptions", async () => {
+test("invalid targets are rejected with the exceptions of AWS", async () => {
   const send = scalingBench();
   for (const [operation, input, type, message] of [
     ["RegisterScalableTarget", { ...table, MinCapacity: 9, MaxCapacity: 5 }, "ValidationException", /cannot be less than/],
@@ -151,7 +151,7 @@ const target: ScalableTarget = {
   isOutSuspended: true, isInSuspended: false, isScheduledSuspended: true, scaledOutAt: 7000, scaledInAt: 8000,
 };
 
-test("what is described can be narrowed to a table or index, a capacity and a policy", async () => {
+test("descriptions can be filtered by table or index, dimension and policy", async () => {
   const policy = {
     name: "p", arn: "", createdAt: 0, percent: 50, given: {}, outCooldownSeconds: 0, inCooldownSeconds: 0, isInDisabled: false,
   };
@@ -170,7 +170,7 @@ test("what is described can be narrowed to a table or index, a capacity and a po
   ] as const) assert.equal(await count(operation, input), expected, `${operation} ${JSON.stringify(input)}`);
 });
 
-test("the last changes of the units are told, the latest first", async () => {
+test("the last capacity changes are reported, newest first", async () => {
   const { ScalingActivities } = await scalingBench([target])("DescribeScalingActivities", {}) as unknown as {
     ScalingActivities: readonly { readonly Description: string; readonly StartTime: number }[];
   };

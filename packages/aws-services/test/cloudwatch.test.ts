@@ -20,7 +20,7 @@ import { minuteAt, type Minute } from "../src/metrics/minute-series.ts";
 import type { Sample } from "../src/metrics/samples.ts";
 
 const clock = new ManualClock();
-/** A whole hour before the tests' present. */
+/** The start of an hour before the tests' current time. */
 const start = Math.floor(clock.wallNow() / 3_600_000) * 3_600_000 - 3_600_000;
 const first = minuteAt(start);
 const sample = (sum: number, count = 1): Sample => ({ sum, count, minimum: sum / count, maximum: sum / count });
@@ -40,7 +40,7 @@ const table = {
   key: { partition: { name: "Id", type: "S" }, sort: undefined },
 } as unknown as TableDefinition;
 const use = (key: string, minute: number, isThrottled = false): KeyUse => ({ key, at: start + minute * 60_000, isThrottled });
-/** Of 120 keys, in another hour. */
+/** Accesses to 120 keys, in another hour. */
 const manyUses = Array.from({ length: 120 }, (_, number) => use(`key-${number}`, 600));
 const others = { StartTime: start / 1000 + 36_000, EndTime: start / 1000 + 36_600 };
 const insights: InsightDeps = {
@@ -65,8 +65,8 @@ async function sendForm(form: Readonly<Record<string, string>>): Promise<string>
 
 async function sendJson(operation: string, input: object) {
   const headers = { "x-amz-target": `GraniteServiceVersion20100801.${operation}`, "content-type": "application/x-amz-json-1.0" };
-  const answer = await send({ headers, body: Buffer.from(JSON.stringify(input)) });
-  return { ...JSON.parse(String(answer?.body)), headers: answer?.headers };
+  const response = await send({ headers, body: Buffer.from(JSON.stringify(input)) });
+  return { ...JSON.parse(String(response?.body)), headers: response?.headers };
 }
 
 const span = { StartTime: start / 1000, EndTime: start / 1000 + 600 };
@@ -102,9 +102,9 @@ test("today's SDKs get CBOR with timestamps, and errors with the code of the old
     StartTime: dateToTag(new Date(start)), EndTime: dateToTag(new Date(start + 600_000)),
     MetricDataQueries: [{ Id: "m1", ...statOf("ConsumedReadCapacityUnits", "Average") }],
   };
-  const answer = await send({ path, headers: {}, body: Buffer.from(cbor.serialize(input)) });
-  assert.deepEqual(answer?.headers, ["smithy-protocol", "rpc-v2-cbor"]);
-  const { MetricDataResults: [result] } = cbor.deserialize(answer?.body as Buffer);
+  const response = await send({ path, headers: {}, body: Buffer.from(cbor.serialize(input)) });
+  assert.deepEqual(response?.headers, ["smithy-protocol", "rpc-v2-cbor"]);
+  const { MetricDataResults: [result] } = cbor.deserialize(response?.body as Buffer);
   assert.deepEqual([result.Label, result.Values], ["ConsumedReadCapacityUnits", [240, 120, 30]]);
   assert.equal(Number(result.Timestamps[2].value ?? result.Timestamps[2]), start / 1000);
   const unreadable = await send({ path, headers: {}, body: Buffer.from([0xff]) });
@@ -185,7 +185,7 @@ test("FILL gives a value for each period of the time that was asked for", async 
   assert.deepEqual(MetricDataResults.map(({ Values }: { readonly Values: object }) => Values), [expected, expected]);
 });
 
-test("the query protocol blames the service for its own errors, and takes names of twelve parts at most", async () => {
+test("the query protocol marks server errors as Receiver, and accepts names of at most twelve parts", async () => {
   const callWith = (name: string) => queryCall({
     id: "1", method: "POST", path: "/", query: "", headers: { "content-type": "application/x-www-form-urlencoded" },
     body: Buffer.from(`Action=ListMetrics&Version=1&${name}=x`),
@@ -199,7 +199,7 @@ test("the query protocol blames the service for its own errors, and takes names 
   assert.match(String(callWith(`${deepest}.more`)?.input), /limit of 12 levels/);
 });
 
-test("what belongs to other services is left to them", () => {
+test("requests for other services are not claimed", () => {
   const form = { "content-type": "application/x-www-form-urlencoded" };
   const body = Buffer.from("Action=GetCallerIdentity&Version=2011-06-15");
   assert.equal(send({ headers: form, body }), undefined);
@@ -256,7 +256,7 @@ test("a list has a token for more only when there is more", () => {
   assert.deepEqual(pageOf("Items", items, 2, { NextToken: "2" }), { Items: items.slice(2) });
 });
 
-test("members are understood as text and as what they are, and refused as anything else", () => {
+test("members are accepted as strings or in their own type, and rejected in any other", () => {
   const { textIn, numberIn, flagIn, timeIn, textsIn, structuresIn, structureIn } = members;
   const when = new Date(1_700_000_000_500);
   for (const [read, value, expected] of [
@@ -273,7 +273,7 @@ test("members are understood as text and as what they are, and refused as anythi
   ] as const) assert.throws(() => read({ it: value }, "it"), /^\w*: The parameter it must be/, `${read.name} of ${String(value)}`);
 });
 
-test("the rules of contributor insights tell the keys that were asked for or throttled most in a time", async () => {
+test("Contributor Insights rules report the most accessed or most throttled keys in a time range", async () => {
   const { InsightRules } = await sendJson("DescribeInsightRules", {});
   assert.deepEqual(InsightRules.map(({ Name }: { readonly Name: string }) => Name),
     ["DynamoDBContributorInsights-PKC-Orders-5", "DynamoDBContributorInsights-PKT-Orders-5"]);

@@ -1,5 +1,5 @@
-// Tests the API of Kinesis on routers that share a hidden table: what is told of streams and records, in each protocol,
-// and that records keep their order and none is missed while routers overtake each other.
+// Tests the Kinesis API on routers that share a system table: the descriptions of streams and records in each protocol,
+// and that records stay ordered and complete while routers write concurrently.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
@@ -7,7 +7,7 @@ import { cbor } from "@smithy/core/cbor";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { kinesisApi } from "../src/kinesis/kinesis.ts";
 import { openKinesis } from "../src/kinesis/open-kinesis.ts";
-import { HiddenNodes } from "./system-table-nodes.ts";
+import { SystemTableNodes } from "./system-table-nodes.ts";
 
 interface Told {
   readonly ShardId: string;
@@ -28,7 +28,7 @@ interface Described {
   readonly Shards: readonly Told[];
 }
 
-/** The members that these tests look at, of every answer. */
+/** The response members that these tests check. */
 interface Answer extends Told {
   readonly __type?: string;
   readonly message: string;
@@ -47,9 +47,9 @@ interface Answer extends Told {
 const account = "under account 000000000001";
 const minuteMs = 60_000;
 
-/** A cluster with as many routers as are asked for. */
+/** Creates a cluster to which a test can add any number of routers. */
 function bench() {
-  const nodes = new HiddenNodes();
+  const nodes = new SystemTableNodes();
   const router = () => {
     const onClose: ((minute: number) => void)[] = [];
     const service = openKinesis({
@@ -60,16 +60,16 @@ function bench() {
     const authenticate = (_request: unknown, signingName: string): void => assert.equal(signingName, "kinesis");
     const send = async (path: string, headers: Record<string, string>, body: Buffer) => {
       const deps = { awsServices, authenticate, log: silentLogger };
-      const answer = await handleServiceRequest(deps, { id: "1", method: "POST", path, query: "", headers, body });
-      assert.ok(answer !== undefined, "the request is for Kinesis");
-      return answer;
+      const response = await handleServiceRequest(deps, { id: "1", method: "POST", path, query: "", headers, body });
+      assert.ok(response !== undefined, "the request is for Kinesis");
+      return response;
     };
     const call = async (operation: string, input: object = {}): Promise<Answer> => {
       const headers = { "x-amz-target": `Kinesis_20131202.${operation}`, "content-type": "application/x-amz-json-1.1" };
       const { body, status } = await send("/", headers, Buffer.from(JSON.stringify(input)));
-      const answer = JSON.parse(String(body)) as Answer;
-      assert.equal(status === 200, answer.__type === undefined);
-      return answer;
+      const response = JSON.parse(String(body)) as Answer;
+      assert.equal(status === 200, response.__type === undefined);
+      return response;
     };
     return { call, send, minuteClosed: () => onClose.forEach((listener) => listener(0)) };
   };
@@ -82,12 +82,12 @@ const textsIn = ({ Records }: Answer): string[] => Records.map(({ Data }) => Buf
 type Call = (operation: string, input?: object) => Promise<Answer>;
 
 async function iteratorOf(call: Call, ShardIteratorType: string, more: object = {}): Promise<string> {
-  const answer = await call("GetShardIterator", { StreamName: "orders", ShardId: "shardId-0", ShardIteratorType, ...more });
-  assert.ok(answer.ShardIterator, JSON.stringify(answer));
-  return answer.ShardIterator;
+  const response = await call("GetShardIterator", { StreamName: "orders", ShardId: "shardId-0", ShardIteratorType, ...more });
+  assert.ok(response.ShardIterator, JSON.stringify(response));
+  return response.ShardIterator;
 }
 
-/** Reads a shard until nothing new comes, or its end. */
+/** Reads a shard until it has no new records, or ends. */
 async function readAll(call: Call, ShardId: string): Promise<{ texts: string[]; children?: readonly Told[] | undefined }> {
   const texts: string[] = [];
   const start = { StreamName: "orders", ShardId, ShardIteratorType: "TRIM_HORIZON" };
@@ -101,7 +101,7 @@ async function readAll(call: Call, ShardId: string): Promise<{ texts: string[]; 
   }
 }
 
-test("a stream is made, described, listed, tagged and deleted", async () => {
+test("a stream is created, described, listed, tagged and deleted", async () => {
   const { call } = bench().router();
   const StreamName = "orders";
   const StreamARN = `arn:aws:kinesis:eu-west-1:000000000001:stream/${StreamName}`;
@@ -162,7 +162,7 @@ test("iterators begin where they are asked to", async () => {
   assert.match(expired.message, /^Iterator expired\. The iterator was created at time \w{3} \w{3} \d\d [\d:]{8} UTC \d{4} while/);
 });
 
-test("requests are refused in the service's words", async () => {
+test("invalid requests are rejected with the messages of AWS", async () => {
   const { call } = bench().router();
   const StreamName = "orders";
   await call("CreateStream", { StreamName, ShardCount: 2 });
@@ -203,10 +203,10 @@ test("requests are refused in the service's words", async () => {
     ["SubscribeToShard", {}, "AccessDenied", /^User is not authorized to perform: kinesis:SubscribeToShard /],
     ["Subscribe", {}, "UnknownOperation", ""],
   ] as const) {
-    const answer = await call(operation, input);
-    assert.equal(answer.__type, `${type}Exception`, operation);
-    if (typeof message === "string") assert.equal(answer.message, message);
-    else assert.match(answer.message, message);
+    const response = await call(operation, input);
+    assert.equal(response.__type, `${type}Exception`, operation);
+    if (typeof message === "string") assert.equal(response.message, message);
+    else assert.match(response.message, message);
   }
 });
 
@@ -220,9 +220,9 @@ test("SDKs that speak CBOR have bytes as bytes, and times in the unit of their p
     const ask = async (operation: string, input: object = {}): Promise<Answer> => {
       const target: Record<string, string> = path === "/" ? { "x-amz-target": `Kinesis_20131202.${operation}` } : {};
       const body = Buffer.from(cbor.serialize(input));
-      const answer = await send(path === "/" ? path : path + operation, { ...headers, ...target }, body);
-      assert.equal(answer.contentType, headers["content-type"]);
-      return cbor.deserialize(answer.body as Buffer) as Answer;
+      const response = await send(path === "/" ? path : path + operation, { ...headers, ...target }, body);
+      assert.equal(response.contentType, headers["content-type"]);
+      return cbor.deserialize(response.body as Buffer) as Answer;
     };
     const { SequenceNumber: StartingSequenceNumber } =
       await ask("PutRecord", { StreamName: "orders", PartitionKey: "a", Data: new Uint8Array([0, 1, 255]) });
@@ -242,30 +242,30 @@ test("records of several routers keep their order through splits and mergers, an
   const routers = [router(), router(), router()];
   const { call } = routers[0]!;
   await call("CreateStream", { StreamName: "orders", ShardCount: 1 });
-  // Some writes are done, and the router does not hear of it: the client repeats the record, which may be there twice.
-  nodes.fateOf = ({ operation }) => (operation === "PutItem" && nodes.random.integer(15) === 0 ? "lost" : "done");
+  // Some writes are applied but their response is lost. The client retries, so a record may appear twice.
+  nodes.resultOf = ({ operation }) => (operation === "PutItem" && nodes.random.integer(15) === 0 ? "lost" : "done");
   const write = async (writer: number): Promise<void> => {
     for (let number = 0; number < 40; number++) {
       const Records = [0, 1].map((part) => ({ PartitionKey: `writer-${writer}`, Data: dataOf(`${writer}/${2 * number + part}`) }));
       let rest = Records;
       while (rest.length > 0) {
-        const answer = await routers[writer]!.call("PutRecords", { StreamName: "orders", Records: rest });
-        if (answer.__type !== undefined) continue;
-        rest = rest.filter((_record, place) => answer.Records[place]?.ErrorCode !== undefined);
+        const response = await routers[writer]!.call("PutRecords", { StreamName: "orders", Records: rest });
+        if (response.__type !== undefined) continue;
+        rest = rest.filter((_record, place) => response.Records[place]?.ErrorCode !== undefined);
       }
     }
   };
   const persist = async (operation: string, input: object): Promise<void> => {
-    const answer = await call(operation, { StreamName: "orders", ...input });
-    // It is not known whether it has begun; the next request to find it so carries it on.
-    if (answer.__type !== undefined) assert.equal(answer.__type, "InternalServerError", JSON.stringify(answer));
+    const response = await call(operation, { StreamName: "orders", ...input });
+    // The resharding may or may not have begun. The next request that finds it in progress completes it.
+    if (response.__type !== undefined) assert.equal(response.__type, "InternalServerError", JSON.stringify(response));
   };
   const change = async (): Promise<void> => {
     await persist("SplitShard", { ShardToSplit: "0", NewStartingHashKey: String(2n ** 127n) });
     await persist("UpdateShardCount", { TargetShardCount: 4, ScalingType: "UNIFORM_SCALING" });
   };
   await Promise.all([write(0), write(1), write(2), change()]);
-  nodes.fateOf = () => "done";
+  nodes.resultOf = () => "done";
   const seen = new Map<string, number[]>();
   const ended: string[] = [];
   for (const { ShardId } of (await call("ListShards", { StreamName: "orders" })).Shards) {

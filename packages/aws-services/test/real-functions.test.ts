@@ -29,7 +29,7 @@ function open(functions: Record<string, string>, timeoutMs = 60_000, destination
 const call = (invoker: FunctionInvoker, name: string, event: object = {}): Promise<InvocationResult> =>
   invoker.call(name, { requestId: "r-1", functionArn: `arn:${name}`, event: JSON.stringify(event) });
 
-test("a module gets event, context and the cluster's region, in whatever way it answers", async () => {
+test("a module gets the event, the context and the cluster's region, however it returns its result", async () => {
   const says = "({ event, id: context.awsRequestId, region: process.env.AWS_REGION })";
   const invoker = open({
     module: file("module.mjs", `export async function handler(event, context) { return ${says}; }`),
@@ -37,8 +37,8 @@ test("a module gets event, context and the cluster's region, in whatever way it 
   });
   for (const name of ["module", "common"]) {
     for (const number of [1, 2, 3]) {
-      const answer = await call(invoker, name, { number });
-      assert.deepEqual(answer, { kind: "returned", output: { event: { number }, id: "r-1", region: "eu-west-9" } });
+      const response = await call(invoker, name, { number });
+      assert.deepEqual(response, { kind: "returned", output: { event: { number }, id: "r-1", region: "eu-west-9" } });
     }
   }
 });
@@ -59,7 +59,7 @@ test("a module that throws, ends its process or hangs has failed, and its next c
   }
 });
 
-test("a file that changes is loaded anew; one that is away or exports nothing is told", async () => {
+test("a changed file is reloaded; a missing file or handler is reported", async () => {
   const path = file("changing.mjs", "export const handler = () => 1;");
   const invoker = open({ changing: path, away: join(folder, "away.mjs"), empty: file("empty.mjs", "export const other = 1;") });
   assert.deepEqual(await call(invoker, "changing"), { kind: "returned", output: 1 });

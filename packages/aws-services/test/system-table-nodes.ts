@@ -1,5 +1,5 @@
-// Storage nodes in memory for the cluster's hidden tables: they decide and read as real ones do. What a command comes to
-// can be delayed or lost, so that routers overtake each other.
+// In-memory storage nodes for system tables, which execute writes and reads like real ones. Responses can be delayed or
+// lost, so that routers race.
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -10,21 +10,21 @@ import type { Outcome, RangeReadOperation, WriteCommand, WriteOperation } from "
 import { nodeOperations } from "@azimuth/operations/registry.ts";
 import type { SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 
-export class HiddenNodes {
+export class SystemTableNodes {
   readonly clock = new ManualClock();
   readonly random = createSeededRandom(1);
-  /** By table and key. */
+  /** The items by table and key. */
   readonly items = new Map<string, Uint8Array>();
   readonly #tables = new Map<string, TableDefinition>();
-  /** "lost": it is done, and nobody hears of it. */
-  fateOf: (command: WriteCommand) => "done" | "lost" = () => "done";
+  /** Chooses a write's result. With "lost", it is applied but its response is lost. */
+  resultOf: (command: WriteCommand) => "done" | "lost" = () => "done";
 
-  /** For a router of its own. */
+  /** Returns the dependencies for one more router. */
   deps(): SystemTableDeps {
     const dispatcher = {
       write: (command, _context, done) => this.#later(() => {
         const outcome = this.#decide(command);
-        done(this.fateOf(command) === "lost" ? { kind: "unknown", reason: "no answer" } : ok(outcome));
+        done(this.resultOf(command) === "lost" ? { kind: "unknown", reason: "no answer" } : ok(outcome));
       }),
       read: (command, _token, _context, done) => this.#later(() => {
         if (command.kind !== "range-read") throw new Error("hidden tables are read by ranges");
@@ -62,7 +62,7 @@ export class HiddenNodes {
     return outcome;
   }
 
-  /** After some turns of the event loop, drawn anew each time. */
+  /** Runs `run` after a random number of event loop turns. */
   #later(run: () => void, turns = this.random.integer(4)): void {
     setImmediate(() => (turns === 0 ? run() : this.#later(run, turns - 1)));
   }

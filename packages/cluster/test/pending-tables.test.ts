@@ -1,5 +1,4 @@
-// Tests requests that come before their table: a router waits for a table that is being created, unless it was
-// told not to.
+// Tests requests that arrive before their table is ready: a router waits for it, unless configured not to.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TableCommand } from "@azimuth/model/table-commands.ts";
@@ -22,7 +21,7 @@ function users(status: TableDefinition["status"], indexStatus: IndexStatus): Tab
   };
 }
 
-/** The control plane has these one after the other; each question that it holds takes as long as it has patience. */
+/** The control plane returns these states in turn. Each lookup that it holds takes the full wait timeout. */
 async function prepare(states: readonly TableDefinition[], tableWaitMs: number, indexName?: string) {
   const follower = new MapFollower();
   let now = 0;
@@ -49,19 +48,19 @@ async function prepare(states: readonly TableDefinition[], tableWaitMs: number, 
   return { table: catalog.find("users"), questions, now };
 }
 
-test("a request waits for a table that is being made", async () => {
+test("a request waits for a table that is being created", async () => {
   const { table, questions } = await prepare([users("CREATING", "CREATING"), users("ACTIVE", "ACTIVE")], 1000);
   assert.equal(table?.status, "ACTIVE");
   assert.equal(questions, 2);
 });
 
-test("a request waits for an index that is being made", async () => {
+test("a request waits for an index that is being created", async () => {
   const states = [users("UPDATING", "CREATING"), users("ACTIVE", "ACTIVE")];
   assert.equal((await prepare(states, 1000, "by-id")).table?.indexes?.[0]?.status, "ACTIVE");
   assert.equal((await prepare(states, 1000)).table?.status, "UPDATING", "who does not use the index does not wait for it");
 });
 
-test("a table that does not come up is not there after three seconds", async () => {
+test("a table that is not ready after three seconds is not found", async () => {
   const { table, now } = await prepare([users("CREATING", "CREATING")], 1000);
   assert.equal(table, undefined);
   assert.ok(now >= 3000 && now <= 5000, `${now}`);

@@ -9,7 +9,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { STATUS_CODES } from "@azimuth/foundation/real-http.ts";
 import { DirectWriter, readDirectly } from "@azimuth/foundation/real-sockets.ts";
 import type { HttpLimits } from "./http-limits.ts";
-import { Exchange, type Answer, type Exchanged, type Line } from "./exchange.ts";
+import { Exchange, type RawResponse, type ReceivedRequest, type ExchangeConnection } from "./exchange.ts";
 import { beginsHttp2, Http2Connection } from "./http2-connection.ts";
 import type { Malformed, RequestHead } from "./request-head.ts";
 import { RequestParser, type RequestEvents } from "./request-parser.ts";
@@ -24,11 +24,11 @@ export interface ConnectionOwner {
   readonly isDraining: boolean;
   /** The final header lines of a response, including the empty line: for keep-alive, and for closing. */
   readonly lastLines: { readonly keeping: string; readonly closing: string };
-  requestsUnderWay: number;
+  requestsInFlight: number;
   /** Called when an exchange has received its complete request. */
-  receive(exchange: Exchanged): void;
+  receive(exchange: ReceivedRequest): void;
   /** Rejects a request whose body exceeds the limit, or is announced to. */
-  refuseSize(exchange: Exchanged): void;
+  rejectOversized(exchange: ReceivedRequest): void;
   closed(connection: Connection): void;
   /** Takes over a socket whose client begins TLS; absent without a certificate. */
   readonly secure?: ((socket: Socket) => void) | undefined;
@@ -43,7 +43,7 @@ const longBytesMin = 16 << 10;
 /** The first byte of every TLS connection, and of no HTTP request. */
 const tlsHandshake = 0x16;
 
-export class Connection implements Line, RequestEvents {
+export class Connection implements ExchangeConnection, RequestEvents {
   readonly #socket: Socket;
   readonly #writer: DirectWriter;
   readonly #owner: ConnectionOwner;
@@ -54,7 +54,7 @@ export class Connection implements Line, RequestEvents {
   readonly #exchanges: Exchange[] = [];
   /** The exchange whose request is being received. */
   #arriving: Exchange | undefined;
-  #underWay = 0;
+  #inFlight = 0;
   #hasServed = false;
   /** The connection that took over, if the client speaks HTTP/2. */
   #other: Http2Connection | undefined;
@@ -83,7 +83,7 @@ export class Connection implements Line, RequestEvents {
   /** Whether no request or response is in flight. */
   get isIdle(): boolean {
     if (this.#other !== undefined) return this.#other.isIdle;
-    return this.#underWay === 0 && !this.#parser.isWithin && this.#socket.writableLength === 0;
+    return this.#inFlight === 0 && !this.#parser.isMidRequest && this.#socket.writableLength === 0;
   }
 
   get isGone(): boolean {
@@ -110,9 +110,9 @@ export class Connection implements Line, RequestEvents {
       if (quietMs >= lingerMs && this.#socket.writableLength === 0) this.destroy();
     } else if (this.#arriving !== undefined) {
       if (requestMs >= requestTimeoutMs || quietMs >= stalledMs) this.destroy();
-    } else if (this.#parser.isWithin || !this.#hasServed) {
+    } else if (this.#parser.isMidRequest || !this.#hasServed) {
       if (quietMs >= stalledMs) this.destroy();
-      else if (requestMs >= headersTimeoutMs) this.#refuse(408, "a head that does not end");
+      else if (requestMs >= headersTimeoutMs) this.#reject(408, "a head that does not end");
     } else if (quietMs >= (this.isIdle ? keepAliveMs : stalledMs) && this.#socket.writableLength === 0) {
       this.destroy();
     }
@@ -128,7 +128,7 @@ export class Connection implements Line, RequestEvents {
   }
 
   #read(piece: Buffer): void {
-    if (!this.#hasServed && !this.#parser.isWithin && !this.#isClosing) {
+    if (!this.#hasServed && !this.#parser.isMidRequest && !this.#isClosing) {
       if (piece[0] === tlsHandshake && !this.isEncrypted && this.#owner.secure) return this.#leaveToTls(piece);
       // Over TLS, node:http2 accepts only clients that negotiated HTTP/2 by ALPN.
       const mayBeHttp2 = !("alpnProtocol" in this.#socket) || this.#socket.alpnProtocol === "h2";
@@ -136,7 +136,7 @@ export class Connection implements Line, RequestEvents {
     }
     const { now } = this.#owner;
     if (!this.#isClosing) this.#movedAt = now;
-    if (!this.#parser.isWithin) this.#requestAt = now;
+    if (!this.#parser.isMidRequest) this.#requestAt = now;
     this.#parser.write(piece);
   }
 
@@ -160,7 +160,7 @@ export class Connection implements Line, RequestEvents {
 
   head(head: RequestHead): void {
     const { limits, log } = this.#owner;
-    if (this.#underWay >= limits.pipelinedMax) {
+    if (this.#inFlight >= limits.pipelinedMax) {
       log.warn("too many requests on one connection", { remote: this.remote });
       this.#parser.stop();
       this.destroy();
@@ -169,33 +169,33 @@ export class Connection implements Line, RequestEvents {
     // Only now is it certain that the socket will not be handed over to TLS or HTTP/2.
     if (!this.#hasServed) readDirectly(this.#socket, (piece) => this.#take(Buffer.from(piece)));
     this.#hasServed = true;
-    this.#underWay++;
-    this.#owner.requestsUnderWay++;
+    this.#inFlight++;
+    this.#owner.requestsInFlight++;
     const exchange = new Exchange(this, head);
     this.#exchanges.push(exchange);
     this.#arriving = exchange;
     const expected = head.headers["expect"];
-    if (expected !== undefined && head.isCurrent) this.#expect(exchange, expected);
+    if (expected !== undefined && head.isHttp11) this.#expect(exchange, expected);
   }
 
   /** Handles an Expect header: the client holds back its body until it receives 100 Continue. */
   #expect(exchange: Exchange, expected: string): void {
     if (!wantsContinue.test(expected)) {
       this.#stopReading();
-      exchange.answer({ ...withoutBody, status: 417, reason: "Expectation Failed", isLast: true });
+      exchange.respond({ ...withoutBody, status: 417, reason: "Expectation Failed", isLast: true });
     } else if ((exchange.head.bodyBytes ?? 0) > this.#owner.limits.bodyBytesMax) {
       this.#stopReading();
-      this.#owner.refuseSize(exchange);
+      this.#owner.rejectOversized(exchange);
     } else {
-      exchange.waitsToGoOn = true;
-      this.#letGoOn();
+      exchange.awaitsContinue = true;
+      this.#sendContinue();
     }
   }
 
-  #letGoOn(): void {
+  #sendContinue(): void {
     const [first] = this.#exchanges;
-    if (first?.waitsToGoOn !== true) return;
-    first.waitsToGoOn = false;
+    if (first?.awaitsContinue !== true) return;
+    first.awaitsContinue = false;
     this.#socket.write("HTTP/1.1 100 Continue\r\n\r\n", "latin1");
   }
 
@@ -205,7 +205,7 @@ export class Connection implements Line, RequestEvents {
     exchange.take(bytes, bodyBytesMax);
     if (exchange.bodyBytes <= discardedBytesMax) return;
     this.#stopReading();
-    this.#owner.refuseSize(exchange);
+    this.#owner.rejectOversized(exchange);
   }
 
   end(): void {
@@ -213,15 +213,15 @@ export class Connection implements Line, RequestEvents {
     this.#arriving = undefined;
     // The next request may have begun in the same chunk.
     this.#requestAt = this.#owner.now;
-    exchange.waitsToGoOn = false;
+    exchange.awaitsContinue = false;
     const isTooLong = exchange.bodyBytes > this.#owner.limits.bodyBytesMax;
     if (isTooLong || !exchange.head.keepsAlive) this.#parser.stop();
-    if (isTooLong) this.#owner.refuseSize(exchange);
+    if (isTooLong) this.#owner.rejectOversized(exchange);
     else this.#owner.receive(exchange);
   }
 
   malformed({ status, reason }: Malformed): void {
-    this.#refuse(status, reason);
+    this.#reject(status, reason);
   }
 
   #stopReading(): void {
@@ -233,27 +233,27 @@ export class Connection implements Line, RequestEvents {
    * Rejects malformed or incomplete input. With other requests in flight, the connection closes without a response,
    * which could be mistaken for one of theirs.
    */
-  #refuse(status: number, reason: string): void {
+  #reject(status: number, reason: string): void {
     this.#owner.log.debug("closing a connection", { remote: this.remote, reason });
     this.#parser.stop();
-    if (this.#underWay > 0 || this.isGone) return this.destroy();
+    if (this.#inFlight > 0 || this.isGone) return this.destroy();
     this.#isClosing = true;
     const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
     this.#socket.end(head, "latin1");
   }
 
   /** Sends the ready responses at the head of the queue. */
-  answered(): void {
+  responded(): void {
     for (let first = this.#exchanges[0]; first?.ready !== undefined; first = this.#exchanges[0]) {
       this.#exchanges.shift();
       const isLast = !first.head.keepsAlive || first.ready.isLast === true || this.#owner.isDraining;
       this.#send(first.head.method === "HEAD" ? { ...first.ready, body: "", bodyBytes: 0 } : first.ready, isLast);
       if (isLast) return this.#close();
     }
-    this.#letGoOn();
+    this.#sendContinue();
   }
 
-  #send({ status, reason, fields, body, bodyBytes }: Answer, isLast: boolean): void {
+  #send({ status, reason, fields, body, bodyBytes }: RawResponse, isLast: boolean): void {
     const socket = this.#socket;
     const { lastLines, limits, now } = this.#owner;
     const head = `HTTP/1.1 ${status} ${reason}\r\n${fields}${isLast ? lastLines.closing : lastLines.keeping}`;
@@ -273,8 +273,8 @@ export class Connection implements Line, RequestEvents {
   };
 
   #ended(count: number): void {
-    this.#underWay -= count;
-    this.#owner.requestsUnderWay -= count;
+    this.#inFlight -= count;
+    this.#owner.requestsInFlight -= count;
   }
 
   /** Closes after the last response. Requests that were pipelined behind it get none. */
@@ -288,7 +288,7 @@ export class Connection implements Line, RequestEvents {
   /** Handles a half-close by the client. */
   #left(): void {
     if (this.#isClosing) return;
-    if (this.#parser.isWithin && this.#underWay === 0) return this.#refuse(400, "a request that breaks off");
+    if (this.#parser.isMidRequest && this.#inFlight === 0) return this.#reject(400, "a request that breaks off");
     this.#parser.stop();
     if (this.#arriving !== undefined) return this.destroy();
     this.#isClosing = true;
@@ -303,7 +303,7 @@ export class Connection implements Line, RequestEvents {
 
   #closed(): void {
     this.#parser.stop();
-    this.#ended(this.#underWay);
+    this.#ended(this.#inFlight);
     this.#exchanges.length = 0;
     this.#owner.closed(this);
   }

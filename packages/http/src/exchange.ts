@@ -2,7 +2,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { RequestHead } from "./request-head.ts";
 
-export interface Answer {
+export interface RawResponse {
   readonly status: number;
   readonly reason: string;
   /** The header lines, each with its CR LF, including Content-Length. */
@@ -15,18 +15,18 @@ export interface Answer {
 }
 
 /** The part of a connection that its exchanges use. */
-export interface Line {
+export interface ExchangeConnection {
   /** The client's IP address. */
   readonly remote: string;
   readonly isEncrypted: boolean;
   readonly isGone: boolean;
   /** Called when an exchange has its response. */
-  answered(): void;
+  responded(): void;
   destroy(): void;
 }
 
 /** A complete request and the means to respond to it, for any version of HTTP. */
-export interface Exchanged {
+export interface ReceivedRequest {
   readonly head: Pick<RequestHead, "method" | "url" | "headers" | "repeated">;
   readonly remote: string;
   /** Whether the request arrived over TLS. */
@@ -34,39 +34,39 @@ export interface Exchanged {
   /** Whether the client has disconnected. */
   readonly isGone: boolean;
   body(): Buffer;
-  answer(answer: Answer): void;
+  respond(response: RawResponse): void;
   /** Closes the connection without a response. */
-  breakOff(): void;
+  abort(): void;
 }
 
 const nothing = Buffer.alloc(0);
 
-export class Exchange implements Exchanged {
-  readonly #line: Line;
+export class Exchange implements ReceivedRequest {
+  readonly #connection: ExchangeConnection;
   readonly head: RequestHead;
   #pieces: Buffer[] = [];
   bodyBytes = 0;
   /** The response, set once. It is sent after those of earlier requests. */
-  ready: Answer | undefined;
+  ready: RawResponse | undefined;
   /** Whether the client is waiting for 100 Continue. */
-  waitsToGoOn = false;
+  awaitsContinue = false;
 
-  constructor(line: Line, head: RequestHead) {
-    this.#line = line;
+  constructor(connection: ExchangeConnection, head: RequestHead) {
+    this.#connection = connection;
     this.head = head;
   }
 
   get remote(): string {
-    return this.#line.remote;
+    return this.#connection.remote;
   }
 
   get isEncrypted(): boolean {
-    return this.#line.isEncrypted;
+    return this.#connection.isEncrypted;
   }
 
   /** Whether the client has disconnected. */
   get isGone(): boolean {
-    return this.#line.isGone;
+    return this.#connection.isGone;
   }
 
   /** Buffers a chunk of the body. Discards the whole body once it exceeds `bytesMax`. */
@@ -81,13 +81,13 @@ export class Exchange implements Exchanged {
     return this.#pieces.length > 1 ? Buffer.concat(this.#pieces) : first;
   }
 
-  answer(answer: Answer): void {
-    assert(this.ready === undefined, "a request is answered once");
-    this.ready = answer;
-    this.#line.answered();
+  respond(response: RawResponse): void {
+    assert(this.ready === undefined, "a request gets one response");
+    this.ready = response;
+    this.#connection.responded();
   }
 
-  breakOff(): void {
-    this.#line.destroy();
+  abort(): void {
+    this.#connection.destroy();
   }
 }

@@ -3,15 +3,15 @@
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { HttpLimits } from "./http-limits.ts";
-import type { Answer, Exchanged } from "./exchange.ts";
+import type { RawResponse, ReceivedRequest } from "./exchange.ts";
 
 /** The part of the server that an HTTP/2 connection uses; see ConnectionOwner. */
 export interface Http2Owner {
   readonly limits: HttpLimits;
   readonly now: number;
-  requestsUnderWay: number;
-  receive(exchange: Exchanged): void;
-  refuseSize(exchange: Exchanged): void;
+  requestsInFlight: number;
+  receive(exchange: ReceivedRequest): void;
+  rejectOversized(exchange: ReceivedRequest): void;
 }
 
 const preface = Buffer.from("PRI * HTTP/2.0\r\n");
@@ -30,7 +30,7 @@ export class Http2Connection {
   readonly #session: ServerHttp2Session;
   /** The exchanges whose requests are being received, with their start times. */
   readonly #arriving = new Map<Http2Exchange, number>();
-  #underWay = 0;
+  #inFlight = 0;
   #hasServed = false;
   #movedAt: number;
   /** When GOAWAY was sent. */
@@ -58,7 +58,7 @@ export class Http2Connection {
   }
 
   get isIdle(): boolean {
-    return this.#underWay === 0;
+    return this.#inFlight === 0;
   }
 
   /** Closes the connection if it has timed out. */
@@ -81,29 +81,29 @@ export class Http2Connection {
   #take(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const owner = this.#owner;
     const exchange = new Http2Exchange(stream, headers, this.#socket);
-    this.#underWay++;
+    this.#inFlight++;
     this.#hasServed = true;
-    owner.requestsUnderWay++;
+    owner.requestsInFlight++;
     this.#arriving.set(exchange, owner.now);
     this.#movedAt = owner.now;
     stream.on("error", () => {});
     // The limit in SETTINGS applies only after the client acknowledges it, which is after its first requests.
-    if (bytesOf(headers) > owner.limits.headerBytesMax && !exchange.isGone) exchange.answer(headTooLong);
+    if (bytesOf(headers) > owner.limits.headerBytesMax && !exchange.isGone) exchange.respond(headTooLong);
     stream.on("data", (piece: Buffer) => {
       this.#movedAt = owner.now;
-      if (exchange.take(piece, owner.limits.bodyBytesMax) || exchange.isAnswered) return;
+      if (exchange.take(piece, owner.limits.bodyBytesMax) || exchange.hasResponded) return;
       this.#arriving.delete(exchange);
-      owner.refuseSize(exchange);
+      owner.rejectOversized(exchange);
     });
     stream.on("end", () => {
       this.#arriving.delete(exchange);
-      if (!exchange.isAnswered) owner.receive(exchange);
+      if (!exchange.hasResponded) owner.receive(exchange);
     });
     stream.on("close", () => {
       this.#arriving.delete(exchange);
       this.#movedAt = owner.now;
-      this.#underWay--;
-      owner.requestsUnderWay--;
+      this.#inFlight--;
+      owner.requestsInFlight--;
     });
   }
 }
@@ -112,14 +112,14 @@ function bytesOf(headers: IncomingHttpHeaders): number {
   return Object.entries(headers).reduce((sum, [name, value]) => sum + name.length + String(value).length, 0);
 }
 
-class Http2Exchange implements Exchanged {
+class Http2Exchange implements ReceivedRequest {
   readonly #stream: ServerHttp2Stream;
-  readonly head: Exchanged["head"];
+  readonly head: ReceivedRequest["head"];
   readonly remote: string;
   readonly isEncrypted: boolean;
   #pieces: Buffer[] = [];
   #bytes = 0;
-  isAnswered = false;
+  hasResponded = false;
 
   constructor(stream: ServerHttp2Stream, received: IncomingHttpHeaders, socket: Socket) {
     this.#stream = stream;
@@ -151,8 +151,8 @@ class Http2Exchange implements Exchanged {
     return Buffer.concat(this.#pieces);
   }
 
-  answer({ status, fields, body }: Pick<Answer, "status" | "fields" | "body">): void {
-    this.isAnswered = true;
+  respond({ status, fields, body }: Pick<RawResponse, "status" | "fields" | "body">): void {
+    this.hasResponded = true;
     const headers: Record<string, string | number> = { ":status": status };
     for (const line of fields.split("\r\n")) {
       const colon = line.indexOf(": ");
@@ -162,7 +162,7 @@ class Http2Exchange implements Exchanged {
     this.#stream.end(this.head.method === "HEAD" ? "" : body);
   }
 
-  breakOff(): void {
+  abort(): void {
     this.#stream.session?.destroy();
   }
 }

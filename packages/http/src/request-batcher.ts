@@ -7,11 +7,11 @@
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 
 /** The number of concurrent requests from which new ones wait for a batch to fill. */
-const crowdMin = 16;
+const concurrencyMin = 16;
 /** Larger batches are no cheaper per request. */
 const batchSizeMax = 32;
 /** The longest wait for a batch to fill, from its first request. */
-const gatherMsMax = 3;
+const waitMsMax = 3;
 
 export interface RequestBatcherDeps<Request> {
   readonly clock: Clock;
@@ -22,35 +22,37 @@ export interface RequestBatcherDeps<Request> {
 
 export class RequestBatcher<Request> {
   readonly #deps: RequestBatcherDeps<Request>;
-  #gathered: Request[] = [];
+  #pending: Request[] = [];
   /** The peak number of concurrent requests since a batch last failed to fill. */
-  #crowd = 0;
-  #isLeaving = false;
-  #timeouts: Timer | undefined;
+  #concurrency = 0;
+  #isFlushing = false;
+  #timer: Timer | undefined;
 
   constructor(deps: RequestBatcherDeps<Request>) {
     this.#deps = deps;
   }
 
   add(request: Request): void {
-    const gathered = this.#gathered.push(request);
-    this.#crowd = Math.max(this.#crowd, this.#deps.unanswered());
-    if (this.#isLeaving) return;
-    if (this.#crowd < crowdMin || gathered >= Math.min(batchSizeMax, this.#crowd >> 1)) return this.#leave();
-    this.#timeouts ??= this.#deps.clock.after(gatherMsMax, () => {
-      this.#crowd = this.#deps.unanswered();
-      this.#leave();
+    const pending = this.#pending.push(request);
+    this.#concurrency = Math.max(this.#concurrency, this.#deps.unanswered());
+    if (this.#isFlushing) return;
+    if (this.#concurrency < concurrencyMin || pending >= Math.min(batchSizeMax, this.#concurrency >> 1)) {
+      return this.#flush();
+    }
+    this.#timer ??= this.#deps.clock.after(waitMsMax, () => {
+      this.#concurrency = this.#deps.unanswered();
+      this.#flush();
     });
   }
 
-  #leave(): void {
-    this.#timeouts?.cancel();
-    this.#timeouts = undefined;
-    this.#isLeaving = true;
+  #flush(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#isFlushing = true;
     this.#deps.clock.defer(() => {
-      const batch = this.#gathered;
-      this.#gathered = [];
-      this.#isLeaving = false;
+      const batch = this.#pending;
+      this.#pending = [];
+      this.#isFlushing = false;
       for (const request of batch) this.#deps.begin(request);
     });
   }

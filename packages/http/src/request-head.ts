@@ -16,7 +16,7 @@ export interface RequestHead {
   /** All values of each header, in order; undefined if no header is repeated. */
   readonly repeated: RepeatedFields | undefined;
   /** Whether the client speaks HTTP/1.1, and so understands interim responses. */
-  readonly isCurrent: boolean;
+  readonly isHttp11: boolean;
   /** Whether the client keeps the connection open for more requests. */
   readonly keepsAlive: boolean;
   /** The length of the body; undefined for chunked encoding. */
@@ -56,7 +56,7 @@ for (let byte = 0; byte < 256; byte++) {
 
 const fieldsMax = 1000;
 /** Four offsets per header: the start and end of its name, and of its value. */
-const places = new Int32Array(4 * fieldsMax);
+const offsets = new Int32Array(4 * fieldsMax);
 
 const methods = ["POST", "GET", "HEAD", "OPTIONS", "PUT", "DELETE", "PATCH", "TRACE"] as const;
 const methodLengthMax = 7;
@@ -72,10 +72,10 @@ export function readHead(bytes: Buffer, start: number): RequestHead | Malformed 
   const fieldsStart = start + line.length;
   const found = findFields(bytes, fieldsStart);
   if (found === undefined || found instanceof Malformed) return found;
-  return judgeHead(line, collectFields(textsOf(bytes, fieldsStart, found)), found.end);
+  return validateHead(line, collectFields(textsOf(bytes, fieldsStart, found)), found.end);
 }
 
-interface RequestLine extends Pick<RequestHead, "method" | "url" | "isCurrent"> {
+interface RequestLine extends Pick<RequestHead, "method" | "url" | "isHttp11"> {
   /** The length of the line, including CR LF. */
   readonly length: number;
 }
@@ -101,7 +101,7 @@ function readLine(bytes: Buffer, start: number): RequestLine | Malformed | undef
   if (!versions.some((each) => each.startsWith(version))) return new Malformed("no version of HTTP/1");
   const fieldsStart = endOfLine(bytes, urlEnd + 1 + versionLength);
   if (typeof fieldsStart !== "number") return fieldsStart;
-  return { method, url, isCurrent: version === versions[0], length: fieldsStart - start };
+  return { method, url, isHttp11: version === versions[0], length: fieldsStart - start };
 }
 
 /** Returns the offset of the first byte that is not in the character class. */
@@ -140,10 +140,10 @@ export function findFields(
     if (typeof next !== "number") return next;
     let valueEnd = lineEnd;
     while (valueEnd > valueStart && (bytes[valueEnd - 1] === space || bytes[valueEnd - 1] === tab)) valueEnd--;
-    places[4 * count] = at;
-    places[4 * count + 1] = nameEnd;
-    places[4 * count + 2] = valueStart;
-    places[4 * count + 3] = valueEnd;
+    offsets[4 * count] = at;
+    offsets[4 * count + 1] = nameEnd;
+    offsets[4 * count + 2] = valueStart;
+    offsets[4 * count + 3] = valueEnd;
     at = next;
   }
 }
@@ -159,15 +159,15 @@ function textsOf(
   const text = bytes.toString("latin1", start, end);
   const texts: string[] = [];
   for (let field = 0; field < count; field++) {
-    const nameStart = places[4 * field]!;
-    const nameEnd = places[4 * field + 1]!;
+    const nameStart = offsets[4 * field]!;
+    const nameEnd = offsets[4 * field + 1]!;
     let last = lastNames[field];
     if (last?.spelling.length !== nameEnd - nameStart || !hasBytesAt(bytes, nameStart, last.spelling)) {
       const spelling = Buffer.from(bytes.subarray(nameStart, nameEnd));
       last = { spelling, name: spelling.toString("latin1").toLowerCase() };
       if (field < lastNamesMax) lastNames[field] = last;
     }
-    texts.push(last.name, text.slice(places[4 * field + 2]! - start, places[4 * field + 3]! - start));
+    texts.push(last.name, text.slice(offsets[4 * field + 2]! - start, offsets[4 * field + 3]! - start));
   }
   return texts;
 }
@@ -177,8 +177,8 @@ const closing = /(?:^|,)[ \t]*close[ \t]*(?:,|$)/i;
 const keeping = /(?:^|,)[ \t]*keep-alive[ \t]*(?:,|$)/i;
 
 /** Validates the headers, and derives the body length and whether the connection stays open. */
-function judgeHead(
-  { method, url, isCurrent }: RequestLine, { headers, repeated }: Pick<RequestHead, "headers" | "repeated">,
+function validateHead(
+  { method, url, isHttp11 }: RequestLine, { headers, repeated }: Pick<RequestHead, "headers" | "repeated">,
   end: number,
 ): RequestHead | Malformed {
   const length = headers["content-length"];
@@ -189,11 +189,11 @@ function judgeHead(
   if (length !== undefined && !lengthForm.test(length)) return new Malformed("no length of a body");
   if (coding !== undefined && coding.toLowerCase() !== "chunked") return new Malformed("an unknown coding of the body");
   if (repeated?.["host"]?.[1] !== undefined) return new Malformed("two hosts");
-  if (isCurrent && headers["host"] === undefined) return new Malformed("no host");
+  if (isHttp11 && headers["host"] === undefined) return new Malformed("no host");
   // HTTP/1.0 has no chunked encoding, so bytes that follow a chunked body cannot be trusted.
-  const mayStay = isCurrent || (coding === undefined && connection !== undefined && keeping.test(connection));
+  const mayStay = isHttp11 || (coding === undefined && connection !== undefined && keeping.test(connection));
   return {
-    method, url, headers, repeated, isCurrent, end,
+    method, url, headers, repeated, isHttp11, end,
     keepsAlive: mayStay && !(connection !== undefined && closing.test(connection)),
     bodyBytes: coding === undefined ? Number(length ?? 0) : undefined,
   };

@@ -35,7 +35,7 @@ export class RequestParser {
   readonly #headBytesMax: number;
   #part: Part = "between";
   /** The buffered start of a head, a chunk header or trailers. */
-  #kept: Buffer = nothing;
+  #buffered: Buffer = nothing;
   /** The remaining bytes of the body or the chunk. */
   #left = 0;
   /** The total size of chunk extensions and trailers, which are ignored. */
@@ -48,23 +48,23 @@ export class RequestParser {
   }
 
   /** Whether a request has begun and is not complete. */
-  get isWithin(): boolean {
+  get isMidRequest(): boolean {
     return this.#part !== "between" && this.#part !== "over";
   }
 
   /** Ignores all further input. */
   stop(): void {
     this.#part = "over";
-    this.#kept = nothing;
+    this.#buffered = nothing;
   }
 
   write(piece: Buffer): void {
-    const bytes = this.#kept.length === 0 ? piece : Buffer.concat([this.#kept, piece]);
-    this.#kept = nothing;
+    const bytes = this.#buffered.length === 0 ? piece : Buffer.concat([this.#buffered, piece]);
+    this.#buffered = nothing;
     for (let at = 0; at < bytes.length;) {
       const next = this.#read(bytes, at);
       if (next === undefined) {
-        this.#kept = at === 0 ? bytes : bytes.subarray(at);
+        this.#buffered = at === 0 ? bytes : bytes.subarray(at);
         return;
       }
       at = next;
@@ -87,7 +87,7 @@ export class RequestParser {
       case "chunk-size":
         return this.#readChunkSize(bytes, at);
       case "chunk-end":
-        return this.#goOn(endOfLine(bytes, at), "chunk-size");
+        return this.#advance(endOfLine(bytes, at), "chunk-size");
       case "trailers":
         return this.#readTrailers(bytes, at);
       case "over":
@@ -98,7 +98,7 @@ export class RequestParser {
   #readHead(bytes: Buffer, at: number): number | undefined {
     const head = readHead(bytes, at);
     const length = (head instanceof Malformed ? bytes.length : (head?.end ?? bytes.length)) - at;
-    if (length > this.#headBytesMax && !(head instanceof Malformed)) return this.#refuse("the head is too long", 431);
+    if (length > this.#headBytesMax && !(head instanceof Malformed)) return this.#reject("the head is too long", 431);
     if (head === undefined) return undefined;
     if (head instanceof Malformed) return this.#end(head);
     this.#left = head.bodyBytes ?? 0;
@@ -123,10 +123,10 @@ export class RequestParser {
     const lineFeedAt = bytes.indexOf(lineFeed, at);
     const idleMax = this.#headBytesMax - this.#idleBytes;
     const line = bytes.toString("latin1", at, Math.min(lineFeedAt < 0 ? bytes.length : lineFeedAt, at + idleMax + 1));
-    if (line.length > idleMax) return this.#refuse("the extensions of its chunks are too long", 413);
-    if (lineFeedAt < 0) return chunkBegun.test(line) ? undefined : this.#refuse("no size of a chunk");
+    if (line.length > idleMax) return this.#reject("the extensions of its chunks are too long", 413);
+    if (lineFeedAt < 0) return chunkBegun.test(line) ? undefined : this.#reject("no size of a chunk");
     const [, size, extensions = ""] = (line.endsWith("\r") ? chunkForm.exec(line.slice(0, -1)) : null) ?? [];
-    if (size === undefined) return this.#refuse("no size of a chunk");
+    if (size === undefined) return this.#reject("no size of a chunk");
     this.#idleBytes += extensions.length;
     this.#left = Number.parseInt(size, 16);
     this.#part = this.#left === 0 ? "trailers" : "chunk";
@@ -137,16 +137,16 @@ export class RequestParser {
     const found = findFields(bytes, at);
     const end = found instanceof Malformed ? found : found?.end;
     if (!(end instanceof Malformed) && (end ?? bytes.length) - at + this.#idleBytes > this.#headBytesMax) {
-      return this.#refuse("its trailers are too long", 431);
+      return this.#reject("its trailers are too long", 431);
     }
     if (end instanceof Malformed) return this.#end(end);
     if (end === undefined) return undefined;
-    if (framing.test(bytes.toString("latin1", at, end))) return this.#refuse("a length behind the body");
+    if (framing.test(bytes.toString("latin1", at, end))) return this.#reject("a length behind the body");
     this.#finish();
     return end;
   }
 
-  #goOn(end: number | Malformed | undefined, part: Part): number | undefined {
+  #advance(end: number | Malformed | undefined, part: Part): number | undefined {
     if (end instanceof Malformed) return this.#end(end);
     if (end !== undefined) this.#part = part;
     return end;
@@ -159,7 +159,7 @@ export class RequestParser {
     this.#events.end();
   }
 
-  #refuse(reason: string, status?: Malformed["status"]): number {
+  #reject(reason: string, status?: Malformed["status"]): number {
     return this.#end(new Malformed(reason, status));
   }
 

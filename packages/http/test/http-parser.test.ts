@@ -1,5 +1,5 @@
-// Tests the parser of requests against Node's own: the same bytes, whole and cut at every place, must be read as the same
-// requests. It may refuse what Node's lets pass, for the reasons listed here, and never the other way round.
+// A differential test of the request parser against Node's own: the same bytes, whole and split at every offset, must
+// give the same requests. Ours may reject what Node's accepts, for the reasons listed here, but never the reverse.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
@@ -11,7 +11,7 @@ const headBytesMax = 16 << 10;
 
 function readPieces(pieces: readonly Buffer[], bytesMax = headBytesMax): Reading {
   const requests: ReadRequest[] = [];
-  let refusal: string | undefined;
+  let rejection: string | undefined;
   const parser = new RequestParser({
     head({ method, url, headers, keepsAlive }: RequestHead) {
       requests.push({ method, url, headers: { ...headers } as Record<string, string>, keepsAlive, body: "", isWhole: false });
@@ -22,13 +22,13 @@ function readPieces(pieces: readonly Buffer[], bytesMax = headBytesMax): Reading
       last.isWhole = true;
       if (!last.keepsAlive) parser.stop();
     },
-    malformed: ({ status, reason }: Malformed) => void (refusal = `${status} ${reason}`),
+    malformed: ({ status, reason }: Malformed) => void (rejection = `${status} ${reason}`),
   }, bytesMax);
   for (const piece of pieces) parser.write(piece);
-  return { requests, refusal };
+  return { requests, rejection };
 }
 
-/** What Node's parser lets pass, though a proxy might read it otherwise, or its server refuses it afterwards. */
+/** What Node's parser accepts although a proxy might read it differently, or Node's server rejects it later. */
 const stricter: ReadonlySet<string> = new Set([
   // More than one blank within the request line; versions before and after HTTP/1; methods of WebDAV and others.
   "400 no method of HTTP", "400 no URL", "400 no version of HTTP/1",
@@ -50,7 +50,7 @@ const chunks = [
   "3\r\nabc\r\n", "0003;x=1;y=\"a b\";z\r\nabc\r\n", "a\r\n0123456789\r\n", "A\r\n\r\n\r\n\r\n\r\n\r\n\r\n", "1\r\n\xff\r\n",
 ];
 
-function drawRequest(random: Random): string {
+function randomRequest(random: Random): string {
   const line = `${random.pick(["GET", "POST", "OPTIONS", "HEAD", "PUT", "PATCH"])} ${random.pick([
     "/", "/a?b=c&d=%20", "*", "http://a:8000/x", "/\"<>\\^`{|}#", "HTTPS://a",
   ])} HTTP/1.${random.chance(0.8) ? 1 : 0}\r\n`;
@@ -75,7 +75,7 @@ function damage(text: string, random: Random): string {
   return text.slice(0, at) + (random.chance(0.8) ? random.pick(splinters) : "") + text.slice(at + removed);
 }
 
-/** Lines are where requests are damaged in the most interesting way. */
+/** Corrupts a request by line, which finds more differences than corrupting single bytes. */
 function damageLine(text: string, random: Random): string {
   const ends = [...text.matchAll(/\r\n/g)].map(({ index }) => index + 2);
   const at = random.pick(ends);
@@ -86,29 +86,29 @@ function expectSame(bytes: Buffer, seed: string): void {
   const here = readPieces([bytes]);
   const there = readWithNode(bytes);
   const where = `${seed}: ${JSON.stringify(bytes.toString("latin1"))}`;
-  // Node's parser calls this an error; the connection is over in any case.
-  const refusal = there.refusal === "HPE_CLOSED_CONNECTION" ? undefined : there.refusal;
+  // Node's parser calls this an error; the connection is closed in any case.
+  const rejection = there.rejection === "HPE_CLOSED_CONNECTION" ? undefined : there.rejection;
   const isOver = here.requests.at(-1)?.keepsAlive === false;
-  if (refusal !== undefined) {
-    assert.ok(here.refusal !== undefined || isOver || isUnfinished(here), `only Node refuses ${refusal} of ${where}`);
-  } else if (here.refusal !== undefined) assert.ok(stricter.has(here.refusal), `${here.refusal} of ${where}`);
+  if (rejection !== undefined) {
+    assert.ok(here.rejection !== undefined || isOver || isUnfinished(here), `only Node refuses ${rejection} of ${where}`);
+  } else if (here.rejection !== undefined) assert.ok(stricter.has(here.rejection), `${here.rejection} of ${where}`);
   here.requests.forEach((request, position) => {
     const other = there.requests[position];
     const keepsAlive = isTrustedLess(request) ? request.keepsAlive : other?.keepsAlive;
-    // What is refused in the middle is not read to its end.
-    const { body = "", isWhole } = request.isWhole || here.refusal === undefined ? (other ?? {}) : request;
+    // A request that is rejected midway is not read to its end.
+    const { body = "", isWhole } = request.isWhole || here.rejection === undefined ? (other ?? {}) : request;
     assert.deepEqual(request, { ...other, keepsAlive, body, isWhole }, where);
   });
-  if (here.refusal === undefined && !isOver) assert.equal(here.requests.length, there.requests.length, where);
+  if (here.rejection === undefined && !isOver) assert.equal(here.requests.length, there.requests.length, where);
 }
 
-/** Chunks from a client of HTTP/1.0, which had none, and one that wants its connection both ways: it is closed here. */
+/** Ours closes the connection after a chunked HTTP/1.0 request, and after one with both close and keep-alive. */
 function isTrustedLess({ headers, keepsAlive }: ReadRequest): boolean {
   const { connection = "" } = headers;
   return !keepsAlive && (headers["transfer-encoding"] !== undefined || /close.*keep-alive|keep-alive.*close/i.test(connection));
 }
 
-/** Node refuses some bytes a moment before ours needs to: the line is not at its end. */
+/** Node rejects some input a few bytes earlier than ours, which waits for the end of the line. */
 function isUnfinished({ requests }: Reading): boolean {
   return requests.at(-1)?.isWhole === false;
 }
@@ -117,9 +117,9 @@ test("requests are read as by Node's own parser", () => {
   for (let round = 0; round < 3000; round++) {
     const seed = `same ${round}`;
     const random = createSeededRandom(seed);
-    let text = Array.from({ length: random.between(1, 3) }, () => drawRequest(random)).join("");
+    let text = Array.from({ length: random.between(1, 3) }, () => randomRequest(random)).join("");
     if (random.chance(0.6)) text = random.chance(0.5) ? damage(text, random) : damageLine(text, random);
-    // A tab behind a value belongs to no value, but Node's parser wants none behind this one.
+    // A trailing tab is not part of a header value, but Node's parser rejects one after this header.
     if (/transfer-encoding:[^\r]*\t\r/i.test(text)) continue;
     expectSame(Buffer.from(text, "latin1"), seed);
   }
@@ -128,7 +128,7 @@ test("requests are read as by Node's own parser", () => {
 test("it makes no difference where the network cuts the requests", () => {
   for (let round = 0; round < 60; round++) {
     const random = createSeededRandom(`cuts ${round}`);
-    let text = drawRequest(random) + drawRequest(random);
+    let text = randomRequest(random) + randomRequest(random);
     if (random.chance(0.3)) text = damage(text, random);
     const bytes = Buffer.from(text, "latin1");
     const whole = readPieces([bytes]);

@@ -1,5 +1,5 @@
-// Node's own HTTP parser, which node:http servers use, as the measure for ours (request-parser.ts). Node has no public
-// door to it, so this takes the one that node:http uses; the tests run on one version of Node.
+// Node's own HTTP parser, as the reference for ours (request-parser.ts). It has no public API, so this uses the
+// internal one of node:http; the tests run on a pinned version of Node.
 import { IncomingMessage } from "node:http";
 import { createRequire } from "node:module";
 import { Socket } from "node:net";
@@ -16,8 +16,8 @@ export interface ReadRequest {
 
 export interface Reading {
   readonly requests: readonly ReadRequest[];
-  /** Why it did not go on; of node's parser the code. */
-  readonly refusal: string | undefined;
+  /** Why parsing stopped; for Node's parser, its error code. */
+  readonly rejection: string | undefined;
 }
 
 interface NativeParser {
@@ -45,7 +45,7 @@ export function readWithNode(bytes: Buffer): Reading {
   let earlyUrl = "";
   const parser = new HTTPParser();
   parser.initialize(HTTPParser.REQUEST, {}, 16 << 10, 0);
-  // Long heads come in parts, and so do trailers and every head behind them.
+  // Long heads arrive in parts, and so do trailers and every head after them.
   parser[HTTPParser.kOnHeaders] = (fields: string[], url: string) => {
     early = [...early, ...fields];
     earlyUrl += url;
@@ -68,10 +68,10 @@ export function readWithNode(bytes: Buffer): Reading {
     requests.at(-1)!.isWhole = true;
   };
   const result = parser.execute(bytes);
-  return { requests, refusal: result instanceof Error ? result.code : undefined };
+  return { requests, rejection: result instanceof Error ? result.code : undefined };
 }
 
-/** As a node:http server shows them. */
+/** Returns the headers as a node:http server presents them. */
 function headersOf(fields: readonly string[]): Readonly<Record<string, string>> {
   const message = new IncomingMessage(new Socket()) as IncomingMessage & {
     _addHeaderLines(fields: readonly string[], count: number): void;

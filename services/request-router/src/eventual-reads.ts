@@ -66,7 +66,7 @@ export function createEventualReads(deps: ReadModeDeps, { readMode, seed }: Read
       case "worst":
         return dispatcher.read({ ...command, ageMs: ages.integer(readAgeMsMax + 1) }, token, context, done);
       case "latest":
-        return readKindly(deps, command, token, context, done);
+        return readLatest(deps, command, token, context, done);
     }
   };
 
@@ -85,7 +85,7 @@ export function createEventualReads(deps: ReadModeDeps, { readMode, seed }: Read
 }
 
 /** Reads at the leader. For a global index, first waits until it has the writes of its table's partitions. */
-function readKindly(
+function readLatest(
   { clock, dispatcher, follower }: ReadModeDeps, command: PointReadCommand | RangeReadCommand, token: string,
   context: DispatchContext, done: (result: DispatchResult) => void,
 ): void {

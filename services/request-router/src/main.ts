@@ -57,7 +57,7 @@ function main(): void {
   });
   transport.cutOffFrom(args.cutFrom);
   faults.set(args.faults);
-  if (!config.authentication) log.warn("AUTHENTICATION IS OFF: every request is let in, whoever signs it");
+  if (!config.authentication) log.warn("AUTHENTICATION IS OFF: every request is accepted, whatever its signature");
   const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, args);
   const functions = createRealFunctions(args.functions, { log, environment });
   const hosts = [listen.host, new URL(args.endpoint).hostname.replace(/^\[|\]$/g, "")];
@@ -86,9 +86,9 @@ function main(): void {
     unanswered: (requestId) => router.recorder.unanswered(requestId),
     isRestPath: (path) => router.isRestPath(path),
     handleOther(request, respond, fail) {
-      const answer = router.handleOther({ ...withoutUrl(request), vpcEndpoint });
-      void answer?.then(respond, fail);
-      return answer !== undefined;
+      const response = router.handleOther({ ...withoutUrl(request), vpcEndpoint });
+      void response?.then(respond, fail);
+      return response !== undefined;
     },
     handle: (request, respond, fail) => void router.handle(routerRequest(request, vpcEndpoint)).then(respond, fail),
   });
@@ -113,7 +113,7 @@ function main(): void {
 function handleEscapedErrors(log: Logger, name: string): void {
   process.on("unhandledRejection", (error) => log.unexpected("background job", error));
   process.on("uncaughtException", (error) => {
-    log.error("a broken invariant; this router stops", { error: error.stack ?? error.message });
+    log.error("uncaught exception; this router stops", { error: error.stack ?? error.message });
     process.stderr.write(`${name}: ${error.stack ?? error.message}\n`);
     process.exit(70);
   });
@@ -142,7 +142,7 @@ function adminRoutes(router: RequestRouter, metrics: PrometheusMetrics, status: 
       contentType: metrics.contentType,
     }),
     "GET /bootstrap-credentials": async ({ mayKnowSecrets }: AdminRequest) => {
-      const error = "the root access key is told to the cluster's own user on this machine, or with a certificate";
+      const error = "the root access key is available only to the cluster's own local user, or with a certificate";
       if (!(await mayKnowSecrets())) return { status: 403, json: { error } };
       const [root] = router.map().credentials;
       if (root === undefined) return { status: 503, json: { error: "the cluster is being set up" } };

@@ -25,7 +25,7 @@ export interface PipelineDeps {
   readonly log: Logger;
   readonly metrics: RouterMetrics;
   /** Absent: requests are not recorded. */
-  readonly recorder?: Pick<Recorder, "keep">;
+  readonly recorder?: Pick<Recorder, "record">;
   /** Absent: no response faults are injected. */
   readonly responseFaults?: ResponseFaultInjector;
   readonly authenticate: Authenticate;
@@ -40,7 +40,7 @@ export interface PipelineDeps {
   readonly controlClient: ControlClient;
   readonly loadShedder: LoadShedder;
   /** Executes export and import requests. */
-  readonly transfers: { carryOut(request: TransferRequest): Promise<TransferOutcome> };
+  readonly transfers: { execute(request: TransferRequest): Promise<TransferOutcome> };
   /** Whether an SDK's retries of one call are deduplicated. On DynamoDB they are not. */
   readonly recognisesRetries: boolean;
   readonly parseContext: Omit<ParseContext, "findTable">;

@@ -16,7 +16,7 @@ import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from 
 import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { admitRequest } from "./admission.ts";
 import { nameReplicas } from "./replica-header.ts";
-import { withoutAnswer } from "./response-faults.ts";
+import { dropIfLost } from "./response-faults.ts";
 import { errorResponse, type HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { clientErrorOf } from "@azimuth/aws-protocol/client-error.ts";
 import {
@@ -49,40 +49,40 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
     const requestState = createRequestState(deps.stopwatch.now());
     const operationName = request.target.operation;
     const answeredBy: AnsweringReplica[] = [];
-    const recorded = (answer: HttpResponse, ended: number): HttpResponse => {
-      const sent = withoutAnswer(answer, requestState);
-      deps.recorder?.keep(request, requestState, sent, ended);
-      if (requestState.admitted !== undefined) deps.gate?.answered(request, requestState.admitted, answer);
+    const recorded = (response: HttpResponse, ended: number): HttpResponse => {
+      const sent = dropIfLost(response, requestState);
+      deps.recorder?.record(request, requestState, sent, ended);
+      if (requestState.admitted !== undefined) deps.gate?.completed(request, requestState.admitted, response);
       return sent;
     };
     try {
-      const body = await inTurn(deps, request, requestState, answeredBy);
-      if (requestState.disturbance !== null) await deps.responseFaults?.delay(requestState);
+      const body = await runWithPermit(deps, request, requestState, answeredBy);
+      if (requestState.faultEffect !== null) await deps.responseFaults?.delay(requestState);
       const ended = deps.stopwatch.now();
       deps.metrics.succeeded(operationName, ended - requestState.began, requestState);
       if (deps.log.isDebugging)
-        deps.log.debug("answered", { requestId: request.id, operation: operationName });
+        deps.log.debug("request succeeded", { requestId: request.id, operation: operationName });
       return recorded({ status: 200, body, replicas: nameReplicas(answeredBy) }, ended);
     } catch (thrown) {
       const error = clientErrorOf(thrown, deps.log, { requestId: request.id, operation: operationName });
-      if (requestState.disturbance !== null) await deps.responseFaults?.delay(requestState);
+      if (requestState.faultEffect !== null) await deps.responseFaults?.delay(requestState);
       nameThrottledResources(error, deps.parseContext);
       requestState.error = error.type;
       deps.metrics.failed(operationName, error, requestState);
       const fields = { requestId: request.id, operation: operationName, error: error.type };
       if (error.status >= 500) deps.log.warn("request failed", { ...fields, reason: error.message });
-      else if (deps.log.isDebugging) deps.log.debug("refused", fields);
+      else if (deps.log.isDebugging) deps.log.debug("request rejected", fields);
       return recorded({ ...errorResponse(error), replicas: nameReplicas(answeredBy) }, deps.stopwatch.now());
     }
   };
 }
 
 /** Runs a request under the load shedder. It is queued before parsing and validation, which are most of its cost. */
-async function inTurn(
+async function runWithPermit(
   deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: AnsweringReplica[],
 ): Promise<string> {
   const isForItems = itemOperations.has(request.target.operation);
-  const turn = isForItems ? await deps.loadShedder.enter(request.body.length) : undefined;
+  const permit = isForItems ? await deps.loadShedder.enter(request.body.length) : undefined;
   try {
     const admitted = await admitRequest(request, deps.authenticate);
     const { accessKeyId, operation, input } = admitted;
@@ -94,8 +94,8 @@ async function inTurn(
       ? requestIdentity(request.headers, accessKeyId, operation.name, request.body, deps.random)
       : newIdentity(deps.random);
     const onRetry = (): void => {
-      requestState.hindrances++;
-      turn?.onRetry();
+      requestState.retries++;
+      permit?.onRetry();
     };
     const trace = request.id;
     const deadlineMs = deps.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
@@ -118,7 +118,7 @@ async function inTurn(
       }
     }
   } finally {
-    turn?.end();
+    permit?.end();
   }
 }
 
@@ -134,7 +134,7 @@ function makePlan(
   const context = { ...deps.parseContext, now: deps.clock.wallNow(), host: request.headers["host"], findTable };
   const plan = parseBounded(() => operation.parse(input, deps.gate?.authorize(request, admitted, context) ?? context));
   requestState.plan = plan;
-  return deps.responseFaults?.disturb(request, plan, requestState) ?? plan;
+  return deps.responseFaults?.inject(request, plan, requestState) ?? plan;
 }
 
 /** Returns whether the plan used a table that is deleted or being deleted. A new table may have its name. */
@@ -183,7 +183,7 @@ function execute(deps: PipelineDeps, plan: Plan, context: RequestContext): Promi
     case "transact-get":
       return executeTransactGet(deps, plan, context);
     case "transfer":
-      return deps.transfers.carryOut(plan.request).then((outcome) => plan.reply(outcome));
+      return deps.transfers.execute(plan.request).then((outcome) => plan.reply(outcome));
   }
 }
 

@@ -103,7 +103,7 @@ export interface RequestRouter {
 }
 
 const defaultDeadlineMs = 5000;
-const wholeAtFirstMs = 15_000;
+const fullDetailAtStartMs = 15_000;
 
 export function createRequestRouter(deps: RequestRouterDeps, config: RequestRouterConfig): RequestRouter {
   const { random, log, transport, faults } = deps;
@@ -125,7 +125,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const own = { ...cluster, clock, steadyClock: deps.clock, log, random, region, accountId, router: config.name };
   const { authentication: enabled, ownHosts } = config;
   const access = createAccess({ ...deps, ...own, isEnforced: enabled, ownHosts, buckets: deps.buckets });
-  const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, patienceMs: deadlineMs });
+  const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, mapWaitMs: deadlineMs });
   const readers = createStreamReaders(own);
   const { archive, metrics, functions, buckets = { open: () => undefined } } = deps;
   const transfers = new Transfers({ ...own, buckets, archive, metrics });
@@ -169,6 +169,6 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
  */
 function createRecorder(clock: Clock, { name: router, record: detail = "outline" }: RequestRouterConfig): Recorder {
   const recorder = new Recorder({ router, clock, detail });
-  if (detail === "outline") recorder.ask("full", wholeAtFirstMs);
+  if (detail === "outline") recorder.ask("full", fullDetailAtStartMs);
   return recorder;
 }

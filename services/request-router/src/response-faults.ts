@@ -13,15 +13,15 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import type { BatchPlan, PartResult, Plan } from "@azimuth/operations/plan.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
-import { keysOf, partitionKeyText, type KeptKey } from "./record/item-keys.ts";
+import { keysOf, partitionKeyText, type RecordedKey } from "./record/item-keys.ts";
 import { tablesOf, type RequestState } from "./record/request-state.ts";
 import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
 
-type AnswersFault = DeliveredFault<"answers">["fault"];
+type ResponseFault = DeliveredFault<"answers">["fault"];
 
 export interface ResponseFaultInjector {
   /** Returns the plan to execute, possibly without some parts of a batch. Throws if a fault rejects the request. */
-  disturb(request: RouterRequest, plan: Plan, requestState: RequestState): Plan;
+  inject(request: RouterRequest, plan: Plan, requestState: RequestState): Plan;
   /** Delays the response if `inject` selected the request for that. */
   delay(requestState: RequestState): Promise<void>;
 }
@@ -33,7 +33,7 @@ export interface ResponseFaultInjectorDeps {
 }
 
 /** The injectable errors, in DynamoDB's wording. */
-const refusals: Readonly<Record<string, () => DynamoDbException>> = {
+const errorByEffect: Readonly<Record<string, () => DynamoDbException>> = {
   InternalServerError: () => new DynamoDbException("InternalServerError", "Internal server error", 500),
   ThrottlingException: () => new DynamoDbException("ThrottlingException", partitionExceeded),
   ProvisionedThroughputExceededException: throughputExceeded,
@@ -43,7 +43,7 @@ export function createResponseFaultInjector(
   { faults, clock, random }: ResponseFaultInjectorDeps,
 ): ResponseFaultInjector {
   // The host agent sends the whole list at every change. A continuing fault keeps its selector, and so its count.
-  let active: readonly { readonly key: string; readonly fault: AnswersFault; readonly selector: FaultSelector }[] = [];
+  let active: readonly { readonly key: string; readonly fault: ResponseFault; readonly selector: FaultSelector }[] = [];
   const update = (): void => {
     active = faults.of("answers").map(({ id, since, fault }) => {
       const key = JSON.stringify([id, since, fault]);
@@ -53,7 +53,7 @@ export function createResponseFaultInjector(
   update();
   faults.onChange(update);
   return {
-    disturb({ target: { operation }, headers }, plan, requestState) {
+    inject({ target: { operation }, headers }, plan, requestState) {
       if (!faults.anyActive) return plan;
       // Every fault counts the request, even if an earlier fault selects it. A second plan is not counted again.
       const selected = requestState.isCounted ? [] : active.filter((each) =>
@@ -62,10 +62,12 @@ export function createResponseFaultInjector(
       const fault = requestState.fault ?? selected[0]?.fault;
       if (fault === undefined) return plan;
       requestState.fault = fault;
-      requestState.disturbance = fault.disturbance;
-      const refusal = refusals[fault.disturbance];
-      if (refusal !== undefined) throw refusal();
-      return fault.disturbance === "partly" ? handBack(plan as BatchPlan, fault, requestState.planned) : plan;
+      // `disturbance` is the wire name of a fault's effect.
+      const effect = fault.disturbance;
+      requestState.faultEffect = effect;
+      const createError = errorByEffect[effect];
+      if (createError !== undefined) throw createError();
+      return effect === "partly" ? leaveUnprocessed(plan as BatchPlan, fault, requestState.planned) : plan;
     },
     delay({ fault }) {
       if (fault?.disturbance !== "late") return Promise.resolve();
@@ -75,32 +77,34 @@ export function createResponseFaultInjector(
 }
 
 /** Replaces the response with a closed connection if the request was selected to lose it. */
-export function withoutAnswer(answer: HttpResponse, { disturbance }: RequestState): HttpResponse {
-  return disturbance === "lost" ? { ...answer, status: 0, body: "" } : answer;
+export function dropIfLost(response: HttpResponse, { faultEffect }: RequestState): HttpResponse {
+  return faultEffect === "lost" ? { ...response, status: 0, body: "" } : response;
 }
 
-function concerns(fault: AnswersFault, operation: string, plan: Plan, requestState: RequestState): boolean {
+function concerns(fault: ResponseFault, operation: string, plan: Plan, requestState: RequestState): boolean {
   if (fault.operation !== undefined && fault.operation !== operation) return false;
   if (fault.table !== undefined && !tablesOf(requestState).includes(fault.table)) return false;
   if (fault.disturbance === "partly") {
     return plan.kind === "batch" && plan.parts.length > 1 && partsOf(plan, fault, requestState.planned).length > 0;
   }
-  return fault.keyPrefix === undefined || keysOf(plan).some((key) => isMeant(key, fault, requestState.planned));
+  return fault.keyPrefix === undefined || keysOf(plan).some((key) => isTargeted(key, fault, requestState.planned));
 }
 
-function isMeant(key: KeptKey, { table, keyPrefix = "" }: AnswersFault, tables: readonly TableDefinition[]): boolean {
+function isTargeted(
+  key: RecordedKey, { table, keyPrefix = "" }: ResponseFault, tables: readonly TableDefinition[],
+): boolean {
   const definition = tables.find(({ tableId }) => tableId === key.tableId);
   if (definition === undefined || (table !== undefined && table !== definition.name)) return false;
   return keyPrefix === "" || partitionKeyText(key, definition).startsWith(keyPrefix);
 }
 
 /** Returns the positions of the batch parts that the fault targets. */
-function partsOf(plan: BatchPlan, fault: AnswersFault, tables: readonly TableDefinition[]): readonly number[] {
-  return keysOf(plan).flatMap((key, position) => (isMeant(key, fault, tables) ? [position] : []));
+function partsOf(plan: BatchPlan, fault: ResponseFault, tables: readonly TableDefinition[]): readonly number[] {
+  return keysOf(plan).flatMap((key, position) => (isTargeted(key, fault, tables) ? [position] : []));
 }
 
 /** Leaves every second targeted part unprocessed, but never all parts, so a client that retries makes progress. */
-function handBack(plan: BatchPlan, fault: AnswersFault, tables: readonly TableDefinition[]): BatchPlan {
+function leaveUnprocessed(plan: BatchPlan, fault: ResponseFault, tables: readonly TableDefinition[]): BatchPlan {
   const left = new Set(partsOf(plan, fault, tables).filter((_, count) => count % 2 === 0));
   const numbered = plan.parts.map((part, position) => ({ ...part, place: part.place ?? position }));
   return {

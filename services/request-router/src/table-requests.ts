@@ -46,7 +46,7 @@ export async function executeControl(
 }
 
 function send(
-  { clock, controlClient, tableWaitMs: patienceMs, parseContext: { region } }: PipelineDeps,
+  { clock, controlClient, tableWaitMs, parseContext: { region } }: PipelineDeps,
   command: TableCommand,
   { trace, deadline, requestToken, firstAttempt }: DispatchContext,
 ): Promise<ControlResult> {
@@ -57,5 +57,7 @@ function send(
     repeatable: isRead,
     identity: isRead ? undefined : { requestToken, firstAttempt },
   };
-  return promised<ControlResult>((done) => controlClient.send({ ...command, patienceMs, region }, options, done));
+  // `patienceMs` is the wire name of the control plane's wait timeout.
+  const sent = { ...command, patienceMs: tableWaitMs, region };
+  return promised<ControlResult>((done) => controlClient.send(sent, options, done));
 }

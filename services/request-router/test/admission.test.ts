@@ -1,5 +1,4 @@
-// Tests which of several errors in a request is reported first. Source: answers of the service to requests
-// with several.
+// Tests which of several errors in a request is reported first. Source: DynamoDB's responses to such requests.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
@@ -20,11 +19,11 @@ function request(body: string | Buffer, operation = "ListTables", headers: Recor
 }
 
 async function firstFault(of: RouterRequest, authenticate: Authenticate = unsigned): Promise<string> {
-  const refusal = await admitRequest(of, authenticate).then(() => undefined, (error: unknown) => error);
-  return refusal instanceof DynamoDbException ? refusal.type : "none";
+  const rejection = await admitRequest(of, authenticate).then(() => undefined, (error: unknown) => error);
+  return rejection instanceof DynamoDbException ? rejection.type : "none";
 }
 
-test("the document comes first, then the operation, the signature, and that there is no document", async () => {
+test("errors are reported in order: JSON syntax, operation, signature, missing body", async () => {
   assert.equal(await firstFault(request("hi", "Invented")), "SerializationException");
   assert.equal(await firstFault(request("{}", "Invented")), "UnknownOperationException");
   assert.equal(await firstFault(request("", "Invented")), "UnknownOperationException");
@@ -38,13 +37,13 @@ test("an operation of another API is unknown, also under the name of one of this
   assert.equal(await firstFault(other, letIn), "UnknownOperationException");
 });
 
-test("a stranger's long document is not read, a caller's is", async () => {
+test("a large body is parsed only if the request is authenticated", async () => {
   const long = `${" ".repeat(1 << 20)}hi`;
   assert.equal(await firstFault(request(long)), "MissingAuthenticationTokenException");
   assert.equal(await firstFault(request(long), letIn), "SerializationException");
 });
 
-test("a compressed document is read once its signature is good", async () => {
+test("a compressed body is decoded only after its signature is verified", async () => {
   const zipped = (body: Buffer) => request(body, "ListTables", { "content-encoding": "gzip" });
   const { input } = await admitRequest(zipped(gzipSync('{"Limit":1}')), letIn);
   assert.deepEqual(input, { Limit: 1 });

@@ -1,24 +1,24 @@
-// Tests that every part of a batch is carried out or handed back, and that a transaction is carried out whole or not
-// at all. The fate of each part and the order of the answers are drawn at random.
+// Tests that every part of a batch is either applied or returned as unprocessed, and that a transaction is atomic. The
+// result of each part and the order of the responses are random.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { keyOfJsonKey } from "@azimuth/model/key.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import { positionOf } from "@azimuth/operations/request/position.ts";
-import { definitions, FatedNodes, nameOf, type Fate, type Reply } from "./fated-nodes.ts";
+import { definitions, ScriptedNodes, nameOf, type ScriptedResult, type Reply } from "./scripted-nodes.ts";
 
 type Json = Readonly<Record<string, unknown>>;
 
 interface Part {
   readonly table: "users" | "events";
   readonly key: Json;
-  /** Where a node keeps it. */
+  /** The item's storage key on a node. */
   readonly place: string;
 }
 
-/** Different items of both tables, mixed. */
-function drawParts(random: Random, most: number): readonly Part[] {
+/** Generates distinct items of both tables, in random order. */
+function randomParts(random: Random, most: number): readonly Part[] {
   return Array.from({ length: random.between(1, most) }, (_, number) => partOf(number, random));
 }
 
@@ -32,16 +32,16 @@ function partOf(number: number, random: Random): Part {
 
 const failures = ["throttled", "unavailable", "lost"] as const;
 
-/** From a run in which all goes well to one in which nothing does; failures of one kind or of all. */
-function drawFates(random: Random, parts: readonly Part[], kinds: readonly Fate[]): readonly Fate[] {
+/** Generates the parts' results, from all successes to all failures, with one kind of failure or all kinds. */
+function randomResults(random: Random, parts: readonly Part[], kinds: readonly ScriptedResult[]): readonly ScriptedResult[] {
   const share = random.pick([0, 0.2, 0.5, 0.9, 1]);
   const possible = random.chance(0.5) ? kinds : [random.pick(kinds)];
   return parts.map(() => (random.chance(share) ? random.pick(possible) : "done"));
 }
 
-function bring(nodes: FatedNodes, parts: readonly Part[], fates: readonly Fate[]): void {
-  const byPlace = new Map(parts.map(({ place }, at) => [place, fates[at]!]));
-  nodes.fateOf = ({ tableId, position }: WriteCommand | PointReadCommand) => byPlace.get(nameOf(tableId, position.key)) ?? "done";
+function bring(nodes: ScriptedNodes, parts: readonly Part[], scripts: readonly ScriptedResult[]): void {
+  const byPlace = new Map(parts.map(({ place }, at) => [place, scripts[at]!]));
+  nodes.resultOf = ({ tableId, position }: WriteCommand | PointReadCommand) => byPlace.get(nameOf(tableId, position.key)) ?? "done";
 }
 
 function byTable<Entry>(parts: readonly Part[], entryOf: (part: Part, at: number) => Entry): Readonly<Record<string, Entry[]>> {
@@ -50,41 +50,41 @@ function byTable<Entry>(parts: readonly Part[], entryOf: (part: Part, at: number
   return tables;
 }
 
-/** Runs what is drawn by each seed, and says by which it failed. */
-async function forSeeds(name: string, count: number, run: (random: Random, nodes: FatedNodes) => Promise<void>): Promise<void> {
+/** Runs the test for each seed, and reports the seed that fails. */
+async function forSeeds(name: string, count: number, run: (random: Random, nodes: ScriptedNodes) => Promise<void>): Promise<void> {
   for (let seed = 0; seed < count; seed++) {
     const random = createSeededRandom(`${name} ${seed}`);
-    await run(random, new FatedNodes(random.split("nodes"))).catch((error: Error) => {
+    await run(random, new ScriptedNodes(random.split("nodes"))).catch((error: Error) => {
       throw new Error(`seed ${seed}: ${error.message}`, { cause: error });
     });
   }
 }
 
-/** Nothing of the batch was done; the error is that of what was in the way. */
-function checkFailed({ status, body }: Reply, fates: readonly Fate[]): void {
-  assert.ok(!fates.includes("done"), "a batch failed though some of it was done");
-  const isThrottled = fates.every((fate) => fate === "throttled");
+/** Checks a batch that failed entirely: nothing was applied, and the error names the cause. */
+function checkFailed({ status, body }: Reply, scripts: readonly ScriptedResult[]): void {
+  assert.ok(!scripts.includes("done"), "a batch failed though some of it was done");
+  const isThrottled = scripts.every((scripted) => scripted === "throttled");
   assert.equal(status, isThrottled ? 400 : 500);
   assert.match(String(body["__type"]), isThrottled ? /#ThrottlingException/ : /InternalServerError/);
 }
 
-test("BatchWriteItem has done what it does not hand back, and the rest can be sent again", async () => {
+test("BatchWriteItem applies all items that it does not return as unprocessed, and the rest can be retried", async () => {
   await forSeeds("write", 150, async (random, nodes) => {
-    const parts = drawParts(random, 25);
+    const parts = randomParts(random, 25);
     const removes = parts.map(() => random.chance(0.3));
     for (const { table, key } of parts) await nodes.call("PutItem", { TableName: table, Item: { ...key, v: { S: "old" } } });
     const entryOf = ({ key }: Part, at: number): Json =>
       removes[at] ? { DeleteRequest: { Key: key } } : { PutRequest: { Item: { ...key, v: { S: "new" } } } };
-    const fates = drawFates(random, parts, [...failures, "conflict", "done but lost"]);
-    bring(nodes, parts, fates);
+    const scripts = randomResults(random, parts, [...failures, "conflict", "done but lost"]);
+    bring(nodes, parts, scripts);
     const before = new Map(nodes.items);
     const reply = await nodes.call("BatchWriteItem", { RequestItems: byTable(parts, entryOf) });
     parts.forEach(({ place }, at) => {
       const isChanged = nodes.items.get(place) !== before.get(place);
-      assert.equal(isChanged, fates[at] === "done" || fates[at] === "done but lost");
+      assert.equal(isChanged, scripts[at] === "done" || scripts[at] === "done but lost");
     });
-    if (reply.status !== 200) return checkFailed(reply, fates);
-    const left = parts.filter((_, at) => fates[at] !== "done");
+    if (reply.status !== 200) return checkFailed(reply, scripts);
+    const left = parts.filter((_, at) => scripts[at] !== "done");
     assert.deepEqual(reply.body["UnprocessedItems"], byTable(left, (part) => entryOf(part, parts.indexOf(part))));
     if (left.length === 0) return;
     bring(nodes, [], []);
@@ -94,9 +94,9 @@ test("BatchWriteItem has done what it does not hand back, and the rest can be se
   });
 });
 
-test("BatchGetItem returns each item or hands its key back, with all that the request said of its table", async () => {
+test("BatchGetItem returns each item or its key as unprocessed, with the request's settings for its table", async () => {
   await forSeeds("get", 150, async (random, nodes) => {
-    const parts = drawParts(random, 60);
+    const parts = randomParts(random, 60);
     const isThere = parts.map(() => random.chance(0.8));
     for (const [at, { table, key }] of parts.entries()) {
       if (isThere[at]) await nodes.call("PutItem", { TableName: table, Item: { ...key, v: { S: "old" } } });
@@ -107,18 +107,18 @@ test("BatchGetItem returns each item or hands its key back, with all that the re
     };
     const ask = (some: readonly Part[]): Json => Object.fromEntries(
       Object.entries(byTable(some, ({ key }) => key)).map(([table, Keys]) => [table, { ...readModes[table], Keys }]));
-    const fates = drawFates(random, parts, failures);
-    bring(nodes, parts, fates);
+    const scripts = randomResults(random, parts, failures);
+    bring(nodes, parts, scripts);
     const reply = await nodes.call("BatchGetItem", { RequestItems: ask(parts) });
-    if (reply.status !== 200) return checkFailed(reply, fates);
-    const found = parts.filter((_, at) => fates[at] === "done" && isThere[at]);
+    if (reply.status !== 200) return checkFailed(reply, scripts);
+    const found = parts.filter((_, at) => scripts[at] === "done" && isThere[at]);
     const Responses = { ...Object.fromEntries(parts.map(({ table }) => [table, []])),
       ...byTable(found, ({ key }) => ({ ...key, v: { S: "old" } })) };
-    assert.deepEqual(reply.body, { Responses, UnprocessedKeys: ask(parts.filter((_, at) => fates[at] !== "done")) });
+    assert.deepEqual(reply.body, { Responses, UnprocessedKeys: ask(parts.filter((_, at) => scripts[at] !== "done")) });
   });
 });
 
-test("BatchGetItem hands back what does not fit into 16 MB, until all is read", async () => {
+test("BatchGetItem leaves what exceeds 16 MB unprocessed, until all is read", async () => {
   await forSeeds("large", 1, async (random, nodes) => {
     const parts = Array.from({ length: 60 }, (_, number) => partOf(number, random));
     const sizes = parts.map((_, at) => (at % 7 === 0 ? 10 : random.pick([350_000, 399_000])));
@@ -141,18 +141,18 @@ test("BatchGetItem hands back what does not fit into 16 MB, until all is read", 
   });
 });
 
-/** What a statement on the part's item is; every other one is wrong by itself. */
+/** The statements for the parts' items; every second one is invalid. */
 const wrong = ["SELECT", "UPDATE nowhere SET v = 1 WHERE id = 'a'", "UPDATE users SET v = 1"] as const;
 
-test("BatchExecuteStatement answers each statement in its place", async () => {
+test("BatchExecuteStatement returns each statement's result at its position", async () => {
   await forSeeds("statements", 150, async (random, nodes) => {
-    const parts = drawParts(random, 25);
+    const parts = randomParts(random, 25);
     const reads = random.chance(0.5);
     for (const [at, { table, key }] of parts.entries()) {
       await nodes.call("PutItem", { TableName: table, Item: { ...key, v: { N: String(at) } } });
     }
-    const fates = drawFates(random, parts, [...failures, "done but lost"]);
-    bring(nodes, parts, fates);
+    const scripts = randomResults(random, parts, [...failures, "done but lost"]);
+    bring(nodes, parts, scripts);
     const faults = parts.map(() => (random.chance(0.2) ? random.pick(reads ? wrong.slice(0, 1) : wrong) : undefined));
     const Statements = parts.map(({ table, key }, at) => {
       const where = Object.keys(key).map((name) => `"${name}" = ?`).join(" AND ");
@@ -160,21 +160,21 @@ test("BatchExecuteStatement answers each statement in its place", async () => {
       return faults[at] === undefined ? { Statement: text, Parameters: Object.values(key) } : { Statement: faults[at] };
     });
     const reply = await nodes.call("BatchExecuteStatement", { Statements });
-    const tried = fates.filter((_, at) => faults[at] === undefined);
+    const tried = scripts.filter((_, at) => faults[at] === undefined);
     if (reply.status !== 200) return assert.ok(!tried.includes("done"));
     const Responses = reply.body["Responses"] as readonly { readonly Item?: Json; readonly Error?: { readonly Code: string } }[];
     assert.equal(Responses.length, parts.length);
     Responses.forEach(({ Item, Error: error }, at) => {
       if (faults[at] !== undefined) return assert.match(error!.Code, /ValidationError|ResourceNotFound/);
-      if (fates[at] === "done") return assert.deepEqual(Item, { ...parts[at]!.key, v: { N: String(reads ? at : at + 100) } });
-      assert.equal(error!.Code, fates[at] === "throttled" ? "ProvisionedThroughputExceeded" : "InternalServerError");
+      if (scripts[at] === "done") return assert.deepEqual(Item, { ...parts[at]!.key, v: { N: String(reads ? at : at + 100) } });
+      assert.equal(error!.Code, scripts[at] === "throttled" ? "ProvisionedThroughputExceeded" : "InternalServerError");
     });
   });
 });
 
-test("the parts of a batch are writes of their own, and the same ones when it is sent again", async () => {
+test("each part of a batch has its own token, which is the same on a retry", async () => {
   await forSeeds("again", 30, async (random, nodes) => {
-    const parts = drawParts(random, 25);
+    const parts = randomParts(random, 25);
     const RequestItems = byTable(parts, ({ key }) => ({ PutRequest: { Item: key } }));
     const tokensOf = async (attempt: number): Promise<ReadonlyMap<string, string>> => {
       nodes.received = [];
@@ -190,15 +190,15 @@ test("the parts of a batch are writes of their own, and the same ones when it is
   });
 });
 
-const codes: Partial<Record<Fate, string>> = { done: "None", throttled: "ThrottlingError", conflict: "TransactionConflict" };
+const codes: Partial<Record<ScriptedResult, string>> = { done: "None", throttled: "ThrottlingError", conflict: "TransactionConflict" };
 
 test("a transaction commits all of its parts or none, and says why in the order of the request", async () => {
   await forSeeds("transact", 150, async (random, nodes) => {
-    const parts = drawParts(random, 30);
-    const fates = drawFates(random, parts, ["throttled", "conflict", "unavailable"]);
-    const fails = parts.map(() => fates.includes("done") && random.chance(0.1));
-    const byPlace = new Map(parts.map(({ place }, at) => [place, fates[at]!]));
-    nodes.fateOf = ({ operation, tableId, position }) =>
+    const parts = randomParts(random, 30);
+    const scripts = randomResults(random, parts, ["throttled", "conflict", "unavailable"]);
+    const fails = parts.map(() => scripts.includes("done") && random.chance(0.1));
+    const byPlace = new Map(parts.map(({ place }, at) => [place, scripts[at]!]));
+    nodes.resultOf = ({ operation, tableId, position }) =>
       (operation === "TransactionPrepare" ? byPlace.get(nameOf(tableId, position.key)) ?? "done" : "done");
     const isInWords = random.chance(0.5);
     const TransactItems = parts.map(({ table: TableName, key }, at) => ({
@@ -215,8 +215,8 @@ test("a transaction commits all of its parts or none, and says why in the order 
       ? await nodes.call("ExecuteTransaction", { TransactStatements })
       : await nodes.call("TransactWriteItems", { TransactItems });
     const ended = (operation: string): number => nodes.received.filter(({ command }) => command.operation === operation).length;
-    const wanted = fates.map((fate, at) => (fate === "done" && fails[at] ? "ConditionalCheckFailed" : codes[fate] ?? "None"));
-    const isDone = fates.every((fate) => fate === "done") && !fails.includes(true);
+    const wanted = scripts.map((scripted, at) => (scripted === "done" && fails[at] ? "ConditionalCheckFailed" : codes[scripted] ?? "None"));
+    const isDone = scripts.every((scripted) => scripted === "done") && !fails.includes(true);
     assert.deepEqual([ended("TransactionCommit"), ended("TransactionAbort") > 0 && isDone], [isDone ? parts.length : 0, false]);
     if (isDone) return assert.equal(reply.status, 200);
     if (wanted.every((code) => code === "None")) return assert.equal(reply.status, 500);
@@ -228,23 +228,23 @@ test("a transaction commits all of its parts or none, and says why in the order 
 
 test("TransactGetItems returns the items in the order of the request, or the reasons", async () => {
   await forSeeds("transact get", 100, async (random, nodes) => {
-    const parts = drawParts(random, 40);
+    const parts = randomParts(random, 40);
     for (const { table, key } of parts) if (random.chance(0.7)) await nodes.call("PutItem", { TableName: table, Item: key });
-    const fates = drawFates(random, parts, random.chance(0.7) ? ["conflict"] : ["conflict", "unavailable"]);
-    bring(nodes, parts, fates);
+    const scripts = randomResults(random, parts, random.chance(0.7) ? ["conflict"] : ["conflict", "unavailable"]);
+    bring(nodes, parts, scripts);
     const TransactItems = parts.map(({ table: TableName, key }) => ({ Get: { TableName, Key: key } }));
     const { status, body } = await nodes.call("TransactGetItems", { TransactItems });
     if (status === 200) {
       assert.deepEqual(body["Responses"], parts.map(({ key, place }) => (nodes.items.has(place) ? { Item: key } : {})));
-      return assert.ok(fates.every((fate) => fate === "done"));
+      return assert.ok(scripts.every((scripted) => scripted === "done"));
     }
-    if (fates.includes("unavailable")) return assert.equal(status, 500);
+    if (scripts.includes("unavailable")) return assert.equal(status, 500);
     const reasons = body["CancellationReasons"] as readonly { readonly Code: string }[];
-    assert.deepEqual(reasons.map(({ Code }) => Code), fates.map((fate) => codes[fate]));
+    assert.deepEqual(reasons.map(({ Code }) => Code), scripts.map((scripted) => codes[scripted]));
   });
 });
 
-test("a scan goes on behind the partition that answered, as it was then, whatever is split meanwhile", async () => {
+test("a scan continues after the range that a partition had when it responded, whatever splits meanwhile", async () => {
   await forSeeds("scan", 60, async (random, nodes) => {
     const ids = Array.from({ length: 30 }, (_, number) => `user ${number}`);
     for (const id of ids) await nodes.call("PutItem", { TableName: "users", Item: { id: { S: id } } });

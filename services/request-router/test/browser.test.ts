@@ -51,7 +51,7 @@ async function callFromPage({ endpoint, secret }: { endpoint: string; secret: st
   }
 }
 
-test("a page calls with the SDK, reads long answers, errors and their ids, and corrects its clock", needsBrowser, async (context) => {
+test("a page calls with the SDK, reads long responses, errors and their IDs, and corrects its clock", needsBrowser, async (context) => {
   const script = await bundleSdk();
   const site = createServer((request, response) => {
     const isScript = request.url === "/sdk.js";

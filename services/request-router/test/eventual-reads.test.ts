@@ -1,4 +1,4 @@
-// What the fault `stale-reads` does to eventually consistent reads, and for how long nodes are asked for past states.
+// Tests the fault `stale-reads` on eventually consistent reads, and how long nodes are asked to retain snapshots.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -36,7 +36,7 @@ function start(readMode: ReadMode, seed = 1) {
   return { read, faults, asked, timers, reads };
 }
 
-test("while reads are to be stale, they ask for the state of a second ago, and strong ones do not", () => {
+test("under stale-reads, eventual reads ask for the state of a second ago, and strong reads do not", () => {
   for (const readMode of ["latest", "real", "worst"] as const) {
     const { read, faults } = start(readMode);
     faults.set([{ id: "s", fault: { kind: "stale-reads" }, restMs: null }]);
@@ -46,7 +46,7 @@ test("while reads are to be stale, they ask for the state of a second ago, and s
   }
 });
 
-test("nodes keep past states only while somebody wants them", () => {
+test("nodes retain past snapshots only while a router needs them", () => {
   const { faults, asked, timers, reads } = start("real");
   assert.deepEqual([asked, timers.size], [[], 0]);
   faults.set([{ id: "s", fault: { kind: "stale-reads" }, restMs: null }]);

@@ -1,4 +1,4 @@
-// A client of bare sockets, for what well-behaved HTTP clients never send, and a server to send it to.
+// A raw socket client, for input that well-behaved HTTP clients never send, and a server to send it to.
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import type { HttpRequest } from "@azimuth/aws-protocol/router-request.ts";
@@ -24,7 +24,7 @@ export interface TestServerOptions extends Partial<Pick<HttpServerConfig, Given>
   readonly handle?: (request: HttpRequest, respond: Respond) => void;
 }
 
-/** Runs `body` against a server that echoes bodies unless told otherwise, then closes everything. */
+/** Runs `body` against a server that by default echoes request bodies, then closes everything. */
 export async function withServer(options: TestServerOptions, body: (world: TestServer) => Promise<void>): Promise<void> {
   const { limits = {}, handle, ...rest } = options;
   const handled: HttpRequest[] = [];
@@ -79,7 +79,7 @@ export class RawClient {
     return this;
   }
 
-  /** Waits until what came matches, or the connection is closed. */
+  /** Waits until the received data matches, or the connection is closed. */
   async until(pattern: RegExp): Promise<string> {
     while (!pattern.test(this.received.toString("latin1")) && !this.socket.closed) {
       await Promise.race([once(this.socket, "data"), this.closed]);
@@ -87,7 +87,7 @@ export class RawClient {
     return this.received.toString("latin1");
   }
 
-  /** The next response, by its Content-Length. */
+  /** Reads the next response, using its Content-Length. */
   async response(): Promise<{ status: number; headers: Record<string, string>; body: string }> {
     const head = /^HTTP\/1\.1 (\d+) [^\r]*\r\n([^]*?)\r\n\r\n/;
     for (;;) {

@@ -1,5 +1,4 @@
-// Connections: requests that are no HTTP, answers in their order, clients that wait to be told to go on, that end their
-// side, or that do not read; and which time-outs end which connection.
+// Tests connections: malformed input, response order, 100 Continue, half-closes, backpressure and timeouts.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect as netConnect } from "node:net";
@@ -11,7 +10,7 @@ const timeouts = { timeout: 20_000 };
 const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
 const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
-test("what is no HTTP is refused at once, while the client waits", timeouts, async () => {
+test("input that is not HTTP is rejected immediately, without waiting for more", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const refused = [
       // The first bytes of TLS, from a client that was given https://.
@@ -30,7 +29,7 @@ test("what is no HTTP is refused at once, while the client waits", timeouts, asy
   });
 });
 
-test("too many headers are refused", timeouts, async () => {
+test("too many headers are rejected", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send(`${get}${"a:\r\n".repeat(1000)}\r\n`);
     await client.closed;
@@ -39,7 +38,7 @@ test("too many headers are refused", timeouts, async () => {
   });
 });
 
-test("chunks may have extensions and trailers, but not without end", timeouts, async () => {
+test("chunks may have extensions and trailers, up to a limit", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const chunked = { "Content-Length": "", "Transfer-Encoding": "chunked" };
     const client = connect().send(post('2;a=1;b="c d"\r\n{}\r\n0\r\nChecksum: 1\r\n\r\n', chunked));
@@ -48,15 +47,15 @@ test("chunks may have extensions and trailers, but not without end", timeouts, a
       [`1;${"a".repeat(17_000)}`, /^HTTP\/1\.1 413 |^$/], [`1;${"a".repeat(1000)}\r\n-\r\n`.repeat(17), /^HTTP\/1\.1 413 |^$/],
       [`0\r\n${"a: b\r\n".repeat(3000)}`, /^HTTP\/1\.1 431 |^$/], ["0\r\nContent-Length: 3\r\n\r\n", /^$/],
     ] as const;
-    for (const [body, answer] of endless) {
+    for (const [body, response] of endless) {
       const other = connect().send(post(body, chunked));
       await other.closed;
-      assert.match(other.received.toString(), answer);
+      assert.match(other.received.toString(), response);
     }
   });
 });
 
-test("a HEAD is answered like a GET, without the body", timeouts, async () => {
+test("a HEAD gets the response of a GET, without the body", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send("HEAD / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     await client.until(/\r\n\r\n/);
@@ -66,7 +65,7 @@ test("a HEAD is answered like a GET, without the body", timeouts, async () => {
   });
 });
 
-test("a client is told to go on when the answers before it are sent, and not if it has gone on", timeouts, async () => {
+test("100 Continue is sent after earlier responses, and not if the body has already arrived", timeouts, async () => {
   const waiting: Respond[] = [];
   await withServer({ handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const [head] = post("{}", { Expect: "100-continue" }).split("{}") as [string];
@@ -83,7 +82,7 @@ test("a client is told to go on when the answers before it are sent, and not if 
   });
 });
 
-test("a client that expects anything else is refused", timeouts, async () => {
+test("any other expectation is rejected", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("{}", { Expect: "miracles" }));
     await client.closed;
@@ -92,7 +91,7 @@ test("a client that expects anything else is refused", timeouts, async () => {
   });
 });
 
-test("nothing behind a request that is to be the last is read", timeouts, async () => {
+test("nothing after a request with Connection: close is read", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("last", { Connection: "close" }) + post("more"));
     await client.closed;
@@ -101,23 +100,23 @@ test("nothing behind a request that is to be the last is read", timeouts, async 
   });
 });
 
-test("a client that ends its side in the middle of a request is told so", timeouts, async () => {
+test("a client that half-closes in the middle of a request gets an error", timeouts, async () => {
   await withServer({}, async ({ connect, server }) => {
     const client = connect().send(get);
     client.socket.end();
     await client.closed;
     assert.match(client.received.toString(), /^HTTP\/1\.1 400 |^$/);
-    assert.equal(server.requestsUnderWay, 0);
+    assert.equal(server.requestsInFlight, 0);
   });
 });
 
-test("no more is read from a client that does not read its answers", timeouts, async () => {
+test("a client that does not read its responses gets backpressure", timeouts, async () => {
   const body = Buffer.alloc(30 << 20, "x");
   await withServer({ handle: (_request, respond) => respond({ status: 200, body }) }, async ({ connect, handled, port }) => {
     const client = netConnect(port, "127.0.0.1");
     client.write(post("1"));
     while (handled.length < 1) await turn();
-    // More than the network holds is on its way to the client: what it sends now waits until it reads.
+    // The socket's buffers are full, so the server reads no more from the client until it reads its response.
     client.write(post("2"));
     assert.equal((await connect().send(`${get}\r\n`).response()).status, 200);
     assert.equal(handled.length, 1);
@@ -129,7 +128,7 @@ test("no more is read from a client that does not read its answers", timeouts, a
   });
 });
 
-test("an idle connection is closed in its time, and one that waits for its answer is not", timeouts, async () => {
+test("an idle connection times out, and one that awaits a response does not", timeouts, async () => {
   const waiting: Respond[] = [];
   await withServer({ limits: { keepAliveMs: 50 }, handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const busy = connect().send(post("{}"));
@@ -141,7 +140,7 @@ test("an idle connection is closed in its time, and one that waits for its answe
   });
 });
 
-test("a client that goes on sending after its last answer is cut off", timeouts, async () => {
+test("a client that keeps sending after its last response is disconnected", timeouts, async () => {
   const limits = { bodyBytesMax: 10, discardedBytesMax: 10, lingerMs: 50 };
   await withServer({ limits }, async ({ connect, server }) => {
     const client = connect();
@@ -153,6 +152,6 @@ test("a client that goes on sending after its last answer is cut off", timeouts,
     };
     pour();
     await client.closed;
-    assert.equal(server.requestsUnderWay, 0);
+    assert.equal(server.requestsInFlight, 0);
   });
 });

@@ -1,4 +1,4 @@
-// What HTTP carries beside the JSON: origins, encodings, headers in odd forms, old versions.
+// Tests HTTP details beside the JSON: CORS, encodings, unusual headers and HTTP/1.0.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { crc32, gunzipSync, inflateSync } from "node:zlib";
@@ -7,13 +7,13 @@ import { post, type RawClient, withServer } from "./http-client.ts";
 const timeouts = { timeout: 20_000 };
 const exposed = "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date,smithy-protocol";
 
-/** The headers that concern other origins. */
+/** Returns the CORS headers of the next response. */
 async function corsOf(client: RawClient): Promise<readonly [number, Readonly<Record<string, string>>]> {
   const { status, headers } = await client.response();
   return [status, Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith("access-control-")))];
 }
 
-test("every answer to a page names any origin, and others name none", timeouts, async () => {
+test("responses to cross-origin requests allow any origin, and others have no CORS headers", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
@@ -45,9 +45,9 @@ test("a preflight is granted what it asks for", timeouts, async () => {
   });
 });
 
-test("a long answer is compressed for who accepts that, and its checksum is of what is sent", timeouts, async () => {
+test("a long response is compressed if the client accepts that, and its checksum covers the bytes sent", timeouts, async () => {
   const body = `{"Item":{"a":{"S":"${"ü".repeat(3000)}"}}}`;
-  const handle = (request: { body: Buffer }, respond: (answer: { status: number; body: string }) => void): void =>
+  const handle = (request: { body: Buffer }, respond: (response: { status: number; body: string }) => void): void =>
     respond({ status: 200, body: request.body.toString() });
   await withServer({ handle }, async ({ connect }) => {
     const headersOf = async (sent: string, accepted: string) => {
@@ -83,7 +83,7 @@ test("header names in any case, folded values and headers that come twice are un
   });
 });
 
-test("a request line with the whole URL, as to a proxy, is that of its path", timeouts, async () => {
+test("an absolute URL in the request line is treated as its path", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     for (const url of ["http://localhost:8000/?a=1", "HTTP://localhost", "http://localhost?b"]) {
@@ -93,7 +93,7 @@ test("a request line with the whole URL, as to a proxy, is that of its path", ti
   });
 });
 
-test("HTTP/1.0 is answered and its connection closed, unless it asks to keep it", timeouts, async () => {
+test("an HTTP/1.0 connection is closed after the response, unless it asks for keep-alive", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send(post("{}", {}, "POST / HTTP/1.0"));
     await client.closed;
@@ -106,12 +106,12 @@ test("HTTP/1.0 is answered and its connection closed, unless it asks to keep it"
   });
 });
 
-test("without a target, a body that is no JSON is the first fault", timeouts, async () => {
+test("without a target, invalid JSON is the first error reported", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const typeOf = async (body: string) => {
-      const answer = await client.send(post(body, { "X-Amz-Target": "" })).response();
-      return JSON.parse(answer.body) as unknown;
+      const response = await client.send(post(body, { "X-Amz-Target": "" })).response();
+      return JSON.parse(response.body) as unknown;
     };
     assert.deepEqual(await typeOf("hi"), { __type: "com.amazon.coral.service#SerializationException" });
     assert.deepEqual(await typeOf("{}"), { __type: "com.amazon.coral.service#UnknownOperationException" });

@@ -1,17 +1,16 @@
-// Tests clients that are slow, endless, broken or mad: each loses its connection, other clients are not affected,
-// and nothing is left behind.
+// Tests slow, endless and broken clients: each loses its connection, other clients are not affected, and nothing leaks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, type TestServer, type TestServerOptions, withServer } from "./http-client.ts";
 
-/** Runs against a server and then asks it an honest question; nothing may be under way before that. */
+/** Runs a scenario against a server, then checks that nothing is in flight and that a valid request succeeds. */
 function hostile(sentence: string, options: TestServerOptions, body: (world: TestServer) => Promise<void>): void {
   test(sentence, { timeout: 20_000 }, async () => {
     await withServer(options, async (world) => {
       await body(world);
-      while (world.server.requestsUnderWay > 0) await new Promise(setImmediate);
+      while (world.server.requestsInFlight > 0) await new Promise(setImmediate);
       const { status } = await world.connect().send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n").response();
       assert.equal(status, 200);
     });
@@ -33,36 +32,36 @@ hostile(
   },
 );
 
-hostile("a connection that says nothing is closed", { limits: { stalledMs: 50 } }, async ({ connect }) => {
+hostile("a connection that sends nothing is closed", { limits: { stalledMs: 50 } }, async ({ connect }) => {
   await connect().closed;
 });
 
-hostile("a client that does not read its answer is closed", {
+hostile("a client that does not read its response is closed", {
   limits: { stalledMs: 100 },
   handle: (_request, respond) => respond({ status: 200, body: Buffer.alloc(30 << 20) }),
 }, async ({ connect, server }) => {
   const client = connect();
   client.socket.pause();
   client.send(post("{}"));
-  while (server.requestsUnderWay === 0) await new Promise(setImmediate);
-  while (server.requestsUnderWay > 0) await new Promise(setImmediate);
+  while (server.requestsInFlight === 0) await new Promise(setImmediate);
+  while (server.requestsInFlight > 0) await new Promise(setImmediate);
 });
 
-hostile("a body that breaks off is forgotten", {}, async ({ connect, handled, server }) => {
+hostile("a body that is truncated is discarded", {}, async ({ connect, handled, server }) => {
   const client = connect().send(post("half", { "Content-Length": "1000" }));
-  while (server.requestsUnderWay === 0) await new Promise(setImmediate);
+  while (server.requestsInFlight === 0) await new Promise(setImmediate);
   client.socket.end();
   await client.closed;
   assert.deepEqual(handled, []);
 });
 
-hostile("a client that leaves before its answer costs nothing", { handle() {} }, async ({ connect, handled }) => {
+hostile("a client that leaves before its response costs nothing", { handle() {} }, async ({ connect, handled }) => {
   const client = connect().send(post("1") + post("2") + post("3"));
   while (handled.length < 3) await new Promise(setImmediate);
   client.socket.destroy();
 });
 
-test("an answer to a client that has left is dropped, and told to be", { timeout: 20_000 }, async () => {
+test("a response to a client that has disconnected is dropped and reported", { timeout: 20_000 }, async () => {
   const waiting: Respond[] = [];
   const dropped: string[] = [];
   await withServer({
@@ -71,20 +70,21 @@ test("an answer to a client that has left is dropped, and told to be", { timeout
     const client = connect().send(post("1") + post("2"));
     while (waiting.length < 2) await new Promise(setImmediate);
     client.socket.destroy();
-    while (server.requestsUnderWay > 0) await new Promise(setImmediate);
+    while (server.requestsInFlight > 0) await new Promise(setImmediate);
     for (const respond of waiting) respond({ status: 200, body: "too late" });
-    assert.equal(server.requestsUnderWay, 0);
+    assert.equal(server.requestsInFlight, 0);
     assert.deepEqual(dropped, handled.map(({ requestId }) => requestId));
   });
 });
 
 const small = { bodyBytesMax: 1000, discardedBytesMax: 100_000 };
 
-hostile("a body over the limit is refused as DynamoDB does, and its connection closed", { limits: small }, async ({ connect, handled }) => {
+hostile("a body over the limit is rejected as DynamoDB does, and its connection closed", { limits: small }, async ({ connect, handled }) =>
+  {
   const client = connect().send(post("x".repeat(1001)));
   await client.closed;
-  const answer = client.received.toString("latin1").replace(/Date: [^\r]*\r\n/, "");
-  assert.equal(answer, "HTTP/1.1 413 Request Entity Too Large\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+  const response = client.received.toString("latin1").replace(/Date: [^\r]*\r\n/, "");
+  assert.equal(response, "HTTP/1.1 413 Request Entity Too Large\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
   assert.deepEqual(handled, []);
   assert.equal((await connect().send(post("x".repeat(1000))).response()).status, 200);
 });
@@ -98,7 +98,7 @@ hostile("a body may have 16 MB and no more", { handle: (_, respond) => respond({
   assert.match(client.received.toString("latin1"), /^HTTP\/1\.1 413 /);
 });
 
-hostile("a client that asks first need not send a body over the limit", { limits: small }, async ({ connect }) => {
+hostile("a client that expects 100 Continue need not send a body over the limit", { limits: small }, async ({ connect }) => {
   const client = connect().send(post("", { Expect: "100-continue", "Content-Length": "1001" }));
   await client.closed;
   assert.match(client.received.toString("latin1"), /^HTTP\/1\.1 413 /);
@@ -119,12 +119,12 @@ hostile("a body without end is cut off", { limits: small }, async ({ connect, ha
   assert.deepEqual(handled, []);
 });
 
-hostile("headers that are too long are refused", {}, async ({ connect }) => {
+hostile("headers that are too long are rejected", {}, async ({ connect }) => {
   const client = connect().send(post("{}", { "X-Long": "y".repeat(20_000) }));
   assert.match(await client.until(/never/), /^HTTP\/1\.1 431 /);
 });
 
-hostile("random bytes are refused", {}, async ({ connect, handled }) => {
+hostile("random bytes are rejected", {}, async ({ connect, handled }) => {
   const random = createSeededRandom("random bytes");
   for (let round = 0; round < 50; round++) {
     const client = connect();
@@ -135,7 +135,7 @@ hostile("random bytes are refused", {}, async ({ connect, handled }) => {
   assert.deepEqual(handled, []);
 });
 
-hostile("requests damaged in one byte harm nobody", {}, async ({ connect }) => {
+hostile("requests with one corrupt byte affect no other client", {}, async ({ connect }) => {
   const random = createSeededRandom("damage");
   for (let round = 0; round < 100; round++) {
     const request = Buffer.from(post('{"TableName":"t"}'));
@@ -147,7 +147,7 @@ hostile("requests damaged in one byte harm nobody", {}, async ({ connect }) => {
 });
 
 hostile(
-  "more requests at once on one connection than allowed close it",
+  "more concurrent requests on one connection than allowed close it",
   { handle() {}, limits: { pipelinedMax: 10 } },
   async ({ connect, handled }) => {
     await connect().send(post("{}").repeat(11)).closed;

@@ -1,4 +1,4 @@
-// The AWS SDK against the HTTP front and the verification of signatures, with operations made up by the test.
+// Tests the AWS SDK against the HTTP server and signature verification, with fake operations.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DescribeTableCommand, DynamoDBClient, ListTablesCommand } from "@aws-sdk/client-dynamodb";
@@ -43,7 +43,7 @@ async function withClient(
   });
 }
 
-test("the SDK is let in, and reads the answer, its id and its errors", { timeout: 20_000 }, async () => {
+test("the SDK is authenticated, and reads the response, its ID and its errors", { timeout: 20_000 }, async () => {
   await withClient("known", "secret", async (client) => {
     const { TableNames, $metadata } = await client.send(new ListTablesCommand({}));
     assert.deepEqual(TableNames, ["Musik"]);
@@ -55,7 +55,7 @@ test("the SDK is let in, and reads the answer, its id and its errors", { timeout
   });
 });
 
-test("the SDK is refused with a wrong secret and with an unknown key", { timeout: 20_000 }, async () => {
+test("the SDK is rejected with a wrong secret and with an unknown key", { timeout: 20_000 }, async () => {
   await withClient("known", "guessed", async (client) => {
     await assert.rejects(client.send(new ListTablesCommand({})), { name: "InvalidSignatureException" });
   });

@@ -1,4 +1,4 @@
-// The protocol: headers, health, refusals before any operation, keep-alive, pipelining and draining.
+// Tests the HTTP server: headers, health, errors before any operation, keep-alive, pipelining and draining.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
@@ -21,7 +21,7 @@ test("the checksum is the CRC-32 of zlib and DynamoDB", () => {
   }
 });
 
-test("a request is handed on whole and its answer has DynamoDB's headers", timeouts, async () => {
+test("a request is passed on complete, and its response has DynamoDB's headers", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const { status, headers, body } = await connect().send(post('{"a":"ü"}', {}, "POST /?x=1 HTTP/1.1")).response();
     assert.deepEqual([status, body], [200, '{"a":"ü"}']);
@@ -44,7 +44,7 @@ test("a request is handed on whole and its answer has DynamoDB's headers", timeo
   });
 });
 
-test("an answer says which replica it comes from", timeouts, async () => {
+test("a response names the replica that it comes from", timeouts, async () => {
   const replicas = "node-1; partition=2; replica=4097; role=leader";
   await withServer({ handle: (_, respond) => respond({ status: 200, body: "{}", replicas }) }, async ({ connect }) => {
     const { headers } = await connect().send(post("{}")).response();
@@ -52,7 +52,7 @@ test("an answer says which replica it comes from", timeouts, async () => {
   });
 });
 
-test("an answer that is to be lost breaks the connection, and the server goes on", timeouts, async () => {
+test("a response with status 0 closes the connection, and the server keeps running", timeouts, async () => {
   const handle = ({ body }: { readonly body: Buffer }, respond: Respond): void =>
     respond({ status: String(body) === "lost" ? 0 : 200, body });
   await withServer({ handle }, async ({ connect }) => {
@@ -92,7 +92,7 @@ test("a body in many pieces, and one without a length, arrive whole", timeouts, 
   });
 });
 
-test("a client that asks whether to continue is told so", timeouts, async () => {
+test("a client that expects 100 Continue gets it", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const [head, body] = post("{}", { Expect: "100-continue" }).split("\r\n\r\n") as [string, string];
@@ -103,7 +103,7 @@ test("a client that asks whether to continue is told so", timeouts, async () => 
   });
 });
 
-test("a GET is answered as healthy, in DynamoDB's words", timeouts, async () => {
+test("a GET gets DynamoDB's health message", timeouts, async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const get = async (path: string) => {
@@ -181,7 +181,7 @@ test("another method or content type is not DynamoDB's protocol", timeouts, asyn
   });
 });
 
-test("a request in plain JSON is answered in plain JSON", timeouts, async () => {
+test("a request in plain JSON gets a response in plain JSON", timeouts, async () => {
   await withServer({}, async ({ connect }) => {
     const request = post("{}", { "Content-Type": "application/json; charset=utf-8" });
     assert.equal((await connect().send(request).response()).headers["content-type"], "application/json");
@@ -216,7 +216,7 @@ test("localhost is served at one address where another program has the port at t
   other.close();
 });
 
-test("requests sent without waiting are answered in their order", timeouts, async () => {
+test("pipelined requests get their responses in order", timeouts, async () => {
   const waiting: Respond[] = [];
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
@@ -225,11 +225,11 @@ test("requests sent without waiting are answered in their order", timeouts, asyn
     for (const number of [2, 1, 0]) waiting[number]?.({ status: 200, body: `answer ${number}` });
     const bodies = [(await client.response()).body, (await client.response()).body, (await client.response()).body];
     assert.deepEqual(bodies, ["answer 0", "answer 1", "answer 2"]);
-    while (server.requestsUnderWay > 0) await new Promise(setImmediate);
+    while (server.requestsInFlight > 0) await new Promise(setImmediate);
   });
 });
 
-test("draining answers what is under way, closes idle connections and accepts no more", timeouts, async () => {
+test("draining completes the requests in flight, closes idle connections and accepts no more", timeouts, async () => {
   const waiting: Respond[] = [];
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
@@ -251,12 +251,12 @@ test("draining answers what is under way, closes idle connections and accepts no
   });
 });
 
-test("draining does not wait for ever", timeouts, async () => {
+test("draining has a timeout", timeouts, async () => {
   await withServer({ handle() {}, limits: { drainMs: 30 } }, async ({ connect, server, handled }) => {
     const client = connect().send(post("{}"));
     while (handled.length < 1) await new Promise(setImmediate);
     await new Promise<void>((resolve) => server.drain(resolve));
     await client.closed;
-    while (server.requestsUnderWay > 0) await new Promise(setImmediate);
+    while (server.requestsInFlight > 0) await new Promise(setImmediate);
   });
 });

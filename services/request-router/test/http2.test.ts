@@ -1,4 +1,4 @@
-// Clients that speak HTTP/2 from the first byte on: the same requests and answers as over HTTP/1.1, with the same limits.
+// Tests HTTP/2 with prior knowledge: the same requests, responses and limits as over HTTP/1.1.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, type ClientHttp2Session } from "node:http2";
@@ -29,7 +29,7 @@ async function post(session: ClientHttp2Session, body: string | Buffer, more = {
   return { status: Number(headers[":status"]), type: String(headers["content-type"]), body: text };
 }
 
-test("requests of one connection are answered as they are ready, each with its own answer", timeouts, async () => {
+test("requests of one connection get their own responses as these become ready", timeouts, async () => {
   const waiting: { readonly body: string; readonly respond: Respond }[] = [];
   const handle = ({ body, headers }: { body: Buffer; headers: object }, respond: Respond): void => {
     assert.match(String((headers as { host: string }).host), /^127\.0\.0\.1:\d+$/, "what is signed as the host");
@@ -40,12 +40,12 @@ test("requests of one connection are answered as they are ready, each with its o
     const session = connect(`http://127.0.0.1:${port}`);
     const answers = await Promise.all(["1", "2", "3"].map((body) => post(session, body)));
     assert.deepEqual(answers, ["1", "2", "3"].map((body) => ({ status: 200, type: "application/x-amz-json-1.0", body })));
-    assert.equal(server.requestsUnderWay, 0);
+    assert.equal(server.requestsInFlight, 0);
     session.close();
   });
 });
 
-test("a body that is too long is refused, and a quiet connection ends", timeouts, async () => {
+test("an oversized body is rejected, and an idle connection is closed", timeouts, async () => {
   await withServer({ limits: { bodyBytesMax: 100_000, keepAliveMs: 100 } }, async ({ port, handled }) => {
     const session = connect(`http://127.0.0.1:${port}`);
     session.on("error", () => {});
@@ -56,7 +56,7 @@ test("a body that is too long is refused, and a quiet connection ends", timeouts
   });
 });
 
-test("headers that are too long are refused in the first request, which comes before the settings", timeouts, async () => {
+test("oversized headers are rejected in the first request, which precedes the settings", timeouts, async () => {
   await withServer({}, async ({ port, handled }) => {
     const session = connect(`http://127.0.0.1:${port}`);
     assert.equal((await post(session, "{}", { "x-long": "a".repeat(17_000) })).status, 431);
@@ -79,7 +79,7 @@ test("the SDK's client of Kinesis works as it is", timeouts, async () => {
   });
 });
 
-test("a client that begins and says no more is let go, at once when it leaves", timeouts, async () => {
+test("a client that stalls after the preface is disconnected, immediately if it half-closes", timeouts, async () => {
   const limits = { headersTimeoutMs: 200, timeoutCheckMs: 50 };
   await withServer({ limits }, async ({ port, server }) => {
     const [waits, leaves] = await Promise.all(["PRI * HTTP/2.0\r\n", "PRI * HTTP/2.0\r\n\r\n"].map(async (beginning) => {
@@ -94,7 +94,7 @@ test("a client that begins and says no more is let go, at once when it leaves", 
     await once(leaves, "close");
     waits.resume();
     await once(waits, "close");
-    assert.equal(server.requestsUnderWay, 0);
+    assert.equal(server.requestsInFlight, 0);
   });
 });
 

@@ -1,16 +1,16 @@
-// Tests how requests take turns in front of a cluster that answers a fixed number each second, however many it gets.
+// Tests load shedding in front of a cluster with a fixed throughput.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { LogFields, Logger } from "@azimuth/foundation/logger.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import { createLoadShedder } from "../src/load-shedding/load-shedder.ts";
-import type { Turn } from "../src/load-shedding/request-queue.ts";
+import type { Permit } from "../src/load-shedding/request-queue.ts";
 
 const timeLimitMs = 5000;
 const stepMs = 10;
 
-/** Time that passes when the test says so, with promises settled after each step. */
+/** A clock that the test advances, letting promises settle after each step. */
 class SteppedClock {
   #now = 0;
   readonly #timers = new Set<{ readonly at: number; readonly run: () => void }>();
@@ -38,118 +38,118 @@ class SteppedClock {
 
 function setUp() {
   const time = new SteppedClock();
-  const told: LogFields[] = [];
-  const log = { warn: (_message: string, fields: LogFields) => void told.push(fields) } as unknown as Logger;
+  const logged: LogFields[] = [];
+  const log = { warn: (_message: string, fields: LogFields) => void logged.push(fields) } as unknown as Logger;
   const loadShedder = createLoadShedder({ clock: time.clock, log, metrics: createSilentMetrics() }, timeLimitMs);
-  const underWay: { readonly turn: Turn; readonly bytes: number; readonly since: number }[] = [];
-  const seen = { answered: 0, refused: 0, most: 0, slowest: 0, firstRefusalMs: Infinity };
+  const inFlight: { readonly turn: Permit; readonly bytes: number; readonly since: number }[] = [];
+  const seen = { served: 0, rejected: 0, most: 0, slowest: 0, firstRejectionMs: Infinity };
   const send = (count: number, bytes = 1000): void => {
     const since = time.clock.now();
     for (let each = 0; each < count; each++) {
       loadShedder.enter(bytes).then((turn) => {
-        underWay.push({ turn, bytes, since: time.clock.now() });
-        seen.most = Math.max(seen.most, underWay.length);
+        inFlight.push({ turn, bytes, since: time.clock.now() });
+        seen.most = Math.max(seen.most, inFlight.length);
       }, (error: Error) => {
         assert.equal(error.name, "ThrottlingException");
-        seen.refused++;
-        seen.firstRefusalMs = Math.min(seen.firstRefusalMs, time.clock.now() - since);
+        seen.rejected++;
+        seen.firstRejectionMs = Math.min(seen.firstRejectionMs, time.clock.now() - since);
       });
     }
   };
-  /** The cluster answers as many in each step, those first that came first. */
-  const answer = (count: number) => (): void => {
-    for (const { turn, since } of underWay.splice(0, count)) {
-      seen.answered++;
+  /** The cluster serves `count` requests in each step, in arrival order. */
+  const serve = (count: number) => (): void => {
+    for (const { turn, since } of inFlight.splice(0, count)) {
+      seen.served++;
       seen.slowest = Math.max(seen.slowest, time.clock.now() - since);
       turn.end();
     }
   };
-  return { time, told, seen, send, answer, underWay };
+  return { time, logged, seen, send, serve, inFlight };
 }
 
-test("a thousand requests at once are all answered by a cluster that manages a hundred a second", async () => {
-  const { time, seen, send, answer, told } = setUp();
+test("a burst of a thousand requests is fully served by a cluster that manages 100 requests/s", async () => {
+  const { time, seen, send, serve, logged } = setUp();
   send(1000);
-  await time.advance(11_000, answer(1));
-  assert.deepEqual([seen.answered, seen.refused], [1000, 0]);
+  await time.advance(11_000, serve(1));
+  assert.deepEqual([seen.served, seen.rejected], [1000, 0]);
   assert.ok(seen.slowest < 2000, `one was under way for ${seen.slowest} ms`);
-  assert.ok(told.length >= 1 && told.length <= 3, "the log says so once in a while");
-  assert.ok(Number(told[0]?.["waiting"]) > 0);
+  assert.ok(logged.length >= 1 && logged.length <= 3, "the log says so once in a while");
+  assert.ok(Number(logged[0]?.["waiting"]) > 0);
 });
 
-test("what comes above what can be answered in time is refused, and soon at once", async () => {
-  const { time, seen, send, answer, told } = setUp();
+test("requests beyond what can be served in time are rejected, and soon without waiting", async () => {
+  const { time, seen, send, serve, logged } = setUp();
   for (let second = 0; second < 40; second++) {
     send(300);
-    await time.advance(1000, answer(1));
+    await time.advance(1000, serve(1));
   }
-  assert.ok(seen.answered >= 3900, `${seen.answered} were answered: the line costs nothing`);
-  assert.ok(seen.refused > 5000);
-  const toldRefused = told.reduce((sum, { refused }) => sum + Number(refused), 0);
-  assert.ok(toldRefused > 4000 && toldRefused <= seen.refused, `the log tells of ${toldRefused} of ${seen.refused}`);
-  const waits = told.slice(2).map(({ waitMs }) => Number(waitMs));
-  assert.ok(waits.length > 2 && waits.every((ms) => ms > 5000 && ms <= 15_000), `the log tells of waits of ${waits} ms`);
-  assert.ok(seen.firstRefusalMs <= stepMs, `the first refusal took ${seen.firstRefusalMs} ms`);
+  assert.ok(seen.served >= 3900, `${seen.served} were answered: the line costs nothing`);
+  assert.ok(seen.rejected > 5000);
+  const loggedRejections = logged.reduce((sum, { rejected }) => sum + Number(rejected), 0);
+  assert.ok(loggedRejections > 4000 && loggedRejections <= seen.rejected, `the log reports ${loggedRejections} of ${seen.rejected}`);
+  const waits = logged.slice(2).map(({ waitMs }) => Number(waitMs));
+  assert.ok(waits.length > 2 && waits.every((ms) => ms > 5000 && ms <= 15_000), `the log reports waits of ${waits} ms`);
+  assert.ok(seen.firstRejectionMs <= stepMs, `the first refusal took ${seen.firstRejectionMs} ms`);
   assert.ok(seen.slowest < 2000, `one was under way for ${seen.slowest} ms`);
 });
 
-test("each time of slow answers takes a quarter of the requests under way, until sixteen are left", async () => {
-  const { time, send, answer, underWay } = setUp();
-  for (const room of [128, 96, 72, 54, 40, 30, 22, 17, 16, 16]) {
-    send(room + 1);
+test("each round of slow responses lowers the concurrency limit by a quarter, down to sixteen", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  for (const limit of [128, 96, 72, 54, 40, 30, 22, 17, 16, 16]) {
+    send(limit + 1);
     await time.advance(stepMs);
-    assert.equal(underWay.length, room);
+    assert.equal(inFlight.length, limit);
     await time.advance(1000);
-    answer(room)();
-    await time.advance(stepMs, answer(1));
-    await time.advance(stepMs, answer(1));
+    serve(limit)();
+    await time.advance(stepMs, serve(1));
+    await time.advance(stepMs, serve(1));
   }
 });
 
-test("eight megabytes of large requests are under way at first", async () => {
-  const { time, send, underWay } = setUp();
+test("the initial limit for large requests is eight megabytes", async () => {
+  const { time, send, inFlight } = setUp();
   send(12, 1 << 20);
   await time.advance(stepMs);
-  assert.equal(underWay.length, 8);
+  assert.equal(inFlight.length, 8);
 });
 
-test("a cluster that is quick gets as many requests as there are", async () => {
-  const { time, seen, send, answer } = setUp();
+test("a fast cluster gets all requests that arrive", async () => {
+  const { time, seen, send, serve } = setUp();
   for (let round = 0; round < 200; round++) {
     send(500);
-    await time.advance(100, answer(50));
+    await time.advance(100, serve(50));
   }
-  assert.equal(seen.refused, 0);
+  assert.equal(seen.rejected, 0);
   assert.ok(seen.most > 300, `only ${seen.most} were under way`);
 });
 
-test("requests that wait for a leader keep no others back", async () => {
-  const { time, seen, send, answer, underWay } = setUp();
+test("requests that wait for a leader do not block others", async () => {
+  const { time, seen, send, serve, inFlight } = setUp();
   send(128);
   await time.advance(stepMs);
-  for (const { turn } of underWay.splice(0)) turn.onRetry();
+  for (const { turn } of inFlight.splice(0)) turn.onRetry();
   send(100);
-  await time.advance(1000, answer(100));
-  assert.equal(seen.answered, 100);
+  await time.advance(1000, serve(100));
+  assert.equal(seen.served, 100);
 });
 
 test("small requests do not wait for large ones, and large ones go one by one when that takes long", async () => {
-  const { time, send, underWay } = setUp();
+  const { time, send, inFlight } = setUp();
   send(20, 10 << 20);
   await time.advance(stepMs);
-  assert.equal(underWay.length, 1, "whatever it weighs, one is let through");
+  assert.equal(inFlight.length, 1, "whatever it weighs, one is let through");
   send(100);
   await time.advance(stepMs);
-  assert.equal(underWay.length, 101);
+  assert.equal(inFlight.length, 101);
 });
 
-test("in front of a cluster that answers nothing, requests wait for 15 s, and those of 256 KB and more for 25 s", async () => {
+test("when the cluster does not respond, requests queue for 15 s, and those of 256 KB and more for 25 s", async () => {
   for (const [bytes, seconds] of [[262_143, 15], [262_144, 25]] as const) {
     const { time, seen, send } = setUp();
     send(200, bytes);
     await time.advance(seconds * 1000 - 100);
-    assert.equal(seen.refused, 0, `${bytes} bytes`);
+    assert.equal(seen.rejected, 0, `${bytes} bytes`);
     await time.advance(200);
-    assert.ok(seen.refused > 0, `${bytes} bytes`);
+    assert.ok(seen.rejected > 0, `${bytes} bytes`);
   }
 });

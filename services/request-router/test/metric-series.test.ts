@@ -1,4 +1,4 @@
-// Tests that what passes a router is counted by minute under CloudWatch's names.
+// Tests that a router's traffic is counted per minute under CloudWatch's names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -58,7 +58,7 @@ test("units, throttles and latencies are kept by minute, table and index for thr
   series.stop();
 });
 
-test("what is provisioned is noted every five minutes while it stays the same", () => {
+test("provisioned capacity is recorded every five minutes while it is unchanged", () => {
   const { clock, series, first } = meterBench();
   clock.advance(20 * 60_000);
   const noted = [...series.minutes(first + 2, first + 16)].filter(([, minute]) => minute.has("ProvisionedReadCapacityUnits/Orders//"));
@@ -66,7 +66,7 @@ test("what is provisioned is noted every five minutes while it stays the same", 
   series.stop();
 });
 
-test("errors are counted as the service does: an account's, a table's, an operation's", () => {
+test("errors are counted as on DynamoDB: per account, per table or per operation", () => {
   const { series, meter, first } = meterBench();
   const { failed } = createRouterMetrics(createSilentMetrics(), ["PutItem", "TransactWriteItems"], meter);
   const other = { ...orders, tableId: 8, name: "Other" };
@@ -91,7 +91,7 @@ test("samples are added value by value", () => {
     { sum: 6, count: 4, minimum: 1, maximum: 2, spread: [1, 1, 4, 3] });
 });
 
-test("percentiles of several minutes together are right to five percent", () => {
+test("percentiles over several minutes are accurate to five percent", () => {
   const [even, odd] = [new Tally(true), new Tally(true)];
   for (let value = 1; value <= 1000; value++) (value % 2 === 0 ? even : odd).add(value / 10);
   const sample = addSamples([even.sample(), odd.sample()]);

@@ -1,4 +1,4 @@
-// The pipeline with a map and partitions of the test's making.
+// Tests the pipeline with a fake map and fake partitions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
@@ -30,20 +30,20 @@ interface Written {
   readonly attempt: number;
 }
 
-/** A ledger with one transaction's record; a prepare is answered as prepared, all else as done. */
-function transactionAnswers(): (command: WriteCommand) => Outcome {
+/** Fakes a ledger with one transaction. A prepare succeeds as "prepared", and every other step as "done". */
+function transactionOutcomes(): (command: WriteCommand) => Outcome {
   let record: LedgerRecord | undefined;
   return (command) => {
-    if (command.operation !== "Ledger") return { state: "prepared", answer: {} };
-    const { next, answer } = decideLedger(record, command as LedgerCommand, 0);
+    if (command.operation !== "Ledger") return { state: "prepared", response: {} };
+    const { next, answer: response } = decideLedger(record, command as LedgerCommand, 0);
     if (next !== undefined) record = next ?? undefined;
-    return { ...answer };
+    return { ...response };
   };
 }
 
 /**
- * Sends to a router whose map still has table 1 as "users", and tables 3 and 4 as "others" and the ledger; asking for
- * "users" finds that table `now` has its name, if any.
+ * Sends a request to a router whose stale map has table 1 as "users", and tables 3 and 4 as "others" and the ledger. A
+ * lookup of "users" finds the table `now`, if any.
  */
 function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", document: object | string = put) {
   let known: TableDefinition | undefined = tableOf(1);
@@ -51,7 +51,7 @@ function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", 
   const deadlines: number[] = [];
   const succeeded: unknown[] = [];
   let [drawn, ticks] = [0, 0];
-  const outcomeOf = transactionAnswers();
+  const outcomeOf = transactionOutcomes();
   const dispatcher: Dispatcher = {
     write(command, { requestToken, firstAttempt, deadline }, done) {
       const { tableId } = command;
@@ -85,48 +85,48 @@ function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", 
     body: Buffer.from(typeof document === "string" ? document : JSON.stringify(document)),
     target: { api: "DynamoDB", operation },
   } as unknown as RouterRequest;
-  return { written, deadlines, succeeded, answer: pipeline(request) };
+  return { written, deadlines, succeeded, response: pipeline(request) };
 }
 
 test("a request that succeeded is counted by its operation and its milliseconds", async () => {
-  const { succeeded, answer } = askWithOldMap(undefined, "PutItem", { TableName: "others", Item: { id: { S: "a" } } });
-  assert.equal((await answer).status, 200);
+  const { succeeded, response } = askWithOldMap(undefined, "PutItem", { TableName: "others", Item: { id: { S: "a" } } });
+  assert.equal((await response).status, 200);
   assert.deepEqual(succeeded, [["PutItem", 5]]);
 });
 
-test("a request has the time limit once, and once more for each 2 MB of it", async () => {
+test("a request's timeout is extended once for each 2 MB of its body", async () => {
   const requests = [0, 1, 2, 3, 4, 5].map((number) =>
     ({ PutRequest: { Item: { id: { S: String(number) }, v: { S: "x".repeat(350_000) } } } }));
   const document = { RequestItems: { others: requests } };
-  const { deadlines, answer } = askWithOldMap(undefined, "BatchWriteItem", document);
-  assert.equal((await answer).status, 200);
+  const { deadlines, response } = askWithOldMap(undefined, "BatchWriteItem", document);
+  assert.equal((await response).status, 200);
   assert.deepEqual(deadlines, requests.map(() => 1000 * (1 + JSON.stringify(document).length / 2_097_152)));
 });
 
-test("an item so deep that reading it exhausts the stack is refused as nested too deeply", async () => {
+test("an item so deep that parsing overflows the stack is rejected as nested too deeply", async () => {
   const deep = `${'{"L":['.repeat(200_000)}${"]}".repeat(200_000)}`;
-  const { status, body } = await askWithOldMap(undefined, "PutItem", `{"TableName":"others","Item":{"id":${deep}}}`).answer;
+  const { status, body } = await askWithOldMap(undefined, "PutItem", `{"TableName":"others","Item":{"id":${deep}}}`).response;
   assert.equal(status, 400);
   assert.match(String(body), /Nesting Levels have exceeded supported limits/);
 });
 
-test("a write to a table that was deleted and made again goes to the new one, though this router's map is old", async () => {
-  const { written, answer } = askWithOldMap(tableOf(2));
-  const { status, replicas } = await answer;
+test("a write to a recreated table goes to the new one, although this router's map is stale", async () => {
+  const { written, response } = askWithOldMap(tableOf(2));
+  const { status, replicas } = await response;
   assert.equal(status, 200);
   assert.equal(replicas, "node-1; partition=7; replica=4097; role=leader");
   assert.deepEqual(written.map(({ tableId }) => tableId), [1, 2]);
 });
 
-test("a write to a table that was deleted is refused", async () => {
-  const { written, answer } = askWithOldMap(undefined);
-  const { status, body } = await answer;
+test("a write to a deleted table is rejected", async () => {
+  const { written, response } = askWithOldMap(undefined);
+  const { status, body } = await response;
   assert.equal(status, 400);
   assert.match(String(body), /ResourceNotFoundException/);
   assert.deepEqual(written.map(({ tableId }) => tableId), [1]);
 });
 
-test("what a batch has written when one of its tables is found gone is not written again", async () => {
+test("what a batch wrote before one of its tables turned out to be deleted is not written again", async () => {
   const Statements = [
     { Statement: "DELETE FROM users WHERE id = 'a'" },
     { Statement: "UPDATE others SET hits = hits + 1 WHERE id = 'a'" },
@@ -134,8 +134,8 @@ test("what a batch has written when one of its tables is found gone is not writt
   const errors = { made: undefined, gone: "ResourceNotFound" };
   for (const [what, error] of Object.entries(errors)) {
     const now = what === "made" ? tableOf(2) : undefined;
-    const { written, answer } = askWithOldMap(now, "BatchExecuteStatement", { Statements });
-    const { status, body } = await answer;
+    const { written, response } = askWithOldMap(now, "BatchExecuteStatement", { Statements });
+    const { status, body } = await response;
     assert.equal(status, 200);
     const { Responses } = JSON.parse(String(body)) as { readonly Responses: readonly { Error?: { Code: string } }[] };
     assert.deepEqual(Responses.map(({ Error }) => Error?.Code), [error, undefined]);
@@ -145,23 +145,23 @@ test("what a batch has written when one of its tables is found gone is not writt
   }
 });
 
-test("a batch of items of which one's table is gone is refused when all of it has ended", async () => {
+test("a batch with an item of a deleted table is rejected after all its parts have ended", async () => {
   const RequestItems = {
     users: [{ PutRequest: { Item: { id: { S: "a" } } } }], others: [{ PutRequest: { Item: { id: { S: "a" } } } }],
   };
-  const { written, answer } = askWithOldMap(undefined, "BatchWriteItem", { RequestItems });
-  assert.match(String((await answer).body), /ResourceNotFoundException/);
+  const { written, response } = askWithOldMap(undefined, "BatchWriteItem", { RequestItems });
+  assert.match(String((await response).body), /ResourceNotFoundException/);
   assert.deepEqual(written.map(({ tableId }) => tableId), [1, 3]);
 });
 
-test("a transaction on a table that was made again is carried out there, as one that begins anew", async () => {
+test("a transaction on a recreated table runs there as a new transaction", async () => {
   const Item = { id: { S: "a" } };
   const TransactItems = [{ Put: { TableName: "others", Item } }, { Put: { TableName: "users", Item } }];
   const made = askWithOldMap(tableOf(2), "TransactWriteItems", { TransactItems });
-  assert.equal((await made.answer).status, 200);
+  assert.equal((await made.response).status, 200);
   const tables = made.written.map(({ tableId }) => tableId).filter((tableId) => tableId < 4);
   const [prepared, aborted, again, committed] = [[3, 1], [3, 1], [3, 2], [3, 2]];
   assert.deepEqual(tables, [prepared, aborted, again, committed].flat());
   const gone = askWithOldMap(undefined, "TransactWriteItems", { TransactItems });
-  assert.match(String((await gone.answer).body), /ResourceNotFoundException/);
+  assert.match(String((await gone.response).body), /ResourceNotFoundException/);
 });

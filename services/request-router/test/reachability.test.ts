@@ -1,5 +1,5 @@
-// A zone is cut off without a word: what the clients of the other zones' router see, and what the router in the
-// cut zone says of itself. Whole clusters on virtual time, several seeds each.
+// Tests a silent network partition of one zone: what clients of the other zones' routers see, and what the isolated
+// router reports about its health. It runs whole clusters on virtual time, with several seeds each.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -55,8 +55,8 @@ test("clients of a router that can reach a majority wait at most 2.5 s when a zo
         for (let step = 0; !stopped; step++) {
           const startedAt = world.time.now();
           const Item = { id: { S: `${writer}-${step % 9}` } };
-          const answer = await world.request("router-2", "PutItem", { TableName: "items", Item }, {});
-          if (answer.status !== 200) failures.push(answer);
+          const response = await world.request("router-2", "PutItem", { TableName: "items", Item }, {});
+          if (response.status !== 200) failures.push(response);
           worst = Math.max(worst, world.time.now() - startedAt);
           await world.sleep(20);
         }
@@ -77,7 +77,7 @@ test("clients of a router that can reach a majority wait at most 2.5 s when a zo
   assert.ok((longest[seeds / 2] as number) < 1500, `half of the clients waited more than ${longest[seeds / 2]} ms`);
 });
 
-test("a router that reaches only its own zone says so within 3 s, and that it is well soon after healing", async () => {
+test("a router that reaches only its own zone is unhealthy within 3 s, and healthy soon after the partition heals", async () => {
   const world = await startWorld(1);
   assert.ok(isReady(world, "router-1"));
   eachLink((from, to) => world.network.cut(from, to));
@@ -91,7 +91,7 @@ test("a router that reaches only its own zone says so within 3 s, and that it is
   assert.ok(isReady(world, "router-1"));
 });
 
-test("a request that fails names every node that is out of reach, whoever was asked last", async () => {
+test("a failed request names every unreachable node, whichever was tried last", async () => {
   const world = await startWorld(1);
   eachLink((from, to) => world.network.cut(from, to));
   await world.advance(world.time.now() + 3000);
@@ -125,7 +125,7 @@ test("a router without a cluster, or with one zone of three, is not ready", asyn
   assert.ok(!isReady(world, "router-1"));
 });
 
-/** Reachability alone: the test answers its requests and lets time pass. */
+/** Creates the tracker alone: the test responds to its pings and advances time. */
 function alone() {
   let now = 10_000;
   const timers: (() => void)[] = [];
@@ -149,7 +149,7 @@ function alone() {
   };
 }
 
-test("every node is asked from the start, and at once when its connection is made", () => {
+test("every node is pinged from the start, and immediately when it connects", () => {
   const { reachability, asked } = alone();
   reachability.peerUp("one");
   assert.equal(asked.length, 0);
@@ -161,7 +161,7 @@ test("every node is asked from the start, and at once when its connection is mad
   assert.equal(asked.length, 3);
 });
 
-test("one zone of two is no majority, and what was heard counts for two and a half seconds", () => {
+test("one zone of two is not a majority, and a response counts for 2.5 s", () => {
   const { reachability, hear, pass } = alone();
   hear("one");
   assert.equal(reachability.reachesMajority(), false);
@@ -172,7 +172,7 @@ test("one zone of two is no majority, and what was heard counts for two and a ha
   assert.equal(reachability.reachesMajority(), false);
 });
 
-test("a node is silent that lets a request wait and says nothing else, or whose connection breaks, until it answers", () => {
+test("a node is silent after a timeout with no other response, or a broken connection, until it responds", () => {
   const { reachability, asked, hear, pass, down, nodes, nextRound } = alone();
   reachability.start();
   const [toOne, toTwo] = asked;

@@ -1,4 +1,4 @@
-// The record of requests: what it says of each, and what it forgets.
+// Tests the request log: what it records about each request, and what it drops.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
@@ -8,7 +8,7 @@ import { keysOf, keyText } from "../src/record/item-keys.ts";
 import { createRequestState, type RequestState } from "../src/record/request-state.ts";
 import { recordRoutes } from "../src/record/record-routes.ts";
 import { Recorder, type RecordLimits } from "../src/record/recorder.ts";
-import { definitions } from "./fated-nodes.ts";
+import { definitions } from "./scripted-nodes.ts";
 
 const small: RecordLimits = { requestsMax: 3, bytesMax: 1 << 20, readBytesMax: 1 << 20 };
 
@@ -17,7 +17,7 @@ function startRecorder(detail: RecordDetail = "outline", limits = small) {
   const clock = { now: () => time.now, wallNow: () => time.startedAt + time.now };
   const recorder = new Recorder({ router: "router-1", clock, detail, limits });
   let sent = 0;
-  /** A request that was answered with its own number, 1.5 ms later. */
+  /** Records a request whose response is its own number, 1.5 ms later. */
   const note = (
     operation: string, input: object, headers: Record<string, string> = {}, told: Partial<RequestState> = {}, remote = "10.0.0.1",
   ): void => {
@@ -38,7 +38,7 @@ function startRecorder(detail: RecordDetail = "outline", limits = small) {
       id: `r${sent}`, target: { api: "DynamoDB", operation }, method: "POST", path: "/", query: "", headers,
       remote, body: Buffer.from(JSON.stringify(input)),
     } as const;
-    recorder.keep(request, requestState, { status: 200, body: `{"n":${sent}}` }, time.now);
+    recorder.record(request, requestState, { status: 200, body: `{"n":${sent}}` }, time.now);
   };
   return { recorder, note, time };
 }
@@ -64,7 +64,7 @@ test("a program is the same client by whichever address of its machine it connec
   assert.deepEqual([...new Set(recorder.read(0, 10).requests.map(({ client }) => client))], ["AKIA 127.0.0.1"]);
 });
 
-test("a request tells which attempt it is, in each way in which SDKs say it", () => {
+test("a request's attempt number is read from each SDK's header format", () => {
   const { recorder, note } = startRecorder("outline", { ...small, requestsMax: 10 });
   for (const headers of [
     {}, { "amz-sdk-request": "attempt=3" }, { "amz-sdk-request": "attempt=0" }, { "amz-sdk-retry": "0/0/500" },
@@ -73,7 +73,7 @@ test("a request tells which attempt it is, in each way in which SDKs say it", ()
   assert.deepEqual(recorder.read(0, 10).requests.map(({ attempt }) => attempt), [1, 3, 1, 1, 2, 1]);
 });
 
-test("a request says whether the router recognises its repetitions", () => {
+test("a record says whether the router deduplicates the request's retries", () => {
   const { recorder, note } = startRecorder();
   note("PutItem", put);
   note("PutItem", put, {}, { isRecognised: true });
@@ -99,7 +99,7 @@ test("requests name the items they are for, and a query its partition", () => {
   assert.deepEqual(keysOf("Query", { TableName: "events", ...query }), ['{"feed":{"S":"x"}}']);
 });
 
-test("keys of bytes are told in base64, and those of tables that are gone not at all", () => {
+test("binary keys are shown in base64, and keys of deleted tables not at all", () => {
   const paths = { ...definitions[1]!, key: { partition: { name: "disk", type: "B" }, sort: { name: "file", type: "S" } } } as const;
   const plan = routerOperations.get("GetItem")!.parse({ TableName: "paths", Key: { disk: { B: "AAE=" }, file: { S: "é" } } },
     { region: "us-east-1", accountId: "000000000000", findTable: () => paths });
@@ -108,7 +108,7 @@ test("keys of bytes are told in base64, and those of tables that are gone not at
   assert.equal(keyText(key!, []), undefined);
 });
 
-test("readers go on after the last number they saw, and hear how many requests they missed", () => {
+test("readers continue after the last number they saw, and learn how many requests they missed", () => {
   const { recorder, note } = startRecorder();
   for (let i = 0; i < 5; i++) note("PutItem", put);
   const all = recorder.read(0, 10);
@@ -119,7 +119,7 @@ test("readers go on after the last number they saw, and hear how many requests t
   assert.deepEqual(numbers(recorder.read(900, 10)), [3, 4, 5], "the number is of an earlier run");
 });
 
-test("documents are kept for as long as somebody asked, and within the limits of the record", () => {
+test("bodies are recorded for the requested duration, within the log's limits", () => {
   const { recorder, note, time } = startRecorder("outline", { requestsMax: 10, bytesMax: 5000, readBytesMax: 3000 });
   recorder.ask("full", 10);
   note("PutItem", put);
@@ -133,7 +133,7 @@ test("documents are kept for as long as somebody asked, and within the limits of
   assert.deepEqual([last?.number, last?.input, recorder.detail], [5, undefined, "outline"]);
 });
 
-test("a client that did not wait for its answer is told from one that got it", () => {
+test("a client that disconnected before its response is distinguished from one that received it", () => {
   const { recorder, note } = startRecorder();
   note("PutItem", put);
   note("PutItem", put);
@@ -141,7 +141,7 @@ test("a client that did not wait for its answer is told from one that got it", (
   assert.deepEqual(recorder.read(0, 10).requests.map(({ status }) => status), [0, 200]);
 });
 
-test("a router that keeps no record does so when it is asked", () => {
+test("a router whose request log is off records on request", () => {
   const { recorder, note } = startRecorder("off");
   note("PutItem", put);
   assert.deepEqual(recorder.read(0, 10).requests, []);
@@ -150,7 +150,7 @@ test("a router that keeps no record does so when it is asked", () => {
   assert.deepEqual(numbers(recorder.read(0, 10)), [1]);
 });
 
-test("the order of requests stays as it was when somebody sets the clock", () => {
+test("the order of requests is unchanged when the wall clock is set", () => {
   const { recorder, note, time } = startRecorder();
   note("PutItem", put);
   time.startedAt -= 60_000;
@@ -160,15 +160,15 @@ test("the order of requests stays as it was when somebody sets the clock", () =>
   assert.equal(now, time.startedAt + time.now);
 });
 
-test("operators read and set the record by HTTP, and hear what they asked wrongly", () => {
+test("operators read and configure the request log over HTTP, and get errors for invalid parameters", () => {
   const { recorder, note } = startRecorder();
   const routes = recordRoutes(recorder);
   const ask = (method: "GET" | "POST", query: string): AdminAnswer =>
     routes[`${method} /requests`]!({ query: new URLSearchParams(query) } as AdminRequest) as AdminAnswer;
   assert.equal(ask("POST", "detail=full&forMs=60000").status, 200);
   note("PutItem", put);
-  const answer = ask("GET", "after=0&limit=1") as { readonly json: RecordedRequests };
-  assert.deepEqual([answer.json.detail, answer.json.requests[0]?.input], ["full", JSON.stringify(put)]);
+  const response = ask("GET", "after=0&limit=1") as { readonly json: RecordedRequests };
+  assert.deepEqual([response.json.detail, response.json.requests[0]?.input], ["full", JSON.stringify(put)]);
   assert.equal(ask("GET", `after=${Number.MAX_SAFE_INTEGER}&limit=10000`).status, 200);
   assert.equal(ask("POST", "detail=outline&forMs=3600000").status, 200);
   for (const wrong of ["after=x", "limit=10001", "after=-1"]) assert.equal(ask("GET", wrong).status, 400, wrong);

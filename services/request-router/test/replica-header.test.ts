@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nameReplicas } from "../src/replica-header.ts";
 
-test("the replicas that answered are named once each, and not more than a header holds", () => {
+test("the replicas that responded are named once each, up to a limit", () => {
   const one = { node: "node-2", partition: 17, replica: 4098, leads: false };
   assert.equal(nameReplicas([]), undefined);
   assert.equal(nameReplicas([one]), "node-2; partition=17; replica=4098; role=follower");

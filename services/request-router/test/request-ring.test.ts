@@ -1,22 +1,22 @@
-// The ring gives back each request as it was, whatever it shares with others.
+// Tests that the ring returns each request unchanged, whatever fields it shares with others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { KeptRequest } from "../src/record/recorded-request.ts";
+import type { RecordedRequest } from "../src/record/recorded-request.ts";
 import { RequestRing } from "../src/record/request-ring.ts";
 
 const key = { tableId: 1, bytes: "\x00\xffkey", isRange: false };
-const usual: KeptRequest = {
+const usual: RecordedRequest = {
   requestId: "first", operation: "GetItem", invocation: "call", attempts: "attempt=1", accessKeyId: "AK", remote: "::1",
   userAgent: "sdk", mentioned: ["Things"], planned: [], keys: [key], began: 1.5, ended: 2.5, status: 200, error: null,
-  replicas: "node-1", hindrances: 0, isRecognised: false, disturbance: null, documents: undefined, bytes: 700,
+  replicas: "node-1", retries: 0, isRecognised: false, faultEffect: null, documents: undefined, bytes: 700,
 };
-/** A new member of KeptRequest needs a line here, and a place in the ring. */
-const others: Record<keyof KeptRequest, readonly unknown[]> = {
+/** A new member of RecordedRequest needs a line here, and support in the ring. */
+const others: Record<keyof RecordedRequest, readonly unknown[]> = {
   requestId: ["second"], operation: ["PutItem"], invocation: [undefined, "", "é".repeat(300)], attempts: [undefined], accessKeyId: [""],
   remote: ["127.0.0.1"], userAgent: ["cli"], mentioned: [[], ["Others"]], planned: [[{ name: "Things" }]],
   keys: [[], [key, key], [{ ...key, tableId: 2 }], [{ ...key, isRange: true }], [{ ...key, bytes: "k".repeat(183) }]],
-  began: [0], ended: [9], status: [0], error: ["ThrottlingException"], replicas: [undefined], hindrances: [1], isRecognised: [true],
-  disturbance: ["lost"], documents: [{ output: "{}" }], bytes: [701],
+  began: [0], ended: [9], status: [0], error: ["ThrottlingException"], replicas: [undefined], retries: [1], isRecognised: [true],
+  faultEffect: ["lost"], documents: [{ output: "{}" }], bytes: [701],
 };
 
 test("requests that differ in any one thing stay different", () => {

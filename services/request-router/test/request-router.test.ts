@@ -1,6 +1,8 @@
-// A router that has just started, with one node that tells it the map when the test says so.
+// Tests a router that has just started, with one node that sends it the map when the test says so.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { signedHeaders } from "@azimuth/auth/sign-request.ts";
+import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -9,7 +11,6 @@ import { encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain, WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Transport, TransportHandlers } from "@azimuth/rpc/transport.ts";
 import { createRequestRouter } from "../src/request-router.ts";
-import { signedRequest } from "./signed-request.ts";
 
 const made = { accessKeyId: "made", secretAccessKey: "secret", accountId: "", userName: "", createdAt: 0 };
 const delta = {
@@ -18,7 +19,7 @@ const delta = {
 };
 
 function startRouter(nodes: readonly object[] = []) {
-  let tellsMap = false;
+  let sendsMap = false;
   const asked: string[] = [];
   let handlers: TransportHandlers | undefined;
   const transport: Transport = {
@@ -27,7 +28,7 @@ function startRouter(nodes: readonly object[] = []) {
     setRoute() {},
     send(to, message: WireMessage) {
       if (message.kind === "request" && message.method === "identify") asked.push(to);
-      if (message.kind !== "request" || message.method !== "watch" || !tellsMap) return;
+      if (message.kind !== "request" || message.method !== "watch" || !sendsMap) return;
       const body = encodeBody({ ...delta, nodes } as Plain);
       setImmediate(() => handlers?.message(to, { kind: "response", id: message.id, status: "ok", body, replica: 0, leads: false }));
     },
@@ -42,30 +43,40 @@ function startRouter(nodes: readonly object[] = []) {
     },
   );
   router.start();
-  return { router, asked, tellMap: () => void (tellsMap = true) };
+  return { router, asked, sendMap: () => void (sendsMap = true) };
 }
 
-test("a valid key is let in by a router that had not heard of it when the request came", { timeout: 20_000 }, async (context) => {
-  const { router, tellMap } = startRouter();
+/** Returns a DescribeLimits request, which a router serves by itself. */
+function signedRequest(accessKeyId: string): RouterRequest {
+  const [host, operation, body] = ["localhost", "DescribeLimits", "{}"];
+  const signed = signedHeaders({ host, operation, body, region: "us-east-1", now: Date.now() }, { ...made, accessKeyId });
+  return {
+    id: "r", method: "POST", path: "/", query: "", headers: { ...signed, host }, body: Buffer.from(body),
+    target: { api: "DynamoDB", operation },
+  };
+}
+
+test("a valid key is accepted by a router that did not know it when the request arrived", { timeout: 20_000 }, async (context) => {
+  const { router, sendMap } = startRouter();
   context.after(() => router.stop(() => {}));
-  const answers = [router.handle(await signedRequest()), router.handle(await signedRequest("invented"))];
-  tellMap();
+  const answers = [router.handle(signedRequest("made")), router.handle(signedRequest("invented"))];
+  sendMap();
   const [known, invented] = await Promise.all(answers);
   assert.equal(known?.status, 200, String(known?.body));
   assert.match(String(invented?.body), /UnrecognizedClientException/);
 });
 
-test("a router keeps asking the nodes that there are, and none that was given up for lost", { timeout: 20_000 }, async (context) => {
+test("a router keeps pinging the current nodes, and no retired one", { timeout: 20_000 }, async (context) => {
   const nodeOf = (number: number, more: object = {}) =>
     ({ number, name: `node-${number}`, zone: `az-${number}`, endpoint: "127.0.0.1:1", incarnation: "", state: "up", ...more });
-  const { router, asked, tellMap } = startRouter([nodeOf(2), nodeOf(3, { retired: true })]);
+  const { router, asked, sendMap } = startRouter([nodeOf(2), nodeOf(3, { retired: true })]);
   context.after(() => router.stop(() => {}));
-  tellMap();
+  sendMap();
   while (asked.filter((name) => name === "node-2").length < 2) await new Promise(setImmediate);
   assert.ok(!asked.includes("node-3"));
 });
 
-test("a router that has no map yet keeps asking the nodes that it was started with", { timeout: 20_000 }, async (context) => {
+test("a router without a map keeps pinging the nodes that it was started with", { timeout: 20_000 }, async (context) => {
   const { router, asked } = startRouter();
   context.after(() => router.stop(() => {}));
   while (asked.length < 2) await new Promise(setImmediate);

@@ -10,7 +10,7 @@ function identify(headers: Record<string, string>, key = "key", content: Uint8Ar
   return requestIdentity(headers, key, "PutItem", content, createSeededRandom("x"));
 }
 
-test("all attempts of one invocation are the same write, and tell that they are later ones", () => {
+test("all attempts of one invocation have the same token, and later ones have higher attempt numbers", () => {
   const first = identify({ "amz-sdk-invocation-id": "one", "amz-sdk-request": "attempt=1; max=3" });
   const third = identify({ "amz-sdk-invocation-id": "one", "amz-sdk-request": "attempt=3; max=3" });
   assert.deepEqual(first.token, third.token);

@@ -1,16 +1,16 @@
-// The fault "answers": which requests it strikes, what their clients see, and what has been carried out.
+// Tests response faults: which requests they affect, what clients see, and what has been executed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createResponseFaultInjector } from "../src/response-faults.ts";
-import { FatedNodes, type Reply } from "./fated-nodes.ts";
+import { ScriptedNodes, type Reply } from "./scripted-nodes.ts";
 
 type Answers = Omit<DeliveredFault<"answers">["fault"], "kind">;
 
-/** A router that these faults strike. */
-function affectedBy(...struck: readonly Answers[]) {
+/** Creates a router with these faults injected. */
+function affectedBy(...injected: readonly Answers[]) {
   const waited: number[] = [];
   const clock = {
     now: () => 0, wallNow: () => 0,
@@ -21,29 +21,29 @@ function affectedBy(...struck: readonly Answers[]) {
     },
   } as unknown as Clock;
   const faults = new ActiveFaults(clock);
-  faults.set(struck.map((fault, number) => ({ id: `${number}`, fault: { kind: "answers", ...fault }, restMs: null })));
+  faults.set(injected.map((fault, number) => ({ id: `${number}`, fault: { kind: "answers", ...fault }, restMs: null })));
   const random = createSeededRandom("answers");
-  const nodes = new FatedNodes(random, { responseFaults: createResponseFaultInjector({ faults, clock, random }) });
+  const nodes = new ScriptedNodes(random, { responseFaults: createResponseFaultInjector({ faults, clock, random }) });
   return { nodes, waited, faults };
 }
 
 const put = (id: string, TableName = "users"): object => ({ TableName, Item: { id: { S: id } } });
 const typeOf = ({ body }: Reply): string | undefined => (body["__type"] as string | undefined)?.split("#")[1];
 
-test("a request that a fault refuses has changed nothing, and ends as one that the service refuses", async () => {
-  const refusals = {
+test("a request that a fault rejects has changed nothing, and fails as on DynamoDB", async () => {
+  const statusByError = {
     InternalServerError: 500, ThrottlingException: 400, ProvisionedThroughputExceededException: 400,
   } as const;
-  for (const [disturbance, status] of Object.entries(refusals)) {
-    const { nodes, faults } = affectedBy({ disturbance: disturbance as keyof typeof refusals });
+  for (const [effect, status] of Object.entries(statusByError)) {
+    const { nodes, faults } = affectedBy({ disturbance: effect as keyof typeof statusByError });
     const reply = await nodes.call("PutItem", put("a"));
-    assert.deepEqual([reply.status, typeOf(reply), nodes.items.size], [status, disturbance, 0]);
+    assert.deepEqual([reply.status, typeOf(reply), nodes.items.size], [status, effect, 0]);
     faults.set([]);
     assert.equal((await nodes.call("PutItem", put("a"))).status, 200);
   }
 });
 
-test("a request whose answer is lost or late has been carried out", async () => {
+test("a request whose response is lost or delayed has been executed", async () => {
   const lost = affectedBy({ disturbance: "lost" });
   assert.equal((await lost.nodes.call("PutItem", put("a"))).status, 0);
   assert.equal(lost.nodes.items.size, 1);
@@ -52,7 +52,7 @@ test("a request whose answer is lost or late has been carried out", async () => 
   assert.deepEqual([late.nodes.items.size, late.waited], [1, [700]]);
 });
 
-test("a fault strikes the share of requests that it names, of its operation, table and keys only", async () => {
+test("a fault affects the given share of requests, and only its operation, table and keys", async () => {
   const some = affectedBy({ disturbance: "ThrottlingException", percent: 30 });
   let refused = 0;
   for (let i = 0; i < 200; i++) if ((await some.nodes.call("PutItem", put(`${i}`))).status === 400) refused++;
@@ -68,12 +68,12 @@ test("a fault strikes the share of requests that it names, of its operation, tab
   assert.equal(await statusOf("PutItem", event), 200);
 });
 
-test("an invalid request is refused as such", async () => {
+test("an invalid request still gets its validation error", async () => {
   const { nodes } = affectedBy({ disturbance: "InternalServerError" });
   assert.equal(typeOf(await nodes.call("PutItem", { TableName: "users", Item: {} })), "ValidationException");
 });
 
-test("who sends unprocessed items again gets all of them done", async () => {
+test("a client that retries unprocessed items eventually writes all of them", async () => {
   const { nodes } = affectedBy({ disturbance: "partly" });
   let left: unknown[] = Array.from({ length: 25 }, (_, number) => ({ PutRequest: { Item: { id: { S: `${number}` } } } }));
   const sizes: number[] = [];
@@ -90,7 +90,7 @@ test("who sends unprocessed items again gets all of them done", async () => {
   assert.deepEqual(body["UnprocessedKeys"], { users: { Keys: [Keys[0], Keys[2]] } });
 });
 
-test("only parts with such keys are handed back, and a single item never is", async () => {
+test("only parts with matching keys are left unprocessed, and a single item never is", async () => {
   const { nodes } = affectedBy({ disturbance: "partly", keyPrefix: "hot" });
   const write = async (...ids: readonly string[]): Promise<unknown> => {
     const users = ids.map((id) => ({ PutRequest: { Item: { id: { S: id } } } }));

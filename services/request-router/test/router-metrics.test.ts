@@ -1,4 +1,4 @@
-// Tests what the router's own metrics count, and that invented names of operations do not fill them.
+// Tests what the router's Prometheus metrics count, and that invented operation names add no labels.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";

@@ -1,5 +1,5 @@
-// Requests as the SDKs of all languages send them, over a socket: they are let in, and all attempts of one call are
-// known for one write, of which only the first may do without a look for what the others did.
+// Tests requests as the SDKs of all languages send them, over a socket. They must be authenticated, all attempts of one
+// call must have the same token, and only the first may skip the lookup of its idempotency record.
 import assert from "node:assert/strict";
 import { createHash, createHmac } from "node:crypto";
 import { test } from "node:test";
@@ -39,7 +39,7 @@ const signer = new SignatureV4({
   sha256: Sha256 as never, applyChecksum: false,
 });
 
-/** The request with a signature over these of its headers. */
+/** Signs the request over the given headers. */
 async function sign(own: Readonly<Record<string, string>>, signed: readonly string[]): Promise<string> {
   const headers: Record<string, string> = {
     Host: "localhost:8000", "Content-Type": "application/x-amz-json-1.0", "X-Amz-Target": "DynamoDB_20120810.PutItem",
@@ -64,12 +64,12 @@ interface Understood {
   readonly identity: RequestIdentity;
 }
 
-/** Sends the requests one after another, and tells what the router takes them for. */
+/** Sends the requests in sequence, and returns the identities that the router derives. */
 async function understand(requests: readonly string[]): Promise<readonly Understood[]> {
   const understood: Understood[] = [];
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
-    // Leave to send the body comes with a status of its own before the answer.
+    // 100 Continue has its own status line before the response.
     for (const each of requests) assert.match(String((await client.send(each).response()).status), /^[12]00$/);
     const findSecret = (key: string): string | undefined => (key === "AKIDEXAMPLE" ? secret : undefined);
     for (const request of handled.map((each) => routerRequest(each))) {
@@ -126,14 +126,14 @@ const recorded = ["attempt=1", "ttl=20261218T155747Z; attempt=2; max=10"].map((a
   "Content-Length": String(Buffer.byteLength(body)),
 }));
 
-test("recorded requests of botocore are let in with the signature that it made", { timeout: 20_000 }, async () => {
+test("recorded requests of botocore are accepted with their original signature", { timeout: 20_000 }, async () => {
   const [first, second] = await understand(recorded) as [Understood, Understood];
   assert.partialDeepStrictEqual([first.access, second.access], [letIn, letIn]);
   assert.deepEqual(second.identity.token, first.identity.token);
   assert.deepEqual([first.identity.attempt, second.identity.attempt], [0, 1000]);
 });
 
-test("a request that comes in chunks, or waits for leave to send its body, is the same one", { timeout: 20_000 }, async () => {
+test("a request is identified the same way if it is chunked or expects 100 Continue", { timeout: 20_000 }, async () => {
   const own = { "amz-sdk-invocation-id": "one", "amz-sdk-request": "attempt=1; max=3" };
   const plain = await sign(own, ["content-type", "x-amz-target"]);
   const waiting = await sign({ ...own, Expect: "100-continue" }, ["content-type", "x-amz-target"]);

@@ -1,19 +1,19 @@
-// What the AWS SDKs send besides the document: how each names a call, how it counts the attempts, and which headers it
-// signs. `source` says where that was read: a request that was recorded, or the SDK's own code, by its repository.
+// The headers of the AWS SDKs: how each identifies a call, how it counts attempts, and which headers it signs. `source`
+// names the evidence: a recorded request, or the SDK's repository.
 //
-// All send POST with `Content-Type: application/x-amz-json-1.0` and `X-Amz-Target`; what differs is here. The names are
-// written as the SDK writes them.
+// All send POST with `Content-Type: application/x-amz-json-1.0` and `X-Amz-Target`; only the differences are listed.
+// Header names are spelled as the SDK spells them.
 
 export interface SdkRequests {
   readonly client: string;
   readonly source: string;
-  /** The same in every attempt. */
+  /** The headers that are the same in every attempt. */
   readonly headers: Readonly<Record<string, string>>;
-  /** What the first, second and third attempts have besides. */
+  /** The additional headers of the first, second and third attempt. */
   readonly attempts: readonly [first: Attempt, second: Attempt, third: Attempt];
-  /** Names in lower case; `host` and `x-amz-date` are always signed. */
+  /** The signed headers, in lower case. `host` and `x-amz-date` are always signed. */
   readonly signed: readonly string[];
-  /** How its first attempt has to be taken: as the first, or as one that may be a later one. */
+  /** Whether the first attempt is recognisable as such, or must be treated as a possible retry. */
   readonly first: "told" | "not told";
 }
 
@@ -172,7 +172,7 @@ export const sdkRequests: readonly SdkRequests[] = [
   },
 ];
 
-/** These name no call: each of their requests is one of its own. */
+/** The clients that send no invocation ID, so that each of their requests is independent. */
 export const withoutInvocation: readonly Pick<SdkRequests, "client" | "source" | "headers">[] = [
   { client: "Go 1", source: "aws/aws-sdk-go: aws/corehandlers", headers: { "User-Agent": "aws-sdk-go/1.44.0 (go1.19; linux; amd64)" } },
   { client: "Python, older", source: "boto/botocore: endpoint.py", headers: { "User-Agent": "Botocore/1.10.0" } },

@@ -1,4 +1,4 @@
-// Tests that a router counts what tables use, and refuses what is more than a table has.
+// Tests that a router meters the capacity that tables consume, and throttles the excess.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
@@ -16,8 +16,8 @@ const orders = {
   indexes: [index],
 } as unknown as TableDefinition;
 
-/** `answers`: whether the control plane does. */
-function admissionBench(table: TableDefinition, outcome: Outcome, answers = true) {
+/** `responds` says whether the control plane responds. */
+function admissionBench(table: TableDefinition, outcome: Outcome, responds = true) {
   const clock = new ManualClock();
   const follower = new MapFollower();
   follower.applyDelta({
@@ -29,7 +29,7 @@ function admissionBench(table: TableDefinition, outcome: Outcome, answers = true
   const controlClient: ControlClient = {
     send(command, _options, done) {
       drawn.push(command);
-      if (answers) done({ status: "ok", outcome: { grants: [0, 0, 0] } });
+      if (responds) done({ status: "ok", outcome: { grants: [0, 0, 0] } });
     },
   };
   const admission = new TableAdmission({ clock, follower, controlClient, router: "router-1", enforcement: "enforce" });
@@ -45,14 +45,14 @@ function admissionBench(table: TableDefinition, outcome: Outcome, answers = true
   return { clock, admission, write, drawn };
 }
 
-test("a router lets a table's part of half a second through, then asks for more, and refuses what is beyond", () => {
+test("a router admits half a second of a table's capacity, then asks for more, and throttles the excess", () => {
   const { clock, admission, write, drawn } = admissionBench({ ...orders, indexes: [] }, { units: 2 });
   admission.start();
   clock.advance(1000);
   assert.deepEqual(drawn, [], "nobody asked for anything");
   for (let count = 0; count < 3; count++) assert.equal(write(), undefined);
   assert.equal(write()?.type, "ProvisionedThroughputExceededException");
-  assert.equal(write(1), undefined, "a retry may have been carried out before");
+  assert.equal(write(1), undefined, "a retry may have been applied before");
   clock.advance(500);
   assert.deepEqual(drawn, [{
     operation: "DrawCapacity", router: "router-1",
@@ -66,9 +66,9 @@ test("a router lets a table's part of half a second through, then asks for more,
   admission.stop();
 });
 
-test("a router asks for more only once the control plane has answered", () => {
-  for (const [answers, count] of [[true, 2], [false, 1]] as const) {
-    const { clock, admission, write, drawn } = admissionBench({ ...orders, indexes: [] }, { units: 1 }, answers);
+test("a router asks for more capacity only after the control plane has responded", () => {
+  for (const [responds, count] of [[true, 2], [false, 1]] as const) {
+    const { clock, admission, write, drawn } = admissionBench({ ...orders, indexes: [] }, { units: 1 }, responds);
     admission.start();
     for (let round = 0; round < 2; round++) {
       write();
@@ -78,7 +78,7 @@ test("a router asks for more only once the control plane has answered", () => {
   }
 });
 
-test("an index that is short of write capacity holds up its table, and the reason names it", () => {
+test("an index that is out of write capacity throttles its table, and the reason names it", () => {
   const { admission, write } = admissionBench(orders, { units: 1, indexUnits: { local: {}, global: { ByDate: 1 } } });
   assert.equal(write(), undefined);
   const refused = write();
@@ -89,14 +89,14 @@ test("an index that is short of write capacity holds up its table, and the reaso
     [["Orders", undefined, 1], ["Orders", "ByDate", 1]]);
 });
 
-test("a table whose limits are only counted is refused nothing", () => {
+test("a table whose capacity is only metered is never throttled", () => {
   const counted = { ...orders, indexes: [], tags: { "azimuth:capacity": "count" } };
   const { admission, write } = admissionBench(counted, { units: 5 });
   for (let count = 0; count < 4; count++) assert.equal(write(), undefined);
   assert.deepEqual(admission.usage()[0]?.lastHour.over, { TableWriteProvisionedThroughputExceeded: 3 });
 });
 
-test("what a partition refuses is counted as throttled and uses nothing", () => {
+test("a command that a partition throttles is counted as throttled and consumes nothing", () => {
   const reasons = [{ reason: "IndexWriteKeyRangeThroughputExceeded", resource: "table/Orders/index/ByDate" }];
   const refused = { type: "ThrottlingException", message: "too much", reasons };
   const { admission, write } = admissionBench(orders, { refused, units: 5 });
@@ -107,13 +107,13 @@ test("what a partition refuses is counted as throttled and uses nothing", () => 
     { readUnits: 0, writeUnits: 0, throttled: { IndexWriteKeyRangeThroughputExceeded: 1 }, over: {} });
 });
 
-test("an index that the router's map has no more uses nothing", () => {
+test("an index that is no longer in the router's map consumes nothing", () => {
   const { admission, write } = admissionBench(orders, { units: 1, indexUnits: { local: {}, global: { Gone: 1, ByDate: 1 } } });
   write();
   assert.deepEqual(admission.usage().map(({ index: name }) => name), [undefined, "ByDate"]);
 });
 
-test("what a table has used is kept for an hour, and in all until the table is gone", () => {
+test("a table's usage is kept per minute for an hour, and in total until the table is deleted", () => {
   const clock = new ManualClock();
   const usage = new TableUsage(clock);
   const seen = () => usage.all(() => true).map(({ sinceStart, lastHour, lastMinute }) =>

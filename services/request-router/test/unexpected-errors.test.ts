@@ -1,4 +1,4 @@
-// An unexpected exception in the HTTP front, in another service's handler or in the trail writer ends no process.
+// Tests that an unexpected exception in the HTTP server, a service's handler or the trail writer ends no process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -33,10 +33,10 @@ test("a handler that throws costs one request a 500, and the connection serves t
 test("another service responds with a 500 in its own protocol", async () => {
   const { log, reported } = recordingLogger();
   const api = { signingName: "other" };
-  const answer = await handleServiceRequest(
+  const response = await handleServiceRequest(
     { log, authenticate() {}, awsServices: [{ api, read: (request) => jsonCall(request, "Other"), handle: bug }] },
     { id: "1", method: "POST", path: "/", query: "", headers: { "x-amz-target": "Other.Call" }, body: Buffer.from("{}") });
-  assert.deepEqual([answer?.status, answer?.body], [500, '{"__type":"InternalServerError","message":"Internal server error"}']);
+  assert.deepEqual([response?.status, response?.body], [500, '{"__type":"InternalServerError","message":"Internal server error"}']);
   assert.deepEqual(reported, ["request: TypeError: planted"]);
 });
 

@@ -87,23 +87,24 @@ export class AccountStore {
     while (clock.now() < deadline) {
       const { version, changes, result } = this.#attempt(work);
       const isRead = changes.length === 0;
-      const answer = await promised<ControlResult>((done) => controlClient.send(
+      const response = await promised<ControlResult>((done) => controlClient.send(
         { operation: "ChangeAccount", version, changes },
         {
           trace: "account", deadlineMs: Math.max(1, deadline - clock.now()), repeatable: isRead,
           identity: isRead ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 },
         }, done));
-      if (answer.status !== "ok") {
-        throw failureOf({ kind: answer.mayHaveHappened && !isRead ? "unknown" : "unavailable", reason: answer.reason });
+      if (response.status !== "ok") {
+        throw failureOf({ kind: response.mayHaveHappened &&
+          !isRead ? "unknown" : "unavailable", reason: response.reason });
       }
-      const { refused, ignored, accountVersion = 0 } = answer.outcome;
+      const { refused, ignored, accountVersion = 0 } = response.outcome;
       if (refused !== undefined) throw awsError(refused.type, refused.message);
       await this.follow(() => this.copy.version >= accountVersion, deadline);
       if (ignored === true) continue;
       if (result instanceof DynamoDbException) throw result;
       return result;
     }
-    throw failureOf({ kind: "unavailable", reason: "other changes of the account took all its time" });
+    throw failureOf({ kind: "unavailable", reason: "concurrent changes to the account caused a timeout" });
   }
 
   #attempt<Output>(work: Work<Output>) {

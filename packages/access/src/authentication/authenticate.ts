@@ -26,9 +26,9 @@ export interface KeyHolder extends Caller {
  * Returns the caller of a request, or throws a DynamoDbException. Returns a promise only if it has to wait. `service`
  * is the signing name that the signature must have, and defaults to DynamoDB's.
  */
-export type Authenticate = (request: Signed, service?: string) => Answer;
+export type Authenticate = (request: Signed, service?: string) => CallerResult;
 
-type Answer = Caller | Promise<Caller>;
+type CallerResult = Caller | Promise<Caller>;
 
 /** A request to any service. */
 type Signed = Omit<RouterRequest, "target">;
@@ -47,7 +47,7 @@ export interface AuthenticatorDeps {
   /** If false, every request is accepted as anonymous. */
   readonly enabled: boolean;
   /** How long a request waits for the first map. */
-  readonly patienceMs: number;
+  readonly mapWaitMs: number;
 }
 
 /** The minimum pause between map refreshes, so that invented keys cannot overload the control plane. */
@@ -74,7 +74,7 @@ export function createAuthenticator(deps: AuthenticatorDeps): Authenticate {
     const whole = repeated === undefined ? request : { ...request, headers: repeated };
     return verifyRequest(whole, { now: clock.wallNow(), findSecret, keys, service, strictRegion });
   };
-  const callerOf = (request: Signed, service?: string, verdict = verify(request, service)): Answer => {
+  const callerOf = (request: Signed, service?: string, verdict = verify(request, service)): CallerResult => {
     if (verdict.kind === "refused") throw verdict.exception;
     const waited = strictCheck?.(request, verdict.claim);
     return waited?.then(() => callerOf(request, service)) ?? holder ?? { accessKeyId: verdict.accessKeyId };
@@ -95,7 +95,7 @@ export function createAuthenticator(deps: AuthenticatorDeps): Authenticate {
  * router gets no map in time.
  */
 function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
-  const { clock, follower, refreshMap, syncMap, patienceMs } = deps;
+  const { clock, follower, refreshMap, syncMap, mapWaitMs } = deps;
   let next: Promise<void> | undefined;
   let quietUntil = 0;
 
@@ -106,7 +106,7 @@ function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
         unsubscribe();
         settle();
       };
-      const timer = clock.after(patienceMs, () => end(() => reject(withoutKeys())));
+      const timer = clock.after(mapWaitMs, () => end(() => reject(withoutKeys())));
       const unsubscribe = follower.onChange(() => end(resolve));
     });
 
@@ -125,6 +125,6 @@ function createKeyLearner(deps: AuthenticatorDeps): () => Promise<void> {
 }
 
 function withoutKeys(): DynamoDbException {
-  const reason = "This router has not reached the cluster yet, so it cannot tell who may call.";
+  const reason = "This router has not reached the cluster yet, so it cannot authenticate requests.";
   return new DynamoDbException("ServiceUnavailableException", reason, 503);
 }

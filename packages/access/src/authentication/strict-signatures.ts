@@ -51,8 +51,9 @@ export function createStrictCheck({ clock, steadyClock }: StrictDeps, ownHosts: 
         return pause(clock, verdict.waitMs);
       case "sign-again":
         return pause(clock, signAgainMs).then(() => {
-          throw new DynamoDbException("ThrottlingException", "Rate exceeded: this router lets a signature in once, " +
-            "and this one may have been used. Equal calls of one second need a signed header that tells them apart.");
+          throw new DynamoDbException("ThrottlingException",
+            "Rate exceeded: this router accepts a signature only once, " +
+            "and this one may have been used. Identical calls within one second must differ in a signed header.");
         });
       case "expired":
         throw invalid(`Signature expired: ${time} is now earlier than ${formatBasicTime(verdict.limit)} ` +

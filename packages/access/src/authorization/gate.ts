@@ -23,5 +23,5 @@ export interface Gate {
   /** Waits briefly until this router enforces the table's current policies. */
   followPolicies(table: TableDefinition): Promise<void>;
   /** Audits an authenticated request and its response. */
-  answered(request: RouterRequest, admitted: AdmittedRequest, answer: HttpResponse): void;
+  completed(request: RouterRequest, admitted: AdmittedRequest, response: HttpResponse): void;
 }

@@ -28,7 +28,7 @@ export interface TableGateDeps {
 /** How long the response to a policy change waits for this router's map to show it. */
 const followMs = 2000;
 
-export function createTableGate(deps: TableGateDeps): Omit<Gate, "answered"> {
+export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
   const { clock, follower, accountStore, authorizer, tables, isEnforced } = deps;
   let hasPolicies: boolean | undefined;
   follower.onChange(() => (hasPolicies = undefined));
@@ -42,12 +42,12 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "answered"> {
         if (need.place === undefined || !(error instanceof DynamoDbException)) throw error;
         (denials ??= [])[need.place] = error;
       }
-      if (operation.name === "PutResourcePolicy") refuseLockOut(sender, need, input);
+      if (operation.name === "PutResourcePolicy") preventLockOut(sender, need, input);
     }
     return denials === undefined ? context : { ...context, denials };
   };
 
-  const refuseLockOut = (sender: Sender, need: Need, input: unknown): void => {
+  const preventLockOut = (sender: Sender, need: Need, input: unknown): void => {
     const { Policy, ConfirmRemoveSelfResourceAccess: isConfirmed } = objectIn(input);
     if (isConfirmed === true || typeof Policy !== "string") return;
     const policy = { document: checkedResourcePolicy(Policy), revision: "" };

@@ -63,7 +63,7 @@ function explainAccess(deps: ExplainerDeps, input: Input, asker: Sender): object
     (need, guard) => ofKeys.push(authorizer.explain(sender, need, guard)));
   if (typical === undefined) validate(operation, request, { ...tables, now: asker.now, ...(keys && { keys }) });
   const own = needsOf(operation.name, request, tables).map((need) => authorizer.explain(sender, need));
-  if (own.length === 0) throw validationException(`${name} would carry out nothing: no statement is well formed`);
+  if (own.length === 0) throw validationException(`${name} would execute nothing: no statement is well formed`);
   return { Explanations: [...own, ...ofKeys] };
 }
 
@@ -73,7 +73,7 @@ function validate(operation: AdmittedRequest["operation"], request: unknown, con
   } catch (error) {
     if (!(error instanceof DynamoDbException)) throw error;
     const advice = error.type === "ValidationException" ? "Give the whole request as JSON." : "The table has to exist.";
-    throw new DynamoDbException(error.type, `${advice} ${operation.name} refuses this one: ${error.message}`);
+    throw new DynamoDbException(error.type, `${advice} ${operation.name} rejects this request: ${error.message}`);
   }
 }
 

@@ -18,16 +18,16 @@ export async function replaceRootKey(deps: RootKeyDeps, sender: Sender): Promise
   if (old === undefined) {
     throw awsError("AccessDeniedException", "Only the root access key can replace itself, and not with --no-auth.");
   }
-  const answer = await promised<ControlResult>((done) => controlClient.send(
+  const response = await promised<ControlResult>((done) => controlClient.send(
     { operation: "CreateCredential", userName: old.userName, replaces: old.accessKeyId },
     {
       trace: sender.request.id, deadlineMs, repeatable: false,
       identity: { requestToken: newIdentity(random).token, firstAttempt: 0 },
     }, done));
-  if (answer.status !== "ok") {
-    throw failureOf({ kind: answer.mayHaveHappened ? "unknown" : "unavailable", reason: answer.reason });
+  if (response.status !== "ok") {
+    throw failureOf({ kind: response.mayHaveHappened ? "unknown" : "unavailable", reason: response.reason });
   }
-  const { refused, credential } = answer.outcome;
+  const { refused, credential } = response.outcome;
   if (refused !== undefined) throw awsError(refused.type, refused.message);
   await accountStore.follow(() => follower.credential(old.accessKeyId) === undefined, clock.now() + deadlineMs);
   await accountStore.run(({ account, remove }) => account.all("seal").forEach(remove), { mayBeOld: false });

@@ -31,7 +31,7 @@ export function typicalRequest(name: string, place: string, tables: ParseContext
     throw validationException(`The table ${TableName} has no index ${IndexName}`);
   }
   if (index !== undefined && !/^(Query|Scan|PartiQLSelect|SearchVectors)$|ContributorInsights$/.test(name)) {
-    throw validationException(`${name} is not done to an index`);
+    throw validationException(`${name} does not apply to an index`);
   }
   if (/^(DescribeStream|GetShardIterator|GetRecords)$/.test(name)) {
     const stream = table.streams?.findLast(({ isHidden }) => isHidden !== true);

@@ -8,7 +8,7 @@ import { needsOf } from "@azimuth/operations/permissions/needs.ts";
 import { servicePermissions } from "../authorization/service-permissions.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { parseBounded } from "@azimuth/cluster/client/outcomes.ts";
-import type { AnsweredCall, Category } from "./trail-record.ts";
+import type { AuditedCall, Category } from "./trail-record.ts";
 
 const resourcesMax = 100;
 
@@ -16,7 +16,7 @@ export function categoryOf({ service, operation }: Omit<NamedCall, "input">): Ca
   return service.audit?.dataOperations?.has(operation) === true ? "Data" : "Management";
 }
 
-export function tableCall(call: NamedCall, { status, body }: HttpResponse, tables: ParseContext): AnsweredCall {
+export function tableCall(call: NamedCall, { status, body }: HttpResponse, tables: ParseContext): AuditedCall {
   let needs: readonly Need[] = [];
   try {
     needs = parseBounded(() => needsOf(call.operation, call.input, tables));
@@ -27,15 +27,15 @@ export function tableCall(call: NamedCall, { status, body }: HttpResponse, table
   const readOnly = needs.length > 0
     && needs.every(({ action }) => isReadOnly(call, action.slice(action.indexOf(":") + 1)));
   const isRead = body.length > 0 && (status !== 200 || (category === "Management" && !readOnly));
-  const answer = objectIn(isRead && JSON.parse(String(body)));
-  const { __type, Message, message = Message } = answer;
+  const response = objectIn(isRead && JSON.parse(String(body)));
+  const { __type, Message, message = Message } = response;
   const error = { type: nameIn(__type).replace(/^.*#/, ""), message: nameIn(message) };
   const resources = resourcesOf(needs.map(({ resource }) => resource));
-  return { ...call, category, readOnly, resources, ...(status === 200 ? { output: answer } : { error }) };
+  return { ...call, category, readOnly, resources, ...(status === 200 ? { output: response } : { error }) };
 }
 
 /** `result` is the call's output or its DynamoDbException. */
-export function serviceCall(call: NamedCall, result: object, tables: ParseContext): AnsweredCall {
+export function serviceCall(call: NamedCall, result: object, tables: ParseContext): AuditedCall {
   const declared = call.service.audit?.resources?.(objectIn(call.input), result) ?? [];
   return {
     ...call, category: categoryOf(call), readOnly: isReadOnly(call, call.operation),

@@ -61,7 +61,7 @@ async function find(files: LogFiles, search: ReturnType<typeof readSearch>, log:
   for (const { key, began } of await files.list()) {
     if (began + fileSpanMs < (found[size]?.time ?? start)) break;
     const records = began > latest ? [] : await files.read(key);
-    if (records === undefined) log.warn("a file of the trail is damaged", { key });
+    if (records === undefined) log.warn("a trail log file is corrupt", { key });
     for (const [at, record] of (records ?? []).entries()) {
       const time = timeOf(record);
       const order = `${new Date(time).toISOString()}_${String(at).padStart(5, "0")}_${record.eventID}`;

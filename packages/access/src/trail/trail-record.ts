@@ -10,7 +10,7 @@ import { addressOf, type Sender } from "@azimuth/aws-protocol/sender.ts";
 export type Category = "Management" | "Data";
 export type TrailRecord = ReturnType<typeof trailRecord>;
 
-export interface AnsweredCall extends NamedCall {
+export interface AuditedCall extends NamedCall {
   readonly category: Category;
   /** The ARNs of the resources that the call names. */
   readonly resources: readonly string[];
@@ -20,7 +20,7 @@ export interface AnsweredCall extends NamedCall {
 }
 
 /** Matches secrets, members of management calls that hold item values, and the query protocol's own members. */
-const neverKept =
+const redactedMembers =
   /Secret|Password|Private|Plaintext|Blob$|^(Session|WebIdentity)Token$|TokenCode|SAML|ExternalId|^Filter|^(Action|Version)$/;
 const depthMax = 10;
 /** The maximum JSON length of the recorded parameters, and of the recorded response. */
@@ -28,7 +28,7 @@ const partLengthMax = 24_000;
 const textLengthMax = 1024;
 
 export function trailRecord(
-  sender: Sender, call: AnsweredCall, { region, eventID }: Record<"region" | "eventID", string>,
+  sender: Sender, call: AuditedCall, { region, eventID }: Record<"region" | "eventID", string>,
 ) {
   const { request, identity: { accountId }, now } = sender;
   const { service: { api, audit = {} }, operation, category, readOnly, error } = call;
@@ -108,6 +108,6 @@ function withoutSecrets(value: unknown, depth: number): unknown {
   if (typeof value !== "object" || value === null || value instanceof Date) return value;
   if (depth > depthMax || value instanceof Uint8Array) return undefined;
   if (Array.isArray(value)) return value.map((each) => withoutSecrets(each, depth + 1));
-  return Object.fromEntries(Object.entries(value).filter(([name]) => !neverKept.test(name))
+  return Object.fromEntries(Object.entries(value).filter(([name]) => !redactedMembers.test(name))
     .map(([name, each]) => [name.charAt(0).toLowerCase() + name.slice(1), withoutSecrets(each, depth + 1)]));
 }

@@ -18,7 +18,7 @@ import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { categoryOf, serviceCall, tableCall } from "./audited-calls.ts";
 import { LogFiles, logLimits } from "./log-files.ts";
 import { maySelectData, selects } from "./selectors.ts";
-import { trailRecord, type AnsweredCall, type Category } from "./trail-record.ts";
+import { trailRecord, type AuditedCall, type Category } from "./trail-record.ts";
 
 export interface TrailDeps {
   readonly clock: Clock;
@@ -59,18 +59,18 @@ export class TrailWriter {
   }
 
   /** Returns whether the call may produce a record. */
-  takes(call: Omit<NamedCall, "input">): boolean {
+  mayRecord(call: Omit<NamedCall, "input">): boolean {
     return categoryOf(call) === "Management" || this.#deps.accountStore.copy.trails.some(maySelectData);
   }
 
-  noteOfTables(sender: Sender, call: NamedCall, answer: HttpResponse): void {
-    this.#note(sender, tableCall(call, answer, this.#deps.tables));
+  auditTableCall(sender: Sender, call: NamedCall, response: HttpResponse): void {
+    this.#note(sender, tableCall(call, response, this.#deps.tables));
   }
 
-  noteOfService(sender: Sender, call: NamedCall, result: object): void {
+  auditServiceCall(sender: Sender, call: NamedCall, result: object): void {
     const isDeniedOnly = call.service.audit?.deniedOnly?.has(call.operation) === true;
     const isDenied = result instanceof DynamoDbException && result.type === "AccessDeniedException";
-    if (!this.takes(call) || (isDeniedOnly && !isDenied)) return;
+    if (!this.mayRecord(call) || (isDeniedOnly && !isDenied)) return;
     this.#note(sender, serviceCall(call, result, this.#deps.tables));
   }
 
@@ -101,7 +101,7 @@ export class TrailWriter {
     });
   }
 
-  #note(sender: Sender, call: AnsweredCall): void {
+  #note(sender: Sender, call: AuditedCall): void {
     const { clock, accountStore, random, tables: { region } } = this.#deps;
     const record = trailRecord({ ...sender, now: clock.wallNow() }, call, { region, eventID: newUuid(random) });
     const trails = accountStore.copy.trails.filter((trail) => selects(trail, record));
@@ -119,7 +119,7 @@ export class TrailWriter {
 
   async #flushOne(files: LogFiles): Promise<void> {
     const { clock, log } = this.#deps;
-    if (files.lost > 0) log.warn("records of the trail were given up", { records: files.lost });
+    if (files.lost > 0) log.warn("trail records were dropped", { records: files.lost });
     files.lost = 0;
     try {
       await files.flush(clock.wallNow());

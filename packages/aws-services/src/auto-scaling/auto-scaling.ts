@@ -17,8 +17,8 @@ import {
 } from "@azimuth/aws-protocol/resource-tags.ts";
 import { scalingPermissions } from "./permissions.ts";
 import {
-  describePolicy, describeTarget, dimensionOf, filterIn, integerIn, parseConfiguration, readWhose, resourceOf, textIn,
-  type Members, type Whose,
+  describePolicy, describeTarget, dimensionOf, filterIn, integerIn, parseConfiguration, readTargetKey, resourceOf,
+  textIn, type Members, type TargetKey,
 } from "./scaling-members.ts";
 import { ScalingStore, type Scaled, type ScalingStoreDeps } from "./scaling-store.ts";
 
@@ -68,20 +68,20 @@ class AutoScaling {
   }
 
   async register(input: Members): Promise<object> {
-    const whose = readWhose(input);
+    const key = readTargetKey(input);
     const tags = readTags(input["Tags"], tagError);
     const suspended = objectIn(input["SuspendedState"]);
     const flag = (name: string, was: boolean | undefined): boolean =>
       typeof suspended[name] === "boolean" ? suspended[name] : was ?? false;
     const { clock, accountId } = this.#deps;
-    const { arn } = await this.#store.change(whose, (before, table): ScalableTarget => {
-      checkScalable(table, whose);
+    const { arn } = await this.#store.change(key, (before, table): ScalableTarget => {
+      checkScalable(table, key);
       if (before !== undefined && Object.keys(tags).length > 0) {
         throw validationException("The scalable target that you tried to tag already exists. To update tags on an "
           + "existing scalable target, use the TagResource API.");
       }
       return {
-        ...(whose.index === undefined ? {} : { index: whose.index }), direction: whose.direction,
+        ...(key.index === undefined ? {} : { index: key.index }), direction: key.direction,
         ...boundsIn(input, before), arn: before?.arn ?? this.#arn("scalable-target", this.#id()),
         roleArn: globalArn("iam", accountId, serviceRole),
         createdAt: before?.createdAt ?? clock.wallNow(),
@@ -95,8 +95,8 @@ class AutoScaling {
   }
 
   async deregister(input: Members): Promise<object> {
-    const whose = readWhose(input);
-    await this.#store.change(whose, (before) => void registered(before, whose));
+    const key = readTargetKey(input);
+    await this.#store.change(key, (before) => void registered(before, key));
     return {};
   }
 
@@ -107,20 +107,20 @@ class AutoScaling {
   }
 
   async putPolicy(input: Members): Promise<object> {
-    const whose = readWhose(input);
+    const key = readTargetKey(input);
     const name = textIn(input, "PolicyName") ?? "";
     if (name === "") throw validationException("PolicyName must be specified.");
     if (name.length > policyNameMax) throw validationException(`PolicyName has at most ${policyNameMax} characters.`);
-    const { policies } = await this.#store.change(whose, (stored) => {
-      const target = registered(stored, whose);
-      const configuration = parseConfiguration(input, whose);
+    const { policies } = await this.#store.change(key, (stored) => {
+      const target = registered(stored, key);
+      const configuration = parseConfiguration(input, key);
       const before = target.policies.find((policy) => policy.name === name);
       // A target has one possible metric. Older versions accepted several policies, which can still be updated.
       if (before === undefined && target.policies.length > 0) {
         throw validationException("Only one TargetTrackingScaling policy for a given metric specification is allowed.");
       }
       const policy: ScalingPolicy = {
-        name, ...configuration, arn: before?.arn ?? this.#policyArn(whose, name),
+        name, ...configuration, arn: before?.arn ?? this.#policyArn(key, name),
         createdAt: before?.createdAt ?? this.#deps.clock.wallNow(),
       };
       return { ...target, policies: [...target.policies.filter((each) => each !== before), policy] };
@@ -129,13 +129,13 @@ class AutoScaling {
   }
 
   async deletePolicy(input: Members): Promise<object> {
-    const whose = readWhose(input);
+    const key = readTargetKey(input);
     const name = textIn(input, "PolicyName") ?? "";
-    await this.#store.change(whose, (stored) => {
-      const target = registered(stored, whose);
+    await this.#store.change(key, (stored) => {
+      const target = registered(stored, key);
       const policies = target.policies.filter((policy) => policy.name !== name);
       if (policies.length < target.policies.length) return { ...target, policies };
-      throw notFound("scaling policy found", whose, `, policy name: ${name}`);
+      throw notFound("scaling policy found", key, `, policy name: ${name}`);
     });
     return {};
   }
@@ -171,7 +171,7 @@ class AutoScaling {
           ActivityId: `${target.arn.split("/").at(-1)}-${at}`, ServiceNamespace: "dynamodb",
           ResourceId: resourceOf(table, target), ScalableDimension: dimensionOf(target),
           Description: `The ${target.direction} capacity units were ${what}.`,
-          Cause: "The traffic of the last minutes asked for it.", StartTime: at / 1000, EndTime: at / 1000,
+          Cause: "Recent traffic was off the target utilization.", StartTime: at / 1000, EndTime: at / 1000,
           StatusCode: "Successful",
         }]);
     });
@@ -194,7 +194,7 @@ class AutoScaling {
     return regionalArn("application-autoscaling", this.#deps, `${kind}/${rest}`);
   }
 
-  #policyArn({ resource }: Whose, name: string): string {
+  #policyArn({ resource }: TargetKey, name: string): string {
     const policy = `scalingPolicy:${this.#id()}:resource/dynamodb/${resource}:policyName/${name}`;
     return regionalArn("autoscaling", this.#deps, policy);
   }
@@ -204,7 +204,7 @@ class AutoScaling {
   }
 }
 
-function checkScalable(table: TableDefinition | undefined, { index, resource }: Whose): void {
+function checkScalable(table: TableDefinition | undefined, { index, resource }: TargetKey): void {
   const isThere = index === undefined || table?.indexes?.some((each) => each.kind === "global" && each.name === index);
   if (table === undefined || isThere !== true) {
     throw validationException(`DynamoDB ${index === undefined ? "table" : "index"} does not exist: ${resource}`);
@@ -226,8 +226,8 @@ function boundsIn(input: Members, before: ScalableTarget | undefined): Pick<Scal
   return { minUnits, maxUnits };
 }
 
-function registered(target: ScalableTarget | undefined, whose: Whose): ScalableTarget {
-  if (target === undefined) throw notFound("scalable target registered", whose);
+function registered(target: ScalableTarget | undefined, key: TargetKey): ScalableTarget {
+  if (target === undefined) throw notFound("scalable target registered", key);
   return target;
 }
 
@@ -235,7 +235,7 @@ function unknownArn(): DynamoDbException {
   return new DynamoDbException("ResourceNotFoundException", "Scalable Target not found", 404);
 }
 
-function notFound(what: string, { resource, direction, index }: Whose, more = ""): DynamoDbException {
+function notFound(what: string, { resource, direction, index }: TargetKey, more = ""): DynamoDbException {
   const dimension = dimensionOf({ direction, ...(index === undefined ? {} : { index }) });
   return new DynamoDbException("ObjectNotFoundException", `No ${what} for service namespace: dynamodb, `
     + `resource ID: ${resource}, scalable dimension: ${dimension}${more}`);

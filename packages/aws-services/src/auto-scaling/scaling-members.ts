@@ -7,7 +7,7 @@ import { objectIn } from "@azimuth/operations/permissions/need.ts";
 export type Members = Readonly<Record<string, unknown>>;
 
 /** The key of a scalable target: a table or index, and its read or write capacity. */
-export interface Whose {
+export interface TargetKey {
   readonly table: string;
   readonly index?: string | undefined;
   readonly direction: "read" | "write";
@@ -19,7 +19,7 @@ const integerMax = 2 ** 31 - 1;
 const resourceForm = /^table\/([a-zA-Z0-9_.-]+)(?:\/index\/([a-zA-Z0-9_.-]+))?$/;
 const dimensionForm = /^dynamodb:(table|index):(Read|Write)CapacityUnits$/;
 
-export function readWhose(input: Members): Whose {
+export function readTargetKey(input: Members): TargetKey {
   for (const member of ["ServiceNamespace", "ResourceId", "ScalableDimension"]) {
     if (typeof input[member] === "string" && input[member] !== "") continue;
     const name = `${member.charAt(0).toLowerCase()}${member.slice(1)}`;
@@ -46,7 +46,7 @@ export function dimensionOf({ index, direction }: Pick<ScalableTarget, "index" |
 
 /** Parses the configuration of a target tracking policy. */
 export function parseConfiguration(
-  input: Members, { direction }: Whose,
+  input: Members, { direction }: TargetKey,
 ): Omit<ScalingPolicy, "name" | "arn" | "createdAt"> {
   const type = textIn(input, "PolicyType") ?? "StepScaling";
   if (type !== "TargetTrackingScaling") {

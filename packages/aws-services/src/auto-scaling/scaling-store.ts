@@ -13,7 +13,7 @@ import { isSameTarget, versionOfTarget, type ScalableTarget } from "@azimuth/mod
 import type { DescribeTableCommand, SetScalingCommand } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { promised } from "@azimuth/cluster/client/outcomes.ts";
-import type { Whose } from "./scaling-members.ts";
+import type { TargetKey } from "./scaling-members.ts";
 
 export interface ScalingStoreDeps {
   readonly clock: Clock;
@@ -48,17 +48,17 @@ export class ScalingStore {
   }
 
   async change<After extends ScalableTarget | undefined>(
-    { table: name, index, direction }: Omit<Whose, "resource">, change: Change<After>,
+    { table: name, index, direction }: Omit<TargetKey, "resource">, change: Change<After>,
   ): Promise<After> {
     const { clock } = this.#deps;
-    const whose = { direction, ...(index === undefined ? {} : { index }) };
+    const key = { direction, ...(index === undefined ? {} : { index }) };
     for (const deadline = clock.now() + deadlineMs; clock.now() < deadline;) {
       const { table: found } = await this.#send({ operation: "DescribeTable", name });
       const table = found !== undefined && isLive(found) ? found : undefined;
-      const before = table?.scaling?.find((target) => isSameTarget(target, whose));
+      const before = table?.scaling?.find((target) => isSameTarget(target, key));
       const target = change(before, table);
       const { ignored, refused } =
-        await this.#send({ operation: "SetScaling", name, whose, target, expected: versionOfTarget(before) });
+        await this.#send({ operation: "SetScaling", name, whose: key, target, expected: versionOfTarget(before) });
       // The control plane rejects the command only if the table is gone, which the next round finds.
       if (ignored !== true && refused === undefined) return target;
     }

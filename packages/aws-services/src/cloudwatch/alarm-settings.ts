@@ -5,7 +5,7 @@ import { readTags, type TagError, type Tags } from "@azimuth/aws-protocol/resour
 import { flagIn, needed, numberIn, structureIn, structuresIn, textIn, textsIn, type Members } from "./input.ts";
 import { checkQueries } from "./metric-data.ts";
 import { checkedStatistic, periodOf } from "./points.ts";
-import { refusal, unsupported } from "./errors.ts";
+import { cloudWatchError, unsupported } from "./errors.ts";
 
 export const alarmStates = ["OK", "ALARM", "INSUFFICIENT_DATA"] as const;
 
@@ -48,20 +48,20 @@ export function isBeyond({ comparison, threshold }: AlarmSettings, value: number
 
 export function parseAlarm(input: Members): AlarmSettings {
   const name = needed(textIn(input, "AlarmName"), "AlarmName");
-  if (name.length > 255) throw refusal("ValidationError", "AlarmName must have at most 255 characters.");
+  if (name.length > 255) throw cloudWatchError("ValidationError", "AlarmName must have at most 255 characters.");
   for (const member of ["ThresholdMetricId", "EvaluationCriteria", "EvaluationInterval"]) {
     if (input[member] !== undefined) throw unsupported(member);
   }
   const periods = wholeNumber(needed(numberIn(input, "EvaluationPeriods"), "EvaluationPeriods"), "EvaluationPeriods");
   const periodsToAlarm = wholeNumber(numberIn(input, "DatapointsToAlarm") ?? periods, "DatapointsToAlarm");
   if (periodsToAlarm > periods) {
-    throw refusal("ValidationError", "DatapointsToAlarm must be less than or equal to EvaluationPeriods.");
+    throw cloudWatchError("ValidationError", "DatapointsToAlarm must be less than or equal to EvaluationPeriods.");
   }
   const comparison = needed(textIn(input, "ComparisonOperator"), "ComparisonOperator");
   if (!Object.hasOwn(comparisons, comparison)) throw unsupported(`The comparison ${comparison}`);
   const missing = textIn(input, "TreatMissingData") ?? "missing";
   if (!(missingTreatments as readonly string[]).includes(missing)) {
-    throw refusal("ValidationError", `TreatMissingData must be one of ${missingTreatments.join(", ")}.`);
+    throw cloudWatchError("ValidationError", `TreatMissingData must be one of ${missingTreatments.join(", ")}.`);
   }
   const given = structuresIn(input, "Metrics").map(typedQuery);
   checkQueries(given);
@@ -70,7 +70,7 @@ export function parseAlarm(input: Members): AlarmSettings {
   const watched = own === undefined ? watchedOf(given) : ownId;
   const periodMs = queries.reduce((longest, query) => Math.max(longest, periodOfQuery(query)), minuteMs);
   if (periods * periodMs > evaluatedSecondsMax * 1000) {
-    throw refusal("ValidationError", "EvaluationPeriods times Period must be seven days or less.");
+    throw cloudWatchError("ValidationError", "EvaluationPeriods times Period must be seven days or less.");
   }
   const threshold = needed(numberIn(input, "Threshold"), "Threshold");
   const told = {
@@ -86,7 +86,7 @@ export function parseAlarm(input: Members): AlarmSettings {
   };
 }
 
-export const tagError: TagError = (message) => refusal("InvalidParameterValue", message);
+export const tagError: TagError = (message) => cloudWatchError("InvalidParameterValue", message);
 
 export function tagsIn(input: Members): Tags {
   return readTags(Object.fromEntries(structuresIn(input, "Tags").map((tag) =>
@@ -96,7 +96,7 @@ export function tagsIn(input: Members): Tags {
 function lowSampleCountIn(input: Members): string | undefined {
   const given = textIn(input, "EvaluateLowSampleCountPercentile");
   if (given === undefined || given === "evaluate" || given === "ignore") return given;
-  throw refusal("ValidationError", "EvaluateLowSampleCountPercentile must be one of evaluate, ignore.");
+  throw cloudWatchError("ValidationError", "EvaluateLowSampleCountPercentile must be one of evaluate, ignore.");
 }
 
 function described(input: Members): Members {
@@ -135,7 +135,7 @@ function typedQuery(query: Members): Members {
 function watchedOf(queries: readonly Members[]): string {
   const returned = queries.filter((query) => flagIn(query, "ReturnData") !== false);
   if (returned.length === 1) return needed(textIn(returned[0]!, "Id"), "Id");
-  throw refusal("ValidationError", "Exactly one element of the metrics list should return data.");
+  throw cloudWatchError("ValidationError", "Exactly one element of the metrics list should return data.");
 }
 
 function periodOfQuery(query: Members): number {
@@ -145,5 +145,5 @@ function periodOfQuery(query: Members): number {
 
 function wholeNumber(value: number, name: string): number {
   if (Number.isSafeInteger(value) && value >= 1) return value;
-  throw refusal("ValidationError", `${name} must be a whole number of 1 or more.`);
+  throw cloudWatchError("ValidationError", `${name} must be a whole number of 1 or more.`);
 }

@@ -11,10 +11,10 @@ import { isFirst } from "@azimuth/cluster/client/system-table.ts";
 import { changeTags, type TagChange } from "@azimuth/aws-protocol/resource-tags.ts";
 import { alarmStates, parseAlarm, tagError, type AlarmSettings, type AlarmState } from "./alarm-settings.ts";
 import { needed, numberIn, textIn, textsIn, timeIn, type Members } from "./input.ts";
-import { judgeAlarm, spanOf, type Judgement } from "./evaluate-alarm.ts";
+import { evaluateAlarm, spanOf, type Evaluation } from "./evaluate-alarm.ts";
 import { pageOf } from "./metric-data.ts";
 import type { MetricsSource } from "./points.ts";
-import { refusal } from "./errors.ts";
+import { cloudWatchError } from "./errors.ts";
 
 export interface AlarmDeps {
   readonly clock: Clock;
@@ -25,7 +25,7 @@ export interface AlarmDeps {
   readonly accountId: string;
 }
 
-interface Happened {
+interface HistoryItem {
   readonly at: number;
   readonly type: "ConfigurationUpdate" | "StateUpdate";
   readonly summary: string;
@@ -39,18 +39,18 @@ interface Alarm {
   readonly reason: string;
   readonly stateSince: number;
   /** The history, newest first. */
-  readonly history: readonly Happened[];
+  readonly history: readonly HistoryItem[];
 }
 
 const alarmsKey = "alarms";
-const judgingKey = "judging";
+const evaluationKey = "judging";
 const alarmsMax = 5000;
 const historyMax = 50;
 const recordsMax = 100;
 /** How long a request retries when other requests change the same alarm. */
 const changeMsMax = 5000;
 /** The delay after the end of a minute, during which routers store their metrics for it. */
-const judgedAfterMs = 5000;
+const evaluationDelayMs = 5000;
 
 export class Alarms {
   readonly #deps: AlarmDeps;
@@ -62,17 +62,17 @@ export class Alarms {
   /** Schedules an evaluation. Call it at the end of each minute. */
   minuteClosed(): void {
     if (this.#deps.table.table === undefined) return;
-    this.#deps.clock.after(judgedAfterMs, () => void this.judge().catch((error: unknown) => {
-      logJobFailure(this.#deps.log, error, { source: "alarms", warning: "alarms are not judged" });
+    this.#deps.clock.after(evaluationDelayMs, () => void this.evaluate().catch((error: unknown) => {
+      logJobFailure(this.#deps.log, error, { source: "alarms", warning: "alarms could not be evaluated" });
     }));
   }
 
   /** Evaluates all alarms, unless another router has started to in this minute. */
-  async judge(): Promise<void> {
+  async evaluate(): Promise<void> {
     const { clock, table } = this.#deps;
     const now = clock.wallNow();
     const alarms = await this.#all();
-    if (alarms.length === 0 || !await isFirst(table, judgingKey, minuteAt(now))) return;
+    if (alarms.length === 0 || !await isFirst(table, evaluationKey, minuteAt(now))) return;
     const spans = alarms.map(({ settings }) => spanOf(settings, now));
     const [first, last] = [Math.min(...spans.map(({ start }) => start)), Math.max(...spans.map(({ end }) => end))];
     const minutes = await this.#deps.metrics.minutes(minuteAt(first), minuteAt(last - 1));
@@ -81,11 +81,11 @@ export class Alarms {
     };
     for (const alarm of alarms) {
       const fields = { alarm: alarm.settings.name };
-      const judgement = await judgeAlarm(read, alarm.settings, now).catch((error: unknown) =>
-        logJobFailure(this.#deps.log, error, { source: "alarms", warning: "an alarm is not evaluated", fields }));
-      if (judgement === undefined || judgement.value === alarm.state) continue;
+      const evaluation = await evaluateAlarm(read, alarm.settings, now).catch((error: unknown) =>
+        logJobFailure(this.#deps.log, error, { source: "alarms", warning: "an alarm could not be evaluated", fields }));
+      if (evaluation === undefined || evaluation.value === alarm.state) continue;
       // The alarm may have been updated or deleted since it was read.
-      await this.#replace(alarm, inState(alarm, judgement, now));
+      await this.#replace(alarm, inState(alarm, evaluation, now));
     }
   }
 
@@ -93,10 +93,10 @@ export class Alarms {
     const settings = parseAlarm(input);
     const now = this.#deps.clock.wallNow();
     // Evaluate once without data, to validate the expressions.
-    await judgeAlarm({ minutes: async () => new Map() }, settings, now);
+    await evaluateAlarm({ minutes: async () => new Map() }, settings, now);
     await this.#change(settings.name, (before, count) => {
       if (before === undefined && count >= alarmsMax) {
-        throw refusal("LimitExceeded", `There may be ${alarmsMax} alarms.`);
+        throw cloudWatchError("LimitExceeded", `There may be ${alarmsMax} alarms.`);
       }
       const summary = `Alarm "${settings.name}" ${before === undefined ? "created" : "updated"}`;
       const { state, reason, stateSince, history } = before
@@ -114,7 +114,7 @@ export class Alarms {
     const names = textsIn(input, "AlarmNames");
     const known = new Set((await this.#all()).map(({ settings }) => settings.name));
     const unknown = names.find((name) => !known.has(name));
-    if (unknown !== undefined) throw refusal("ResourceNotFound", `Unknown alarm ${unknown}`, 404);
+    if (unknown !== undefined) throw cloudWatchError("ResourceNotFound", `Unknown alarm ${unknown}`, 404);
     for (const name of names) await this.#deps.table.delete(alarmsKey, name);
     return {};
   }
@@ -163,8 +163,8 @@ export class Alarms {
     const [name, type] = [textIn(input, "AlarmName"), textIn(input, "HistoryItemType")];
     const [start = 0, end = Infinity] = [timeIn(input, "StartDate"), timeIn(input, "EndDate")];
     const items = (await this.#all()).filter(({ settings }) => (name ?? settings.name) === settings.name)
-      .flatMap(({ settings, history }) => history.map((happened) => ({ ...happened, name: settings.name })))
-      .filter((happened) => (type ?? happened.type) === happened.type && happened.at >= start && happened.at <= end)
+      .flatMap(({ settings, history }) => history.map((item) => ({ ...item, name: settings.name })))
+      .filter((item) => (type ?? item.type) === item.type && item.at >= start && item.at <= end)
       .toSorted((left, right) => right.at - left.at);
     if (textIn(input, "ScanBy") === "TimestampAscending") items.reverse();
     const max = Math.min(recordsMax, numberIn(input, "MaxRecords") ?? recordsMax);
@@ -190,7 +190,7 @@ export class Alarms {
   async #withArn(input: Members): Promise<Alarm> {
     const arn = needed(textIn(input, "ResourceARN"), "ResourceARN");
     const alarm = (await this.#all()).find(({ settings }) => this.#arnOf(settings.name) === arn);
-    if (alarm === undefined) throw refusal("ResourceNotFoundException", `There is no ${arn}`, 404);
+    if (alarm === undefined) throw cloudWatchError("ResourceNotFoundException", `There is no ${arn}`, 404);
     return alarm;
   }
 
@@ -209,7 +209,7 @@ export class Alarms {
       const before = alarms.find(({ settings }) => settings.name === name);
       if (await this.#replace(before, change(before, alarms.length))) return;
     }
-    throw refusal("ConcurrentModificationException", `Other requests keep changing the alarm ${name}.`, 429);
+    throw cloudWatchError("ConcurrentModificationException", `Other requests keep changing the alarm ${name}.`, 429);
   }
 
   /** Returns false if the stored alarm is no longer `before`. */
@@ -237,11 +237,11 @@ function written(alarm: Alarm): { readonly alarm: { readonly S: string } } {
 }
 
 function existing(alarm: Alarm | undefined, name: string): Alarm {
-  if (alarm === undefined) throw refusal("ResourceNotFound", `Unknown alarm ${name}`, 404);
+  if (alarm === undefined) throw cloudWatchError("ResourceNotFound", `Unknown alarm ${name}`, 404);
   return alarm;
 }
 
-function inState(alarm: Alarm, { value, reason }: Judgement, now: number): Alarm {
+function inState(alarm: Alarm, { value, reason }: Evaluation, now: number): Alarm {
   const summary = `Alarm updated from ${alarm.state} to ${value}`;
   return {
     ...alarm, state: value, reason, stateSince: now,

@@ -22,10 +22,10 @@ export function wordedFor({ type, message, status }: DynamoDbException): Worded 
   return { code: type, exception: exceptionByCode[type] ?? type, message, status };
 }
 
-export function refusal(code: string, message: string, status = 400): DynamoDbException {
+export function cloudWatchError(code: string, message: string, status = 400): DynamoDbException {
   return new DynamoDbException(code, message, status);
 }
 
 export function unsupported(what: string): DynamoDbException {
-  return refusal("ValidationError", `${what}: not supported by this version of Azimuth`);
+  return cloudWatchError("ValidationError", `${what}: not supported by this version of Azimuth`);
 }

@@ -5,29 +5,29 @@ import { isList } from "./graph.ts";
 import { textIn } from "./input.ts";
 import { graphsOf } from "./metric-data.ts";
 import type { MetricsSource, Points, Span } from "./points.ts";
-import { refusal } from "./errors.ts";
+import { cloudWatchError } from "./errors.ts";
 
-export interface Judgement {
+export interface Evaluation {
   readonly value: AlarmState;
   readonly reason: string;
 }
 
 /** Returns the alarm's new state; undefined if it keeps its current state. */
-export async function judgeAlarm(
+export async function evaluateAlarm(
   source: MetricsSource, alarm: AlarmSettings, now: number,
-): Promise<Judgement | undefined> {
+): Promise<Evaluation | undefined> {
   const span = spanOf(alarm, now);
   const points = await watchedPoints(source, alarm, span);
   const values: (number | undefined)[] = [];
   for (let time = span.start; time < span.end; time += alarm.periodMs) values.push(points.get(time));
-  return await hasTooFewSamples(source, alarm, span) ? undefined : judge(alarm, values);
+  return await hasTooFewSamples(source, alarm, span) ? undefined : evaluate(alarm, values);
 }
 
 async function watchedPoints(
   source: MetricsSource, { queries, watched }: Pick<AlarmSettings, "queries" | "watched">, span: Span,
 ): Promise<Points> {
   const result = (await graphsOf(source, queries, span))(watched);
-  if (isList(result)) throw refusal("ValidationError", "The expression of an alarm must give one time series.");
+  if (isList(result)) throw cloudWatchError("ValidationError", "The expression of an alarm must give one time series.");
   return result.points;
 }
 
@@ -47,7 +47,7 @@ export function spanOf({ periodMs, periods }: AlarmSettings, now: number): Span 
   return { start: end - periods * periodMs, end };
 }
 
-function judge(alarm: AlarmSettings, values: readonly (number | undefined)[]): Judgement | undefined {
+function evaluate(alarm: AlarmSettings, values: readonly (number | undefined)[]): Evaluation | undefined {
   const { missing, periodsToAlarm, comparison, threshold } = alarm;
   const present = values.filter((value) => value !== undefined);
   const absent = values.length - present.length;

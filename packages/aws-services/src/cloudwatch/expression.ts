@@ -6,7 +6,7 @@
 //   m1 / PERIOD(m1)        units a second
 import { isGraph, isList, valueAt, type Graph, type Value } from "./graph.ts";
 import { mathFunctions, type MathContext } from "./math-functions.ts";
-import { refusal, unsupported } from "./errors.ts";
+import { cloudWatchError, unsupported } from "./errors.ts";
 
 export type Result = Graph | readonly Graph[];
 
@@ -162,5 +162,5 @@ function tokensOf(text: string): readonly string[] {
 
 function wrong(text: string, problem: string): Error {
   const excerpt = text.length > 200 ? `${text.slice(0, 200)}...` : text;
-  return refusal("ValidationError", `Error in expression '${excerpt}': ${problem}.`);
+  return cloudWatchError("ValidationError", `Error in expression '${excerpt}': ${problem}.`);
 }

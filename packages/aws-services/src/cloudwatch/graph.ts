@@ -1,6 +1,6 @@
 // The values of metric math, and the point-by-point operations on them.
 import type { Points } from "./points.ts";
-import { refusal } from "./errors.ts";
+import { cloudWatchError } from "./errors.ts";
 
 /** A time series. */
 export interface Graph {
@@ -36,7 +36,8 @@ export class GraphBuilder {
   count(points: number): void {
     this.#computed += points;
     if (this.#computed <= computedPointsMax) return;
-    throw refusal("ValidationError", `The expressions of a request may compute at most ${computedPointsMax} data `
+    throw cloudWatchError("ValidationError",
+      `The expressions of a request may compute at most ${computedPointsMax} data `
       + "points, intermediate results included. Increase the period or shorten the time range.");
   }
 
@@ -62,7 +63,8 @@ export class GraphBuilder {
   periodsOf({ periodMs, range: [first, last] }: Graph): readonly number[] {
     const length = Math.floor((last - first) / periodMs) + 1;
     if (length > seriesPointsMax) {
-      throw refusal("ValidationError", `A series may have at most ${seriesPointsMax} data points, and this one has `
+      throw cloudWatchError("ValidationError",
+        `A series may have at most ${seriesPointsMax} data points, and this one has `
         + `${length}. Increase the period or shorten the time range.`);
     }
     this.count(length);

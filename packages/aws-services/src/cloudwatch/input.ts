@@ -1,6 +1,6 @@
 // Reads request members in any of CloudWatch's protocols. In the query protocol every value is a string; in the others,
 // timestamps are numbers.
-import { refusal } from "./errors.ts";
+import { cloudWatchError } from "./errors.ts";
 
 export type Members = Readonly<Record<string, unknown>>;
 
@@ -64,7 +64,7 @@ export function structureIn(input: Members, name: string): Members | undefined {
 
 export function needed<Value>(value: Value | undefined, name: string): Value {
   if (value !== undefined) return value;
-  throw refusal("MissingParameter", `The parameter ${name} is required.`);
+  throw cloudWatchError("MissingParameter", `The parameter ${name} is required.`);
 }
 
 function structure(value: unknown, name: string): Members {
@@ -73,5 +73,5 @@ function structure(value: unknown, name: string): Members {
 }
 
 function invalid(name: string, problem: string): Error {
-  return refusal("InvalidParameterValue", `The parameter ${name} ${problem}.`);
+  return cloudWatchError("InvalidParameterValue", `The parameter ${name} ${problem}.`);
 }

@@ -10,7 +10,7 @@ import {
 import {
   checkedStatistic, minutesIn, periodOf, pointsOf, samplesBy, type MetricsSource, type Span,
 } from "./points.ts";
-import { refusal } from "./errors.ts";
+import { cloudWatchError } from "./errors.ts";
 
 /** ListMetrics returns the metrics that had data in this many recent minutes. */
 const listedMinutes = 180;
@@ -54,7 +54,7 @@ function describeSeries({ metric, dimensions }: Series): object {
 /** Returns one page of a list, with the token for the next page. */
 export function pageOf(member: string, all: readonly object[], max: number, input: Members): object {
   const from = Number(textIn(input, "NextToken") ?? 0);
-  if (!Number.isSafeInteger(from) || from < 0) throw refusal("InvalidNextToken", "The next token is invalid.");
+  if (!Number.isSafeInteger(from) || from < 0) throw cloudWatchError("InvalidNextToken", "The next token is invalid.");
   const next = from + max;
   return { [member]: all.slice(from, next), ...(next < all.length ? { NextToken: String(next) } : {}) };
 }
@@ -66,11 +66,11 @@ export async function getMetricStatistics(source: MetricsSource, input: Members)
   const plain = textsIn(input, "Statistics").map(checkedStatistic);
   const extended = textsIn(input, "ExtendedStatistics").map(checkedStatistic);
   if (plain.length + extended.length === 0) {
-    throw refusal("MissingParameter",
+    throw cloudWatchError("MissingParameter",
       "At least one of the parameters Statistics and ExtendedStatistics must be specified.");
   }
   if ((span.end - span.start) / periodMs > pointsMax) {
-    throw refusal("InvalidParameterCombination",
+    throw cloudWatchError("InvalidParameterCombination",
       `You have requested more than ${pointsMax} datapoints. Reduce the datapoints requested by increasing Period or `
       + "decreasing the time range.");
   }
@@ -117,7 +117,7 @@ export async function getMetricData(source: MetricsSource, input: Members): Prom
 /** Checks the queries of a request. Stored alarms are not checked again, because they may be older than the limit. */
 export function checkQueries(queries: readonly Members[]): void {
   if (queries.every((query) => (textIn(query, "Expression")?.length ?? 0) <= expressionLengthMax)) return;
-  throw refusal("ValidationError", `An expression has at most ${expressionLengthMax} characters.`);
+  throw cloudWatchError("ValidationError", `An expression has at most ${expressionLengthMax} characters.`);
 }
 
 /** Evaluates the queries, and returns a lookup of the results by ID. Throws if a query is invalid. */
@@ -125,10 +125,12 @@ export async function graphsOf(
   source: MetricsSource, queries: readonly Members[], span: Span, builder = new GraphBuilder(),
 ): Promise<(id: string) => Result> {
   if (queries.length === 0 || queries.length > queriesMax) {
-    throw refusal("ValidationError", `There must be 1 to ${queriesMax} MetricDataQueries.`);
+    throw cloudWatchError("ValidationError", `There must be 1 to ${queriesMax} MetricDataQueries.`);
   }
   const byId = new Map(queries.map((query) => [needed(textIn(query, "Id"), "Id"), query]));
-  if (byId.size < queries.length) throw refusal("ValidationError", "The ids of MetricDataQueries must be unique.");
+  if (byId.size < queries.length) {
+    throw cloudWatchError("ValidationError", "The ids of MetricDataQueries must be unique.");
+  }
   const minutes = await minutesIn(source, span);
   const metrics = [...byId].filter(([, query]) => textIn(query, "Expression") === undefined)
     .map(([id, query]) => [id, graphOf(query, minutes, span)] as const);
@@ -136,9 +138,9 @@ export async function graphsOf(
   const find = (id: string): Result => {
     const known = results.get(id);
     const query = byId.get(id);
-    if (known === "under way") throw refusal("ValidationError", `The expression ${id} depends on itself.`);
+    if (known === "under way") throw cloudWatchError("ValidationError", `The expression ${id} depends on itself.`);
     if (known !== undefined) return known;
-    if (query === undefined) throw refusal("ValidationError", `There is no query with the id ${id}.`);
+    if (query === undefined) throw cloudWatchError("ValidationError", `There is no query with the id ${id}.`);
     results.set(id, "under way");
     const expression = textIn(query, "Expression")!;
     // With its inputs evaluated first, the nesting of one expression does not add to that of the next.

@@ -1,7 +1,7 @@
 // Aggregates the per-minute samples of one series into data points of a longer period.
 import { minuteAt, minuteMs, type Minute } from "../metrics/minute-series.ts";
 import { addSamples, isStatistic, statisticOf, type Sample } from "../metrics/samples.ts";
-import { refusal } from "./errors.ts";
+import { cloudWatchError } from "./errors.ts";
 
 /** The metrics of the whole cluster. */
 export interface MetricsSource {
@@ -28,19 +28,19 @@ export interface Period {
 export function periodOf(seconds: number): number {
   if ([1, 5, 10, 20, 30].includes(seconds)) return minuteMs;
   if (seconds >= 60 && seconds % 60 === 0 && seconds <= 86_400 * 15) return seconds * 1000;
-  throw refusal("InvalidParameterValue",
+  throw cloudWatchError("InvalidParameterValue",
     "The parameter Period must be 1, 5, 10, 20, 30 or a multiple of 60 seconds, and at most 15 days.");
 }
 
 export function checkedStatistic(name: string): string {
   if (isStatistic(name)) return name;
-  throw refusal("InvalidParameterValue",
+  throw cloudWatchError("InvalidParameterValue",
     `The statistic ${name} is not one of SampleCount, Average, Sum, Minimum, Maximum and p0 to p100.`);
 }
 
 export async function minutesIn(source: MetricsSource, { start, end }: Span): Promise<ReadonlyMap<number, Minute>> {
   if (start >= end) {
-    throw refusal("ValidationError", "The parameter StartTime must be less than the parameter EndTime.");
+    throw cloudWatchError("ValidationError", "The parameter StartTime must be less than the parameter EndTime.");
   }
   return source.minutes(minuteAt(start), minuteAt(end - 1));
 }

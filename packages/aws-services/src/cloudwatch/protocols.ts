@@ -29,8 +29,8 @@ export function cborCall(request: ServiceRequest): ServiceCall | undefined {
     ...call,
     async reject(error): Promise<HttpResponse> {
       const { exception, message, status } = wordedFor(error);
-      const answer = await call.reject(new DynamoDbException(exception, message, status));
-      return { ...answer, headers: [...answer.headers ?? [], ...queryError(error)] };
+      const response = await call.reject(new DynamoDbException(exception, message, status));
+      return { ...response, headers: [...response.headers ?? [], ...queryError(error)] };
     },
   };
 }

@@ -20,7 +20,7 @@ export interface StoredSeriesDeps {
 }
 
 const minutesPerHour = 60;
-const keptForSeconds = 15 * 86_400;
+const retentionSeconds = 15 * 86_400;
 /** The maximum characters of samples in one item, which is limited to 400 KB. */
 const charactersMax = 300_000;
 const hoursAtOnce = 8;
@@ -31,36 +31,36 @@ export class StoredSeries {
   readonly #deps: StoredSeriesDeps;
   /** Distinguishes this process's minutes from those of earlier processes with the same router name. */
   readonly #process: string;
-  #keptUntil = 0;
-  #isKeeping = false;
+  #storedUntil = 0;
+  #isStoring = false;
 
   constructor(deps: StoredSeriesDeps) {
     this.#deps = deps;
     this.#process = `${deps.router}/${deps.clock.wallNow().toString(36)}`;
-    deps.series.onClose(() => void this.keep());
+    deps.series.onClose(() => void this.store());
   }
 
   /** Stores the completed minutes not yet stored, if the table exists. A failure is retried a minute later. */
-  async keep(): Promise<void> {
+  async store(): Promise<void> {
     const { series, table, log } = this.#deps;
-    if (this.#isKeeping || table.table === undefined) return;
-    this.#isKeeping = true;
+    if (this.#isStoring || table.table === undefined) return;
+    this.#isStoring = true;
     try {
-      const minutes = series.minutes(this.#keptUntil + 1, series.present - 1);
+      const minutes = series.minutes(this.#storedUntil + 1, series.present - 1);
       for (const [minute, samples] of [...minutes].toSorted(([left], [right]) => left - right)) {
         await this.#write(minute, samples);
-        this.#keptUntil = minute;
+        this.#storedUntil = minute;
       }
     } catch (error) {
-      logJobFailure(log, error, { source: "metrics", warning: "metrics are not kept yet" });
+      logJobFailure(log, error, { source: "metrics", warning: "metrics could not be stored" });
     } finally {
-      this.#isKeeping = false;
+      this.#isStoring = false;
     }
   }
 
   async #write(minute: number, samples: Minute): Promise<void> {
     const { table } = this.#deps;
-    const expires = { N: String(Math.floor((minute * minuteMs) / 1000) + keptForSeconds) };
+    const expires = { N: String(Math.floor((minute * minuteMs) / 1000) + retentionSeconds) };
     for (const [part, text] of partsOf(samples).entries()) {
       await table.put(hourOf(minute), `${minute}/${this.#process}/${part}`, { samples: { S: text }, expires });
     }
@@ -71,13 +71,13 @@ export class StoredSeries {
     const { series, table } = this.#deps;
     if (table.table === undefined) {
       await table.make();
-      void this.keep();
+      void this.store();
     }
     const found = new Map<number, Map<string, Sample>>();
     const own = series.minutes(first, last);
     for (const [minute, samples] of own) found.set(minute, new Map(samples));
     // Nothing older than the retention period exists.
-    const from = Math.max(first, series.present - keptForSeconds / 60);
+    const from = Math.max(first, series.present - retentionSeconds / 60);
     const until = Math.min(last, series.present);
     const hours: string[] = [];
     for (let minute = from - (from % minutesPerHour); minute <= until; minute += minutesPerHour) {
@@ -102,17 +102,17 @@ function hourOf(minute: number): string {
 
 function partsOf(samples: Minute): readonly string[] {
   const parts: string[][] = [];
-  let room = 0;
+  let free = 0;
   for (const [name, { sum, count, minimum, maximum, spread }] of samples) {
     const plain = [sum, count, minimum, maximum] as const;
     const packed: Packed = spread === undefined ? plain : [...plain, spread];
     const text = `${JSON.stringify(name)}:${JSON.stringify(packed)}`;
-    if (text.length > room) {
+    if (text.length > free) {
       parts.push([]);
-      room = charactersMax;
+      free = charactersMax;
     }
     parts.at(-1)!.push(text);
-    room -= text.length + 1;
+    free -= text.length + 1;
   }
   return parts.map((texts) => `{${texts.join(",")}}`);
 }

@@ -41,11 +41,11 @@ type Settled = Pick<
 >;
 
 const recordsPerPut = 500;
-const lookAgainMs = 300;
+const pollMs = 300;
 const settleWithinMs = 5000;
 /** The delay before a removed destination's leases are deleted. By then no router delivers for it. */
 const forgottenAfterMs = 60_000;
-const complaintPauseMs = 60_000;
+const warningIntervalMs = 60_000;
 
 export class KinesisDelivery {
   readonly #deps: KinesisDeliveryDeps;
@@ -54,11 +54,11 @@ export class KinesisDelivery {
   readonly #forgotten = new Set<string>();
   #timer: Timer | undefined;
   #isSettling = false;
-  #complainedAt = -Infinity;
+  #warnedAt = -Infinity;
 
   constructor(deps: KinesisDeliveryDeps) {
     this.#deps = deps;
-    deps.follower.onChange(() => this.#look());
+    deps.follower.onChange(() => this.#reconcile());
   }
 
   stop(): void {
@@ -66,7 +66,7 @@ export class KinesisDelivery {
   }
 
   /** Starts and stops consumers to match the destinations in the map. */
-  #look(): void {
+  #reconcile(): void {
     const { follower, readers: { worker } } = this.#deps;
     const isWanted = new Set<string>();
     const unsettled: (readonly [TableDefinition, KinesisDestination])[] = [];
@@ -116,7 +116,7 @@ export class KinesisDelivery {
           return delivered.length;
         } catch (error) {
           if (!(error instanceof DynamoDbException)) throw error;
-          this.#complain(table, error);
+          this.#warn(table, error);
           return 0;
         }
       },
@@ -125,10 +125,10 @@ export class KinesisDelivery {
   }
 
   /** Logs a rate-limited warning. If the stream is deleted, changes wait up to a day for a new one of that name. */
-  #complain({ name }: TableDefinition, { message: error }: Error): void {
+  #warn({ name }: TableDefinition, { message: error }: Error): void {
     const { steadyClock, log } = this.#deps;
-    if (steadyClock.now() - this.#complainedAt < complaintPauseMs) return;
-    this.#complainedAt = steadyClock.now();
+    if (steadyClock.now() - this.#warnedAt < warningIntervalMs) return;
+    this.#warnedAt = steadyClock.now();
     log.warn("changes are not delivered to Kinesis", { table: name, error });
   }
 
@@ -137,15 +137,15 @@ export class KinesisDelivery {
     for (const [table, destination] of unsettled) {
       try {
         const settled = await this.#settled(table, destination);
-        if (settled !== undefined) await this.#tell(table, destination, settled);
+        if (settled !== undefined) await this.#report(table, destination, settled);
       } catch (error) {
-        if (error instanceof DynamoDbException) this.#complain(table, error);
+        if (error instanceof DynamoDbException) this.#warn(table, error);
         else this.#deps.log.unexpected("kinesis", error, { table: table.name });
       }
     }
     this.#isSettling = false;
     this.#timer?.cancel();
-    this.#timer = this.#deps.steadyClock.after(lookAgainMs, () => this.#look());
+    this.#timer = this.#deps.steadyClock.after(pollMs, () => this.#reconcile());
   }
 
   /** Returns the destination's next status; undefined if its transition is not complete. */
@@ -183,7 +183,7 @@ export class KinesisDelivery {
     }
   }
 
-  async #tell({ name }: TableDefinition, destination: KinesisDestination, settled: Settled): Promise<void> {
+  async #report({ name }: TableDefinition, destination: KinesisDestination, settled: Settled): Promise<void> {
     const { number, changedAt } = destination;
     const change = { kind: "settle", number, changedAt, ...settled } as const;
     const options = { trace: name, deadlineMs: settleWithinMs, repeatable: true };

@@ -44,7 +44,7 @@ const putRecord: KinesisOperation = async (service, input) => {
   }
   const [result] = await service.writers.put(name, [added]) as readonly [PutResult];
   if ("error" in result) throw result.error;
-  return told(result);
+  return describeResult(result);
 };
 
 const putRecords: KinesisOperation = async (service, input) => {
@@ -62,7 +62,7 @@ const putRecords: KinesisOperation = async (service, input) => {
   return {
     FailedRecordCount: results.filter((result) => "error" in result).length,
     Records: results.map((result) => ("error" in result
-      ? { ErrorCode: "InternalFailure", ErrorMessage: "Internal service failure." } : told(result))),
+      ? { ErrorCode: "InternalFailure", ErrorMessage: "Internal service failure." } : describeResult(result))),
   };
 };
 
@@ -87,7 +87,7 @@ function newRecord(
   return { partitionKey, data, hashKey };
 }
 
-function told({ shard, place }: Exclude<PutResult, { readonly error: unknown }>): object {
+function describeResult({ shard, place }: Exclude<PutResult, { readonly error: unknown }>): object {
   return { ShardId: shardIdOf(shard.number), SequenceNumber: sequenceNumberAt(shard, place) };
 }
 
@@ -140,14 +140,14 @@ async function beginning(
     return placeAtTime(batches, key, time);
   }
   const read = readSequence(sequence);
-  const said = `StartingSequenceNumber ${sequence} used in GetShardIterator on shard ${shardIdOf(shard.number)} in `
+  const prefix = `StartingSequenceNumber ${sequence} used in GetShardIterator on shard ${shardIdOf(shard.number)} in `
     + `stream ${stream.name} under account ${accountId} is invalid`;
-  if (read === undefined) throw invalidArgument(`${said}.`);
+  if (read === undefined) throw invalidArgument(`${prefix}.`);
   if (read.number !== shard.number) {
     throw invalidArgument(`Invalid StartingSequenceNumber. It encodes ${shardIdOf(read.number)}, while it was used in `
       + `a call to a shard with ${shardIdOf(shard.number)}`);
   }
-  if (read.openedAt !== shard.openedAt) throw invalidArgument(`${said} because it did not come from this stream.`);
+  if (read.openedAt !== shard.openedAt) throw invalidArgument(`${prefix} because it did not come from this stream.`);
   return type === "AT_SEQUENCE_NUMBER" ? read.place : read.place + 1;
 }
 

@@ -11,7 +11,7 @@ import { readIterator, writeIterator } from "@azimuth/streams/shard-iterator.ts"
 import { describeShard } from "./describe.ts";
 import { invalidArgument, nameInArn, readInput, readStreamInput } from "./requests.ts";
 import { streamArn, type KinesisOperation, type KinesisService } from "./service.ts";
-import { refuseTooMany } from "./stream-operations.ts";
+import { checkShardLimit } from "./stream-operations.ts";
 
 const filterTypes = [
   "AFTER_SHARD_ID", "AT_TRIM_HORIZON", "FROM_TRIM_HORIZON", "AT_LATEST", "AT_TIMESTAMP", "FROM_TIMESTAMP",
@@ -149,7 +149,7 @@ const splitShard: KinesisOperation = async (service, input) => {
   }>(input, { ShardToSplit: "String", NewStartingHashKey: "String" }, {
     ShardToSplit: ["needed", "name"], NewStartingHashKey: ["needed", { pattern: "0|([1-9]\\d{0,38})" }],
   });
-  await refuseTooMany(service, 1);
+  await checkShardLimit(service, 1);
   await reshard(service, name, (stream) => {
     const shard = openShard(service, stream, ShardToSplit);
     const at = readHashKey(NewStartingHashKey);
@@ -187,9 +187,9 @@ const updateShardCount: KinesisOperation = async (service, input) => {
       ScalingType: ["needed", { oneOf: ["UNIFORM_SCALING"] }],
     });
   const before = openShards(await service.streams.find(name)).length;
-  await refuseTooMany(service, target - before);
-  const answer = { StreamName: name, CurrentShardCount: before, TargetShardCount: target };
-  if (target === before) return answer;
+  await checkShardLimit(service, target - before);
+  const response = { StreamName: name, CurrentShardCount: before, TargetShardCount: target };
+  if (target === before) return response;
   await reshard(service, name, (stream) => {
     const open = openShards(stream);
     const isWithin = target <= 2 * open.length && 2 * target >= open.length;
@@ -197,7 +197,7 @@ const updateShardCount: KinesisOperation = async (service, input) => {
     throw invalidArgument("UpdateShardCount cannot scale up over double your current open shard count, nor down below "
       + `half of it. Current open shard count: ${open.length} Target shard count: ${target}`);
   });
-  return { ...answer, StreamARN: streamArn(service, name) };
+  return { ...response, StreamARN: streamArn(service, name) };
 };
 
 export const shardOperations: Readonly<Record<string, KinesisOperation>> = {

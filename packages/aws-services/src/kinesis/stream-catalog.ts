@@ -32,7 +32,7 @@ export class StreamCatalog {
 
   /** Returns all streams in name order. */
   async all(): Promise<readonly KinesisStream[]> {
-    return (await this.#look()).filter(({ status }) => status !== "DELETING");
+    return (await this.#readStreams()).filter(({ status }) => status !== "DELETING");
   }
 
   /** Returns a stream, or throws a ResourceNotFoundException. */
@@ -44,7 +44,7 @@ export class StreamCatalog {
   }
 
   async add(stream: KinesisStream): Promise<void> {
-    await this.#look();
+    await this.#readStreams();
     const condition = {
       ConditionExpression: "attribute_not_exists(#stream)", ExpressionAttributeNames: { "#stream": "stream" },
     };
@@ -68,7 +68,7 @@ export class StreamCatalog {
 
   /** Returns the deleted streams whose records remain. Finishes deletions that another router began. */
   async deleted(now: number): Promise<readonly DeletedStream[]> {
-    for (const stream of await this.#look()) {
+    for (const stream of await this.#readStreams()) {
       if (stream.status === "DELETING") await this.#finishDeletion(stream, now);
     }
     return (await this.#table.read(deletedKey)).map((item) => JSON.parse(textOf(item, "deleted")) as DeletedStream);
@@ -85,7 +85,7 @@ export class StreamCatalog {
     await conditionPassed(this.#table.delete(streamsKey, stream.name, ifStill(stream)));
   }
 
-  #look(): Promise<readonly KinesisStream[]> {
+  #readStreams(): Promise<readonly KinesisStream[]> {
     // A read that has already started may miss a change made before this call, so it is not shared.
     this.#next ??= Promise.resolve().then(async () => {
       this.#next = undefined;

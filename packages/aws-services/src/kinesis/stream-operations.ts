@@ -47,7 +47,7 @@ const createStream: KinesisOperation = async (service, input) => {
   }
   checkTags(tags);
   const count = ShardCount ?? onDemandShards;
-  await refuseTooMany(service, count);
+  await checkShardLimit(service, count);
   const now = service.clock.wallNow();
   await service.streams.add({
     name, id: toHex(service.random.bytes(8)), createdAt: now, status: "ACTIVE", mode, retentionHours: retentionHoursMin,
@@ -63,7 +63,7 @@ function modeOf(details: CreateStreamRequest["StreamModeDetails"]): KinesisStrea
 }
 
 /** Throws if `more` additional shards would exceed the account's limit. */
-export async function refuseTooMany({ streams, region, accountId }: KinesisService, more: number): Promise<void> {
+export async function checkShardLimit({ streams, region, accountId }: KinesisService, more: number): Promise<void> {
   const open = (await streams.all()).reduce((sum, stream) => sum + openShards(stream).length, 0);
   if (open + more <= shardsMax) return;
   throw new DynamoDbException("LimitExceededException",

@@ -50,15 +50,15 @@ interface Served {
   result: string;
   at: number;
   /** The progress that was last stored, as JSON. */
-  told: string;
+  reported: string;
 }
 
 const mappingsKey = "mappings";
-const lookMs = 2000;
+const pollMs = 2000;
 /** The delay before a deleted mapping's leases are deleted. By then every router has stopped serving it. */
 const forgetLeasesAfterMs = 20_000;
 /** How long a reported age is valid. A router that does not refresh it no longer reads for the function. */
-const ageKeptMs = 5 * lookMs;
+const ageKeptMs = 5 * pollMs;
 const progressKeptSeconds = 86_400;
 export const nothingYet: Progress = { result: "No records processed", at: 0, ageMs: 0 };
 
@@ -70,7 +70,7 @@ export class FunctionMappings {
   readonly #age: (functionName: string) => BoundGauge;
   readonly #count: (metric: "Invocations" | "Errors", functionName: string) => BoundCounter;
   #timer: Timer | undefined;
-  #isLooking = false;
+  #isPolling = false;
   readonly functions: FunctionInvoker;
   readonly place: Place;
 
@@ -84,8 +84,8 @@ export class FunctionMappings {
     const labels = ["FunctionName"];
     const age = metrics.gauge("IteratorAge", "Seconds since the oldest change that waits for a function", labels);
     const counters = {
-      Invocations: metrics.counter("Invocations", "Calls of functions with changes of tables", labels),
-      Errors: metrics.counter("Errors", "Calls of functions that failed", labels),
+      Invocations: metrics.counter("Invocations", "Function invocations with stream records", labels),
+      Errors: metrics.counter("Errors", "Function invocations that failed", labels),
     };
     this.#age = (FunctionName) => age.labels({ FunctionName });
     this.#count = (metric, FunctionName) => counters[metric].labels({ FunctionName });
@@ -98,7 +98,7 @@ export class FunctionMappings {
   /** Starts polling once the table $consumers exists. Until then there can be no mapping. */
   #mayBegin(): void {
     if (this.#timer !== undefined || !this.#deps.readers.table.isThere) return;
-    this.#timer = this.#clock.every(lookMs, () => void this.look());
+    this.#timer = this.#clock.every(pollMs, () => void this.reconcile());
   }
 
   stop(): void {
@@ -112,7 +112,7 @@ export class FunctionMappings {
   }
 
   /** Stores a mapping if the stored version is still `before` (undefined: none). Returns whether it did. */
-  async keep(mapping: Mapping, before: Mapping | undefined): Promise<boolean> {
+  async store(mapping: Mapping, before: Mapping | undefined): Promise<boolean> {
     const condition = before === undefined
       ? { ConditionExpression: "attribute_not_exists(#of)", ExpressionAttributeNames: { "#of": "of" } }
       : {
@@ -122,7 +122,7 @@ export class FunctionMappings {
     const kept = { mapping: { S: JSON.stringify(mapping) } };
     if (!await conditionPassed(this.#deps.readers.table.put(mappingsKey, mapping.uuid, kept, condition))) return false;
     this.#mayBegin();
-    void this.look();
+    void this.reconcile();
     return true;
   }
 
@@ -135,42 +135,44 @@ export class FunctionMappings {
   async delete({ uuid }: Mapping): Promise<void> {
     const { readers: { table } } = this.#deps;
     await table.delete(mappingsKey, uuid);
-    void this.look();
-    this.#clock.after(forgetLeasesAfterMs, () => void this.#tried(() => new Leases(table, consumerOf(uuid)).dropAll()));
+    void this.reconcile();
+    this.#clock.after(forgetLeasesAfterMs, () =>
+      void this.#logFailures(() => new Leases(table, consumerOf(uuid)).dropAll()));
   }
 
   /** Returns the progress that the routers last reported. */
   async progressOf({ uuid }: Mapping): Promise<Progress> {
     const items = await this.#deps.readers.table.read(progressKey(uuid));
-    const told = items.map((item) => JSON.parse(textOf(item, "progress")) as Progress);
-    const latest = told.reduce((last, each) => (each.at > last.at ? each : last), nothingYet);
-    const fresh = told.filter(({ agedAt = 0 }) => this.#clock.wallNow() - agedAt < ageKeptMs);
+    const reported = items.map((item) => JSON.parse(textOf(item, "progress")) as Progress);
+    const latest = reported.reduce((last, each) => (each.at > last.at ? each : last), nothingYet);
+    const fresh = reported.filter(({ agedAt = 0 }) => this.#clock.wallNow() - agedAt < ageKeptMs);
     return { ...latest, ageMs: Math.max(0, ...fresh.map(({ ageMs }) => ageMs)) };
   }
 
   /** Starts and stops consumers to match the stored mappings, and reports their progress. */
-  async look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
-    await this.#tried(async () => {
+  async reconcile(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    await this.#logFailures(async () => {
       const { functions } = this.functions;
       const wanted = (await this.all()).filter(({ isEnabled, functionName }) =>
         isEnabled && functions.includes(functionName));
       for (const mapping of wanted) this.#serve(mapping);
       const uuids = new Set(wanted.map(({ uuid }) => uuid));
       for (const [uuid, served] of this.#served) {
-        if (uuids.has(uuid)) await this.#tell(served);
+        if (uuids.has(uuid)) await this.#report(served);
         else this.#end(served.mapping);
       }
     });
-    this.#isLooking = false;
+    this.#isPolling = false;
   }
 
-  async #tried(work: () => Promise<void>): Promise<void> {
+  async #logFailures(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
-      logJobFailure(this.#deps.log, error, { source: "consumer", warning: "event source mappings are not looked at" });
+      logJobFailure(this.#deps.log, error,
+        { source: "consumer", warning: "event source mappings could not be refreshed" });
     }
   }
 
@@ -182,11 +184,11 @@ export class FunctionMappings {
       known.mapping = isSame ? { ...mapping, patterns: known.mapping.patterns } : mapping;
       return;
     }
-    const served: Served = { mapping, oldest: new Map(), result: nothingYet.result, at: 0, told: "" };
+    const served: Served = { mapping, oldest: new Map(), result: nothingYet.result, at: 0, reported: "" };
     this.#served.set(mapping.uuid, served);
     this.#deps.readers.worker.add(this.#consumer(served));
     const { log } = this.#deps;
-    log.info("a function gets the changes of a stream", { function: mapping.functionName, stream: mapping.streamArn });
+    log.info("serving an event source mapping", { function: mapping.functionName, stream: mapping.streamArn });
   }
 
   #end({ uuid, functionName }: Mapping): void {
@@ -214,7 +216,7 @@ export class FunctionMappings {
           served.at = clock.wallNow();
           if (error === undefined) return;
           this.#count("Errors", functionName).increment();
-          log.warn("a function did not take the changes of a stream", { function: functionName, shard, error });
+          log.warn("a function invocation failed", { function: functionName, shard, error });
         },
         waits: (ageMs) => {
           if (ageMs === 0) served.oldest.delete(shard);
@@ -225,16 +227,16 @@ export class FunctionMappings {
     };
   }
 
-  async #tell(served: Served): Promise<void> {
+  async #report(served: Served): Promise<void> {
     const { readers: { table }, router } = this.#deps;
     this.#showAge(served.mapping.functionName);
     const [{ result, at }, ageMs] = [served, this.#ageOf(served)];
     const progress: Progress = { result, at, ageMs, ...(ageMs === 0 ? {} : { agedAt: this.#clock.wallNow() }) };
     const text = JSON.stringify(progress);
-    if (served.told === text || (at === 0 && ageMs === 0)) return;
+    if (served.reported === text || (at === 0 && ageMs === 0)) return;
     const expires = { N: String(Math.floor(this.#clock.wallNow() / 1000) + progressKeptSeconds) };
     await table.put(progressKey(served.mapping.uuid), router, { progress: { S: text }, expires });
-    served.told = text;
+    served.reported = text;
   }
 
   /** Updates the IteratorAge gauge to the largest age among the function's mappings. */

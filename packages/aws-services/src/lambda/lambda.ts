@@ -52,7 +52,7 @@ export function createLambda(deps: LambdaDeps): AwsService {
     handle(operation, input) {
       const run = operations[operation];
       if (run !== undefined) return run(input as Members);
-      const message = `${operation}: of Lambda's API, only event source mappings are here`;
+      const message = `${operation}: this version of Azimuth supports only Lambda's event source mappings`;
       throw new DynamoDbException("UnknownOperationException", message, 404);
     },
     start: () => mappings.start(),
@@ -159,7 +159,7 @@ class Lambda {
     for (const deadline = clock.now() + changeMsMax; clock.now() < deadline;) {
       const before = await this.find(input);
       const mapping = change(before);
-      const isStored = isSameTarget(mapping, before) ? mappings.keep(mapping, before)
+      const isStored = isSameTarget(mapping, before) ? mappings.store(mapping, before)
         : this.#storeUnique(mapping, before);
       if (await isStored) return { before, mapping };
     }
@@ -178,7 +178,7 @@ class Lambda {
       if (duplicate !== undefined) throw conflictWith(duplicate);
       // Every change that is written after the response must reach the function.
       if (before === undefined && mapping.startsAt === "LATEST") await mappings.beginNewest(mapping);
-      isStored = await mappings.keep(mapping, before);
+      isStored = await mappings.store(mapping, before);
     });
     if (!isStored) return false;
     // The request that took the lock over may have checked before this one wrote. If it did, this one is undone.
@@ -186,7 +186,7 @@ class Lambda {
       wasExclusive = await this.#locks.hold(mapping, async () => {
         const duplicate = await this.#duplicateOf(mapping);
         if (duplicate === undefined) return;
-        await (before === undefined ? mappings.delete(mapping) : mappings.keep(before, mapping));
+        await (before === undefined ? mappings.delete(mapping) : mappings.store(before, mapping));
         throw conflictWith(duplicate);
       });
     }

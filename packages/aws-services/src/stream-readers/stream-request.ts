@@ -25,12 +25,12 @@ export interface StreamRequest {
 }
 
 /** Returns the response that a client would get, or throws its DynamoDbException. */
-export async function askStream<Answer>(
+export async function askStream<Output>(
   { random, dispatcher }: StreamRequestDeps, { operation, input, context, trace, deadline }: StreamRequest,
-): Promise<Answer> {
+): Promise<Output> {
   const sending = { trace, deadline, requestToken: newIdentity(random).token, firstAttempt: 0 };
   const plan = streamOperations.get(operation)!.parse(input, context);
   if (plan.kind !== "stream-read") throw new Error(`${operation} reads no stream`);
   const outcomes = await readAlong(plan, (command, done) => dispatcher.read(command, command.token, sending, done));
-  return JSON.parse(plan.reply(outcomes)) as Answer;
+  return JSON.parse(plan.reply(outcomes)) as Output;
 }

@@ -23,7 +23,7 @@ export class TableChanges implements StreamSource {
   #streams = new Map<string, TableStream>();
 
   constructor(deps: TableChangesDeps, tableId: number) {
-    const tables = (): readonly TableDefinition[] => deps.follower.map().tables.map(asKept);
+    const tables = (): readonly TableDefinition[] => deps.follower.map().tables.map(asStored);
     const parseContext = { ...deps.parseContext, isInternal: true, tables };
     this.#deps = { ...deps, parseContext };
     this.#tableId = tableId;
@@ -66,7 +66,7 @@ export class TableChanges implements StreamSource {
 }
 
 /** Returns the table as partitions see it: no stream is hidden, and every record has both images. */
-function asKept(table: TableDefinition): TableDefinition {
+function asStored(table: TableDefinition): TableDefinition {
   const streams = table.streams?.map(({ isHidden: _hidden, ...stream }) =>
     ({ ...stream, view: "NEW_AND_OLD_IMAGES" as const }));
   return streams === undefined ? table : { ...table, streams };

@@ -48,9 +48,9 @@ export class TableStream implements StreamSource {
     let start: string | undefined;
     do {
       const more = start === undefined ? {} : { ExclusiveStartShardId: start };
-      const answer = await unlessGone(this.#run<Described>("DescribeStream", { StreamArn: this.#arn, ...more }));
-      if (answer === undefined) return undefined;
-      const { Shards, LastEvaluatedShardId } = answer.StreamDescription;
+      const response = await unlessGone(this.#run<Described>("DescribeStream", { StreamArn: this.#arn, ...more }));
+      if (response === undefined) return undefined;
+      const { Shards, LastEvaluatedShardId } = response.StreamDescription;
       found.push(...Shards.map(({ ShardId: id, ParentShardId: parent, SequenceNumberRange, StreamViewType: view }) =>
         ({ id, parent, isClosed: SequenceNumberRange.EndingSequenceNumber !== undefined, view })));
       start = LastEvaluatedShardId;
@@ -84,7 +84,7 @@ export class TableStream implements StreamSource {
     }
   }
 
-  async #run<Answer>(operation: StreamRequest["operation"], input: object): Promise<Answer> {
+  async #run<Output>(operation: StreamRequest["operation"], input: object): Promise<Output> {
     const { clock, catalog, parseContext } = this.#deps;
     const asked = { trace: this.#arn, deadline: clock.now() + deadlineMs };
     // Otherwise a router that has just started would conclude that the stream was deleted.
@@ -94,9 +94,9 @@ export class TableStream implements StreamSource {
   }
 }
 
-async function unlessGone<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
+async function unlessGone<Output>(response: Promise<Output>): Promise<Output | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (error instanceof DynamoDbException && error.type === "ResourceNotFoundException") return undefined;
     throw error;

@@ -51,8 +51,8 @@ export function lineOf(item: Uint8Array, format: ExportSpec["format"]): Exported
 
 /** Formats one change of an incremental export. Returns undefined if the filter matches neither image. */
 export function changeLine(
-  change: ItemChange, { wish, table, select }: {
-    readonly wish: ExportSpec; readonly table: TableDefinition; readonly select: Select;
+  change: ItemChange, { spec, table, select }: {
+    readonly spec: ExportSpec; readonly table: TableDefinition; readonly select: Select;
   },
 ): ExportedLine | undefined {
   const { key, before, after, time } = change;
@@ -66,10 +66,10 @@ export function changeLine(
   const record = new Map<string, Extract<AttributeValue, { type: "M" }>>([
     ["Metadata", map(new Map([["WriteTimestampMicros", { type: "N", value: String(time * 1000) }]]))],
     ["Keys", map(keyAsItem(table.key, keyOfItem(table.key, decodeItem(known))))],
-    ...(oldImage === undefined || wish.changes?.view === "NEW_IMAGE" ? [] : [["OldImage", map(oldImage)] as const]),
+    ...(oldImage === undefined || spec.changes?.view === "NEW_IMAGE" ? [] : [["OldImage", map(oldImage)] as const]),
     ...(newImage === undefined ? [] : [["NewImage", map(newImage)] as const]),
   ]);
-  const text = wish.format === "ION" ? `${ionMarker}{Record:${ionStruct(record)}}`
+  const text = spec.format === "ION" ? `${ionMarker}{Record:${ionStruct(record)}}`
     : JSON.stringify(Object.fromEntries(Array.from(record, ([name, { value }]) => [name, itemToJson(value)])));
   return { text, bytes: encodedItemSize(known) };
 }

@@ -25,14 +25,14 @@ const writesAtOnceMax = 100;
 const deadlineMs = 5000;
 const pauseMs = 500;
 /** How long a write is retried while its partition is unavailable. */
-const patienceMs = 600_000;
+const retryForMs = 600_000;
 /** A placeholder name that passes validation. The lookup returns the table for any name. */
 const anyName = "table";
 
 export class ItemWriter {
   readonly #deps: ItemWriterDeps;
   readonly #context: ParseContext;
-  readonly #underWay = new Map<string, Promise<void>>();
+  readonly #inFlight = new Map<string, Promise<void>>();
   #failure: unknown;
 
   constructor(deps: ItemWriterDeps, table: TableDefinition) {
@@ -45,24 +45,24 @@ export class ItemWriter {
   async put(item: JsonObject): Promise<void> {
     const { command } = putItemOnRouter.parse({ TableName: anyName, Item: item }, this.#context) as WritePlan;
     const key = bytesName(command.position.key);
-    while (this.#underWay.has(key)) await this.#underWay.get(key);
-    while (this.#underWay.size >= writesAtOnceMax) await Promise.race(this.#underWay.values());
+    while (this.#inFlight.has(key)) await this.#inFlight.get(key);
+    while (this.#inFlight.size >= writesAtOnceMax) await Promise.race(this.#inFlight.values());
     this.#throwFailure();
     const written = this.#write(command)
       .catch((error: unknown) => void (this.#failure ??= error))
-      .finally(() => void this.#underWay.delete(key));
-    this.#underWay.set(key, written);
+      .finally(() => void this.#inFlight.delete(key));
+    this.#inFlight.set(key, written);
   }
 
   /** Resolves when all items are written, or rejects with the first failure. */
   async end(): Promise<void> {
-    await Promise.all(this.#underWay.values());
+    await Promise.all(this.#inFlight.values());
     this.#throwFailure();
   }
 
   /** Resolves when no write is in flight, whether or not they succeeded. */
   async settle(): Promise<void> {
-    await Promise.all(this.#underWay.values());
+    await Promise.all(this.#inFlight.values());
   }
 
   #throwFailure(): void {
@@ -71,7 +71,7 @@ export class ItemWriter {
 
   async #write(command: WriteCommand): Promise<void> {
     const { clock, random, dispatcher } = this.#deps;
-    const waitUntil = clock.now() + patienceMs;
+    const waitUntil = clock.now() + retryForMs;
     for (;;) {
       this.#deps.check();
       const result = await promised<DispatchResult>((done) => dispatcher.write(command, {

@@ -3,7 +3,7 @@
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
-import { abandonedMs, HeldJob, JobLost } from "./leased-job.ts";
+import { abandonedMs, LeasedJob, JobLost } from "./leased-job.ts";
 import type { JobStore, StoredJob } from "./job-store.ts";
 
 export interface JobRunnerDeps {
@@ -15,18 +15,18 @@ export interface JobRunnerDeps {
   /** An ID that distinguishes this process from earlier ones of the same router. */
   readonly process: string;
   /** Runs a job, and resolves when it has ended. */
-  run(held: HeldJob, kind: StoredJob["kind"]): Promise<void>;
+  run(held: LeasedJob, kind: StoredJob["kind"]): Promise<void>;
 }
 
-const lookMs = 4000;
+const pollMs = 4000;
 
 export class JobRunner {
   readonly #deps: JobRunnerDeps;
-  readonly #running = new Map<string, HeldJob>();
+  readonly #running = new Map<string, LeasedJob>();
   /** When each job of another router was first seen with its current heartbeat. */
   readonly #seen = new Map<string, { readonly beat: number; readonly at: number }>();
-  #looks: Timer | undefined;
-  #isLooking = false;
+  #pollTimer: Timer | undefined;
+  #isPolling = false;
 
   constructor(deps: JobRunnerDeps) {
     this.#deps = deps;
@@ -37,23 +37,23 @@ export class JobRunner {
   }
 
   start(): void {
-    this.#looks = this.#deps.clock.every(lookMs, () => void this.#look());
+    this.#pollTimer = this.#deps.clock.every(pollMs, () => void this.#poll());
   }
 
   /** Stops the heartbeats. The jobs stay open, and other routers take them over. */
   stop(): void {
-    this.#looks?.cancel();
+    this.#pollTimer?.cancel();
     for (const held of this.#running.values()) held.stop();
   }
 
   /** Runs a job that was just saved with this router as its holder. */
-  carryOut(stored: StoredJob): void {
+  execute(stored: StoredJob): void {
     const { clock, log, store } = this.#deps;
     const { id } = stored.job;
-    const held = new HeldJob(clock, store, stored);
+    const held = new LeasedJob(clock, store, stored);
     this.#running.set(id, held);
     void this.#deps.run(held, stored.kind).then(() => store.close(id)).catch((error: unknown) => {
-      if (error instanceof JobLost) log.info(`another router goes on with an ${stored.kind}`, { id });
+      if (error instanceof JobLost) log.info(`another router took over an ${stored.kind}`, { id });
       // In the other two cases the job stays open, and a router takes it over once its heartbeat has stopped.
       else if (error instanceof DynamoDbException) {
         log.warn(`an ${stored.kind} is interrupted`, { id, error: error.message });
@@ -64,9 +64,9 @@ export class JobRunner {
     });
   }
 
-  async #look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  async #poll(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     try {
       const open = await this.#deps.store.open();
       for (const id of this.#seen.keys()) if (!open.includes(id)) this.#seen.delete(id);
@@ -74,7 +74,7 @@ export class JobRunner {
     } catch (error) {
       if (!(error instanceof DynamoDbException)) this.#deps.log.unexpected("transfer", error);
     } finally {
-      this.#isLooking = false;
+      this.#isPolling = false;
     }
   }
 
@@ -83,18 +83,18 @@ export class JobRunner {
     const stored = await store.find(id);
     if (stored === undefined) {
       // The job is being created, or was partly removed. A job without a state has done nothing.
-      if (this.#stoodStill(id, -1)) await store.close(id);
+      if (this.#hasStalled(id, -1)) await store.close(id);
       return;
     }
     const isOfEarlierProcess = stored.holder.startsWith(`${router}/`) && stored.holder !== this.holder;
-    if (!isOfEarlierProcess && !this.#stoodStill(id, stored.beat)) return;
+    if (!isOfEarlierProcess && !this.#hasStalled(id, stored.beat)) return;
     const taken = { ...stored, holder: this.holder, beat: stored.beat + 1 };
     if (!await store.save(taken, stored) || this.#running.has(id)) return;
-    log.info(`goes on with an ${stored.kind} that its router left`, { id, router: stored.holder, at: clock.wallNow() });
-    this.carryOut(taken);
+    log.info(`taking over an abandoned ${stored.kind}`, { id, router: stored.holder, at: clock.wallNow() });
+    this.execute(taken);
   }
 
-  #stoodStill(id: string, beat: number): boolean {
+  #hasStalled(id: string, beat: number): boolean {
     const now = this.#deps.clock.now();
     const seen = this.#seen.get(id);
     if (seen?.beat !== beat) this.#seen.set(id, { beat, at: now });

@@ -12,7 +12,7 @@ const heldMs = 8000;
 /** Thrown when the lease is lost, and another router continues the job. */
 export class JobLost extends Error {}
 
-export class HeldJob<Kind extends Job = Job> {
+export class LeasedJob<Kind extends Job = Job> {
   readonly #clock: Clock;
   readonly #store: JobStore;
   readonly #beats: Timer;
@@ -71,6 +71,6 @@ export class HeldJob<Kind extends Job = Job> {
   }
 }
 
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return error instanceof DynamoDbException && error.status >= 500;
 }

@@ -21,7 +21,7 @@ interface Filler {
 }
 
 const deadlineMs = 5000;
-const lookAgainMs = 50;
+const pollMs = 50;
 
 export class NewTables {
   readonly #deps: NewTablesDeps;
@@ -41,8 +41,10 @@ export class NewTables {
     const { clock, follower, refreshMap } = this.#deps;
     const deadline = clock.now() + deadlineMs;
     while (follower.table(table.tableId) === undefined) {
-      if (clock.now() > deadline) throw failureOf({ kind: "unavailable", reason: "the map did not come in time" });
-      await promised<void>((done) => refreshMap(() => void clock.after(lookAgainMs, done)));
+      if (clock.now() > deadline) {
+        throw failureOf({ kind: "unavailable", reason: "the cluster map did not arrive in time" });
+      }
+      await promised<void>((done) => refreshMap(() => void clock.after(pollMs, done)));
     }
     return table;
   }

@@ -14,7 +14,7 @@ import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import {
-  exportArn, exportType, sum, type ExportJob, type ExportState,
+  exportArn, exportType, sum, type ExportJob, type ExportState, type ExportSpec,
 } from "@azimuth/operations/transfers/export-job.ts";
 import { tableArn } from "@azimuth/operations/request/table-name.ts";
 import {
@@ -23,7 +23,7 @@ import {
 import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 import { writeDataFile, type ExportedLine } from "./data-file.ts";
 import { changeLine, lineOf, selectorOf, type Select } from "./export-lines.ts";
-import type { HeldJob } from "./leased-job.ts";
+import type { LeasedJob } from "./leased-job.ts";
 import { openBucket, transferFailure } from "./transfer-failure.ts";
 
 export interface ExportDeps {
@@ -37,7 +37,7 @@ export interface ExportDeps {
 }
 
 const askMs = 5000;
-const lookAgainMs = 200;
+const pollMs = 200;
 /** How long to wait for the archive to reach the export time. */
 const archiveWaitMs = 600_000;
 
@@ -45,6 +45,7 @@ const archiveWaitMs = 600_000;
 export async function archiveMoment(
   { controlClient }: Pick<ExportDeps, "controlClient">, name: string, time: number | undefined,
 ): Promise<TableCommandOutcome> {
+  // `patienceMs` is the wire name of the control plane's wait timeout.
   const command = { operation: "ArchiveMoment", name, time, patienceMs: 1000 } as const;
   const result = await promised<ControlResult>((done) =>
     controlClient.send(command, { trace: "export", deadlineMs: askMs, repeatable: true }, done));
@@ -52,7 +53,7 @@ export async function archiveMoment(
   throw failureOf({ kind: "unavailable", reason: result.reason });
 }
 
-export async function runExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<void> {
+export async function runExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<void> {
   let ending: Partial<ExportState>;
   try {
     ending = { status: "COMPLETED", manifest: await writeExport(deps, held) };
@@ -61,22 +62,22 @@ export async function runExport(deps: ExportDeps, held: HeldJob<ExportJob>): Pro
   }
   const { state, id } = held.job;
   await held.save({ ...held.job, state: { ...state, ...ending, endedAt: deps.clock.wallNow() } });
-  deps.log.info("an export is over", { id, status: ending.status, items: sum(state.files, "items") });
+  deps.log.info("an export has ended", { id, status: ending.status, items: sum(state.files, "items") });
 }
 
 /** Returns the key of the summary. */
-async function writeExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<string> {
-  const { id, wish } = held.job;
-  const bucket = encrypting(openBucket(deps.buckets, wish.bucket), wish);
-  const folder: ExportFolder = { id, prefix: wish.prefix, isIncremental: wish.changes !== undefined };
+async function writeExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<string> {
+  const { id, wish: spec } = held.job;
+  const bucket = encrypting(openBucket(deps.buckets, spec.bucket), spec);
+  const folder: ExportFolder = { id, prefix: spec.prefix, isIncremental: spec.changes !== undefined };
   await bucket.put(exportKey(folder, "_started"), new Uint8Array(0));
   const table = await untilArchived(deps, held);
   if (deps.archive === undefined) throw new StoreProblem("Unavailable", "this router was started without --archive");
-  const select = selectorOf(wish, table, deps.parseContext);
+  const select = selectorOf(spec, table, deps.parseContext);
   const { ranges, lines } = await openLines(deps.archive, held.job, table, select);
   for (let number = held.job.state.files.length; number < ranges; number++) {
     const pages = checked(held, lines(number));
-    const key = dataFileKey(folder, number, wish.format === "ION" ? "ion" : "json");
+    const key = dataFileKey(folder, number, spec.format === "ION" ? "ion" : "json");
     const file = await writeDataFile(bucket, key, pages);
     const { state } = held.job;
     await held.save({ ...held.job, state: { ...state, files: [...state.files, file] } });
@@ -85,55 +86,55 @@ async function writeExport(deps: ExportDeps, held: HeldJob<ExportJob>): Promise<
 }
 
 /** Requests server-side encryption only if the client did, because many S3 servers reject it unless configured. */
-function encrypting(bucket: ObjectStore, wish: ExportJob["wish"]): ObjectStore {
-  if (wish.isEncryptionRequested !== true) return bucket;
-  const algorithm = wish.encryption === "KMS" ? "aws:kms" : "AES256";
-  return { ...bucket, put: (key, content) => bucket.put(key, content, { algorithm, keyId: wish.encryptionKey }) };
+function encrypting(bucket: ObjectStore, spec: ExportSpec): ObjectStore {
+  if (spec.isEncryptionRequested !== true) return bucket;
+  const algorithm = spec.encryption === "KMS" ? "aws:kms" : "AES256";
+  return { ...bucket, put: (key, content) => bucket.put(key, content, { algorithm, keyId: spec.encryptionKey }) };
 }
 
 async function untilArchived(
-  { clock, controlClient }: ExportDeps, held: HeldJob<ExportJob>,
+  { clock, controlClient }: ExportDeps, held: LeasedJob<ExportJob>,
 ): Promise<TableDefinition> {
-  const { wish, tableId, time } = held.job;
-  const until = wish.changes === undefined ? time : time - 1;
+  const { wish: spec, tableId, time } = held.job;
+  const until = spec.changes === undefined ? time : time - 1;
   for (const limit = clock.now() + archiveWaitMs; clock.now() < limit;) {
     held.check();
-    const { table, moment, refused } = await archiveMoment({ controlClient }, wish.table, until);
+    const { table, moment, refused } = await archiveMoment({ controlClient }, spec.table, until);
     if (refused !== undefined) throw new DynamoDbException(refused.type, refused.message);
     if (table?.uuid !== tableId) {
-      throw new DynamoDbException("TableNotFoundException", `The table ${wish.table} was deleted meanwhile`);
+      throw new DynamoDbException("TableNotFoundException", `The table ${spec.table} was deleted meanwhile`);
     }
     if (moment?.isArchived === true) return table;
-    await pause(clock, lookAgainMs);
+    await pause(clock, pollMs);
   }
-  throw new StoreProblem("Unavailable", "the table's archive does not get complete up to the moment of the export");
+  throw new StoreProblem("Unavailable", "the table's archive did not reach the export time");
 }
 
 async function openLines(
-  archive: ObjectStore, { wish, tableId, time }: ExportJob, table: TableDefinition, select: Select,
+  archive: ObjectStore, { wish: spec, tableId, time }: ExportJob, table: TableDefinition, select: Select,
 ): Promise<{ readonly ranges: number; lines(range: number): AsyncGenerator<readonly ExportedLine[]> }> {
-  if (wish.changes === undefined) {
+  if (spec.changes === undefined) {
     const { ranges, items } = await openTableAt(archive, tableId, time);
     return {
       ranges: ranges.length,
       async* lines(range) {
-        for await (const page of items(ranges[range]!)) yield select(page).map((item) => lineOf(item, wish.format));
+        for await (const page of items(ranges[range]!)) yield select(page).map((item) => lineOf(item, spec.format));
       },
     };
   }
-  const { ranges, changes } = await changesBetween(archive, tableId, { from: wish.changes.from, to: time });
+  const { ranges, changes } = await changesBetween(archive, tableId, { from: spec.changes.from, to: time });
   return {
     ranges: ranges.length,
     async* lines(range) {
       for await (const change of changes(ranges[range]!)) {
-        const line = changeLine(change, { wish, table, select });
+        const line = changeLine(change, { spec, table, select });
         if (line !== undefined) yield [line];
       }
     },
   };
 }
 
-async function* checked<Page>(held: HeldJob<ExportJob>, pages: AsyncIterable<Page>): AsyncGenerator<Page> {
+async function* checked<Page>(held: LeasedJob<ExportJob>, pages: AsyncIterable<Page>): AsyncGenerator<Page> {
   for await (const page of pages) {
     held.check();
     yield page;
@@ -143,7 +144,7 @@ async function* checked<Page>(held: HeldJob<ExportJob>, pages: AsyncIterable<Pag
 async function writeManifests(
   { clock, parseContext }: ExportDeps, job: ExportJob, bucket: ObjectStore, folder: ExportFolder,
 ): Promise<string> {
-  const { wish, state: { files } } = job;
+  const { wish: spec, state: { files } } = job;
   const put = async (name: string, text: string): Promise<void> => {
     // DynamoDB writes .md5, but its guide says .checksum.
     for (const ending of ["md5", "checksum"]) {
@@ -155,16 +156,16 @@ async function writeManifests(
     itemCount: items, md5Checksum: md5, etag, dataFileS3Key: key,
   } satisfies DataFile)}\n`).join(""));
   await put("manifest-summary", JSON.stringify({
-    version: wish.changes === undefined ? "2020-06-30" : "2023-08-01",
+    version: spec.changes === undefined ? "2020-06-30" : "2023-08-01",
     exportArn: exportArn(job, parseContext),
     startTime: iso(job.startedAt), endTime: iso(clock.wallNow()),
-    tableArn: tableArn(wish.table, parseContext.region, parseContext.accountId), tableId: job.tableId,
+    tableArn: tableArn(spec.table, parseContext.region, parseContext.accountId), tableId: job.tableId,
     ...momentsOf(job),
-    s3Bucket: wish.bucket, s3Prefix: wish.prefix ?? null,
-    s3SseAlgorithm: wish.encryption, s3SseKmsKeyId: wish.encryptionKey ?? null,
+    s3Bucket: spec.bucket, s3Prefix: spec.prefix ?? null,
+    s3SseAlgorithm: spec.encryption, s3SseKmsKeyId: spec.encryptionKey ?? null,
     manifestFilesS3Key: exportKey(folder, "manifest-files.json"),
-    billedSizeBytes: sum(files, "bytes"), itemCount: sum(files, "items"), outputFormat: wish.format,
-    ...(wish.changes === undefined ? {} : { outputView: wish.changes.view }), exportType: exportType(wish),
+    billedSizeBytes: sum(files, "bytes"), itemCount: sum(files, "items"), outputFormat: spec.format,
+    ...(spec.changes === undefined ? {} : { outputView: spec.changes.view }), exportType: exportType(spec),
   }));
   return exportKey(folder, "manifest-summary.json");
 }

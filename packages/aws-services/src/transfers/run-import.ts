@@ -15,7 +15,7 @@ import {
 import type { CsvPlan } from "@azimuth/transfer/csv/read-csv.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
-import { isPassing, type HeldJob } from "./leased-job.ts";
+import { isTransient, type LeasedJob } from "./leased-job.ts";
 import { ImportSource } from "./import-source.ts";
 import { ItemWriter, type ItemWriterDeps } from "./item-writer.ts";
 import type { JobStore } from "./job-store.ts";
@@ -32,7 +32,7 @@ export interface ImportDeps extends Omit<ItemWriterDeps, "check"> {
 /** Further errors are counted but not logged. */
 const loggedErrorsMax = 10_000;
 /** The number of items between checkpoints. */
-const itemsPerNote = 5000;
+const itemsPerCheckpoint = 5000;
 const itemsPerTurn = 250;
 const someFailed = {
   code: "ItemValidationError",
@@ -40,7 +40,7 @@ const someFailed = {
     "Please check CloudWatch error logs for more details.",
 };
 
-export async function runImport(deps: ImportDeps, held: HeldJob<ImportJob>): Promise<void> {
+export async function runImport(deps: ImportDeps, held: LeasedJob<ImportJob>): Promise<void> {
   if (held.job.state.ending === undefined) {
     const run = new ImportRun(deps, held);
     let failure: TransferFailure | undefined;
@@ -55,31 +55,31 @@ export async function runImport(deps: ImportDeps, held: HeldJob<ImportJob>): Pro
   await end(deps, held);
 }
 
-async function end({ tables, clock, log }: ImportDeps, held: HeldJob<ImportJob>): Promise<void> {
-  const { wish, state } = held.job;
+async function end({ tables, clock, log }: ImportDeps, held: LeasedJob<ImportJob>): Promise<void> {
+  const { wish: spec, state } = held.job;
   const { ending: { failure } = {}, ending: _ending, at: _at, ...rest } = state;
   const isUntouched = state.processedItems === 0 && failure !== undefined;
-  if (isUntouched) await tables.giveUp(wish.definition.name, held.job);
-  else await tables.finish(wish.definition.name, held.job);
+  if (isUntouched) await tables.giveUp(spec.definition.name, held.job);
+  else await tables.finish(spec.definition.name, held.job);
   const status = failure === undefined ? "COMPLETED" : "FAILED";
   await held.save({
     ...held.job, state: { ...rest, status, endedAt: clock.wallNow(), ...(failure === undefined ? {} : { failure }) },
   });
-  log.info("an import is over", { id: held.job.id, status, items: state.importedItems, errors: state.errors });
+  log.info("an import has ended", { id: held.job.id, status, items: state.importedItems, errors: state.errors });
 }
 
-async function change(held: HeldJob<ImportJob>, state: Partial<ImportState>): Promise<void> {
+async function change(held: LeasedJob<ImportJob>, state: Partial<ImportState>): Promise<void> {
   await held.save({ ...held.job, state: { ...held.job.state, ...state } });
 }
 
 class ImportRun {
   readonly #deps: ImportDeps;
-  readonly #held: HeldJob<ImportJob>;
+  readonly #held: LeasedJob<ImportJob>;
   /** The current state, including progress since the last checkpoint. */
   state: ImportState;
   #logging: Promise<void>[] = [];
 
-  constructor(deps: ImportDeps, held: HeldJob<ImportJob>) {
+  constructor(deps: ImportDeps, held: LeasedJob<ImportJob>) {
     this.#deps = deps;
     this.#held = held;
     this.state = held.job.state;
@@ -87,19 +87,19 @@ class ImportRun {
 
   async run(): Promise<void> {
     const { buckets, tables } = this.#deps;
-    const { wish } = this.#held.job;
-    const bucket = openBucket(buckets, wish.bucket);
-    const table = await tables.make(wish.definition, this.#held.job);
+    const { wish: spec } = this.#held.job;
+    const bucket = openBucket(buckets, spec.bucket);
+    const table = await tables.make(spec.definition, this.#held.job);
     if (this.state.table === undefined) this.state = { ...this.state, table: table.uuid };
     await change(this.#held, { table: table.uuid });
-    const reading = { ...wish, table, yieldTurn: () => this.#yieldTurn() };
-    const source = await unlessUnclear("", () => ImportSource.open(bucket, wish.prefix, reading));
+    const reading = { ...spec, table, yieldTurn: () => this.#yieldTurn() };
+    const source = await failOnFileProblem("", () => ImportSource.open(bucket, spec.prefix, reading));
     const from = this.state.at?.key;
     const left = source.objects.slice(Math.max(0, source.objects.findIndex(({ key }) => key === from)));
     const plans = new Map<string, CsvPlan | undefined>();
     for (const { key } of left) plans.set(key, await this.#survey(source, key));
     for (const { key } of left) await this.#importObject(source, table, key, plans.get(key));
-    await this.#note(undefined);
+    await this.#checkpoint(undefined);
   }
 
   #yieldTurn(): Promise<void> {
@@ -108,7 +108,7 @@ class ImportRun {
 
   async #survey(source: ImportSource, key: string): Promise<CsvPlan | undefined> {
     this.#held.check();
-    return unlessUnclear(`${key}: `, () => source.survey(key));
+    return failOnFileProblem(`${key}: `, () => source.survey(key));
   }
 
   async #importObject(
@@ -117,10 +117,10 @@ class ImportRun {
     const writer = new ItemWriter({ ...this.#deps, check: () => this.#held.check() }, table);
     const resumed = this.state.at?.key === key ? this.state.at : undefined;
     const bytesBefore = resumed?.bytesBefore ?? this.state.processedBytes;
-    const note = async (items: number): Promise<void> => {
+    const checkpoint = async (items: number): Promise<void> => {
       await writer.end();
       this.state = { ...this.state, processedBytes: bytesBefore + source.bytesRead };
-      await this.#note({ key, items, bytesBefore });
+      await this.#checkpoint({ key, items, bytesBefore });
     };
     let items = 0;
     try {
@@ -130,7 +130,7 @@ class ImportRun {
         await this.#importRow(writer, row, { key, itemIndex: items - 1 });
         // A rejected row awaits no I/O, and one line may contain any number of them.
         if (items % itemsPerTurn === 0) await this.#yieldTurn();
-        if (items % itemsPerNote === 0) await note(items);
+        if (items % itemsPerCheckpoint === 0) await checkpoint(items);
       }
     } catch (error) {
       if (!(error instanceof FileProblem)) throw error;
@@ -140,7 +140,7 @@ class ImportRun {
     } finally {
       await writer.settle();
     }
-    await note(items);
+    await checkpoint(items);
   }
 
   async #importRow(writer: ItemWriter, row: ReadRow, place: Place): Promise<void> {
@@ -150,7 +150,7 @@ class ImportRun {
       await writer.put(itemToJson(row.item));
       this.#count({ importedItems: 1 });
     } catch (error) {
-      if (!(error instanceof DynamoDbException) || isPassing(error)) throw error;
+      if (!(error instanceof DynamoDbException) || isTransient(error)) throw error;
       if (error.type !== "ValidationException") throw error;
       this.#logError({ ...place, place: row.place }, error.message);
     }
@@ -180,7 +180,7 @@ class ImportRun {
     this.#logging.push(logged);
   }
 
-  async #note(at: ImportState["at"]): Promise<void> {
+  async #checkpoint(at: ImportState["at"]): Promise<void> {
     const logging = this.#logging;
     this.#logging = [];
     await Promise.all(logging);
@@ -197,9 +197,9 @@ interface Place {
 }
 
 /** Runs a check that precedes the first write, and fails the import if it finds a FileProblem. */
-async function unlessUnclear<Result>(place: string, look: () => Promise<Result>): Promise<Result> {
+async function failOnFileProblem<Result>(place: string, check: () => Promise<Result>): Promise<Result> {
   try {
-    return await look();
+    return await check();
   } catch (error) {
     if (!(error instanceof FileProblem)) throw error;
     throw new TransferEnd({ code: "ItemValidationError", message: `${place}${error.forFile}. Nothing was imported.` });

@@ -3,7 +3,7 @@ import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/o
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TransferFailure } from "@azimuth/operations/transfers/import-job.ts";
-import { isPassing, JobLost } from "./leased-job.ts";
+import { isTransient, JobLost } from "./leased-job.ts";
 
 /** Thrown to fail a transfer with this code and message. */
 export class TransferEnd extends Error {
@@ -32,7 +32,7 @@ export function transferFailure(error: unknown, log: Logger, id: string): Transf
     if (code !== "NoSuchBucket") return { code: code === "AccessDenied" ? "S3AccessDenied" : "S3Error", message };
     return { code: "S3NoSuchBucket", message: `The specified bucket does not exist: ${message}` };
   }
-  if (error instanceof JobLost || isPassing(error)) throw error;
+  if (error instanceof JobLost || isTransient(error)) throw error;
   if (error instanceof DynamoDbException) return { code: error.type, message: error.message };
   log.unexpected("transfer", error, { id });
   return { code: "InternalServerError", message: `Internal server error; the router's log has the cause under ${id}` };

@@ -12,7 +12,7 @@ import type { ExportJob, ExportSpec } from "@azimuth/operations/transfers/export
 import type { ImportJob, ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
 import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
-import type { HeldJob } from "./leased-job.ts";
+import type { LeasedJob } from "./leased-job.ts";
 import { JobRunner } from "./job-runner.ts";
 import { JobStore, type Job, type JobKind, type LogLine, type StoredJob } from "./job-store.ts";
 import { NewTables, type NewTablesDeps } from "./new-tables.ts";
@@ -65,8 +65,8 @@ export class Transfers {
         const status = (): string => (held.job as ImportJob | ExportJob).state.status;
         // The job's router crashed after saving the final state, but before removing the job from the open list.
         if (status() !== "IN_PROGRESS") return;
-        if (kind === "import") await runImport({ ...deps, store, tables }, held as HeldJob<ImportJob>);
-        else await runExport(deps, held as HeldJob<ExportJob>);
+        if (kind === "import") await runImport({ ...deps, store, tables }, held as LeasedJob<ImportJob>);
+        else await runExport(deps, held as LeasedJob<ExportJob>);
         ended.labels({ kind, status: status() }).increment();
       },
     });
@@ -90,7 +90,7 @@ export class Transfers {
     return this.#store.lines(id);
   }
 
-  async carryOut(request: TransferRequest): Promise<TransferOutcome> {
+  async execute(request: TransferRequest): Promise<TransferOutcome> {
     const none = { imports: [], exports: [] };
     switch (request.kind) {
       case "begin-import":
@@ -109,14 +109,14 @@ export class Transfers {
     }
   }
 
-  async #beginImport(wish: ImportSpec, digest: string): Promise<ImportJob> {
-    const job = this.#newImport(wish);
-    const begun = await this.#begin("import", job, { token: wish.clientToken, digest });
+  async #beginImport(spec: ImportSpec, digest: string): Promise<ImportJob> {
+    const job = this.#newImport(spec);
+    const begun = await this.#begin("import", job, { token: spec.clientToken, digest });
     if (begun.isOld) return begun.job as ImportJob;
     try {
-      const { uuid: table } = await this.#tables.make(wish.definition, job);
+      const { uuid: table } = await this.#tables.make(spec.definition, job);
       const made = { ...job, state: { ...job.state, table } };
-      this.#runner.carryOut({ ...begun.stored, job: made });
+      this.#runner.execute({ ...begun.stored, job: made });
       return made;
     } catch (error) {
       if (!(error instanceof DynamoDbException) || error.status >= 500) throw error;
@@ -126,21 +126,22 @@ export class Transfers {
     }
   }
 
-  async #beginExport(wish: ExportSpec, digest: string): Promise<TransferOutcome> {
+  async #beginExport(spec: ExportSpec, digest: string): Promise<TransferOutcome> {
     const { parseContext } = this.#deps;
-    const moment = wish.changes?.to ?? wish.time;
-    const { table, moment: found, refused } = await this.#exportMoment(wish.table, moment);
+    const moment = spec.changes?.to ?? spec.time;
+    const { table, moment: found, refused } = await this.#exportMoment(spec.table, moment);
     if (refused !== undefined) return { imports: [], exports: [], refused };
-    if (wish.changes !== undefined) {
-      const { refused: tooEarly } = await archiveMoment(this.#deps, wish.table, wish.changes.from);
+    if (spec.changes !== undefined) {
+      const { refused: tooEarly } = await archiveMoment(this.#deps, spec.table, spec.changes.from);
       if (tooEarly !== undefined) return { imports: [], exports: [], refused: tooEarly };
     }
-    selectorOf(wish, table!, parseContext);
+    selectorOf(spec, table!, parseContext);
     const job: ExportJob = {
-      ...this.#newJob(), wish, tableId: table!.uuid, time: found!.time, state: { status: "IN_PROGRESS", files: [] },
+      ...this.#newJob(), wish: spec, tableId: table!.uuid, time: found!.time,
+      state: { status: "IN_PROGRESS", files: [] },
     };
-    const begun = await this.#begin("export", job, { token: wish.clientToken, digest });
-    if (!begun.isOld) this.#runner.carryOut(begun.stored);
+    const begun = await this.#begin("export", job, { token: spec.clientToken, digest });
+    if (!begun.isOld) this.#runner.execute(begun.stored);
     return { imports: [], exports: [begun.isOld ? begun.job as ExportJob : job] };
   }
 
@@ -186,9 +187,9 @@ export class Transfers {
     return { id: `${String(startedAt).padStart(idDigits, "0")}-${toHex(random.bytes(4))}`, startedAt };
   }
 
-  #newImport(wish: ImportSpec): ImportJob {
+  #newImport(spec: ImportSpec): ImportJob {
     return {
-      ...this.#newJob(), wish,
+      ...this.#newJob(), wish: spec,
       state: { status: "IN_PROGRESS", processedBytes: 0, processedItems: 0, importedItems: 0, errors: 0 },
     };
   }

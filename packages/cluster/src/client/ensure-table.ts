@@ -13,7 +13,7 @@ export interface EnsureTableDeps {
   readonly controlClient: ControlClient;
 }
 
-const lookAgainMs = 20;
+const pollMs = 20;
 
 /** Returns a system table, and creates it first if it does not exist. */
 export async function ensureSystemTable(
@@ -32,7 +32,7 @@ export async function ensureSystemTable(
     await catalog.prepare([name], { trace, deadline });
     const table = catalog.find(name);
     if (table !== undefined) return table;
-    await pause(clock, lookAgainMs);
+    await pause(clock, pollMs);
   }
   throw failureOf({ kind: "unavailable", reason: `the table ${name} is not ready` });
 }

@@ -65,7 +65,7 @@ export function failureOf(failure: Failure): DynamoDbException {
       return serverError(`${nothingChanged} and may be repeated: ${failure.reason}.`);
     // The client may retry, and decides what a repeated write means.
     case "unknown":
-      return serverError(`It could not be told in time whether this request took effect (${failure.reason}).`);
+      return serverError(`It is unknown whether this request took effect (${failure.reason}).`);
   }
 }
 

@@ -80,6 +80,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
    * control plane is unreachable.
    */
   const ask = async (name: string, trace: string, isNeeded = false): Promise<TableDefinition | undefined> => {
+    // `patienceMs` is the wire name of the control plane's wait timeout.
     const command = { operation: "DescribeTable", name, patienceMs: tableWaitMs } as const;
     const result = await promised<ControlResult>((done) =>
       controlClient.send(command, { trace, deadlineMs: lookUpWithinMs, repeatable: true }, done));
@@ -87,7 +88,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
     // The table is unknown here and the control plane is unreachable. Do not report that it does not exist.
     if (isNeeded || find(name) === undefined) {
       probe("a router without a map could not ask for a table");
-      throw cannotTell(result.reason);
+      throw lookupFailed(result.reason);
     }
     return undefined;
   };
@@ -101,7 +102,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
       if (isSame && (hasIndex(known, indexName) || !hasIndex(table, indexName))) return;
       if (clock.now() >= deadline) {
         if (isSame) return;
-        throw cannotTell("the map that says where its partitions are did not come in time");
+        throw lookupFailed("the cluster map with its partitions did not arrive in time");
       }
       await promised<void>((done) => deps.refreshMap(() => void clock.after(pauseMs, done)));
     }
@@ -125,7 +126,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
   };
 
   /** Looks up the stream of an existing or a deleted table. Only the map knows deleted tables. */
-  const lookForStream = async (arn: string, { trace }: LookUpContext): Promise<void> => {
+  const lookUpStream = async (arn: string, { trace }: LookUpContext): Promise<void> => {
     if (hasStream(arn)) return;
     const table = await ask(tableNameOf(arn), trace, true);
     await promised<void>((done) => deps.refreshMap(done));
@@ -137,7 +138,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
     wasDeleted: (tableId) => follower.wasDeleted(tableId),
     prepare(names, context, indexName) {
       const stream = names.find((name) => name.includes("/stream/"));
-      if (stream !== undefined) return lookForStream(stream, context);
+      if (stream !== undefined) return lookUpStream(stream, context);
       if (names.every((name) => isKnown(name, indexName))) return prepared;
       const missing = names.map(tableNameOf).filter((name) => name !== "" && !isKnown(name, indexName));
       const asked = [...new Set(missing)].slice(0, lookUpsPerRequestMax);
@@ -150,7 +151,7 @@ function latestStream({ streams }: TableDefinition): number {
   return streams?.at(-1)?.number ?? 0;
 }
 
-function cannotTell(reason: string): DynamoDbException {
+function lookupFailed(reason: string): DynamoDbException {
   return new DynamoDbException("InternalServerError", `The table could not be looked up in time (${reason}).`, 500);
 }
 

@@ -41,7 +41,7 @@ export class TableAdmission {
   readonly #budgets = new TableBudgets();
   readonly #usage: TableUsage;
   #timer: Timer | undefined;
-  #isDrawing = false;
+  #isRenewing = false;
 
   constructor(deps: TableAdmissionDeps) {
     this.#deps = deps;
@@ -49,7 +49,7 @@ export class TableAdmission {
   }
 
   start(): void {
-    this.#timer = this.#deps.clock.every(leasePeriodMs, () => this.#draw());
+    this.#timer = this.#deps.clock.every(leasePeriodMs, () => this.#renewLeases());
   }
 
   stop(): void {
@@ -65,25 +65,26 @@ export class TableAdmission {
   before(dispatcher: Dispatcher): Dispatcher {
     return {
       write: (command, context, done) =>
-        this.#pass(command, context.firstAttempt === 0, done, (answer) => dispatcher.write(command, context, answer)),
+        this.#pass(command, context.firstAttempt === 0, done, (response) =>
+          dispatcher.write(command, context, response)),
       read: (command, token, context, done) => {
         // Reads of streams use none of a table's capacity.
         if (command.kind === "stream-read") return dispatcher.read(command, token, context, done);
-        this.#pass(command, true, done, (answer) => dispatcher.read(command, token, context, answer));
+        this.#pass(command, true, done, (response) => dispatcher.read(command, token, context, response));
       },
     };
   }
 
-  #pass(command: Command, mayRefuse: boolean, done: Done, deliver: (done: Done) => void): void {
+  #pass(command: Command, mayThrottle: boolean, done: Done, deliver: (done: Done) => void): void {
     const table = isCharged(command) ? this.#deps.follower.tableOwning(command.tableId) : undefined;
     if (table === undefined) return deliver(done);
     const direction = command.kind === "write" ? "write" : "read";
     const spent = this.#spentBucketKey(table, command.tableId, direction);
     if (spent !== undefined) {
       const refused = throttled(table, spent.owner, direction, tableLimit(table, spent.owner, direction).kind);
-      const isRefused = mayRefuse && isEnforced(table, this.#deps.enforcement);
-      this.#exceeded(table, refused, isRefused ? "throttled" : "over");
-      if (isRefused) {
+      const isThrottled = mayThrottle && isEnforced(table, this.#deps.enforcement);
+      this.#exceeded(table, refused, isThrottled ? "throttled" : "over");
+      if (isThrottled) {
         this.#budgets.refused(spent);
         return done({ kind: "ok", outcome: { refused }, answeredBy: undefined, lastToken: undefined });
       }
@@ -136,15 +137,15 @@ export class TableAdmission {
     }
   }
 
-  #draw(): void {
-    if (this.#isDrawing) return;
+  #renewLeases(): void {
+    if (this.#isRenewing) return;
     const draws = this.#budgets.leaseRequests();
     if (draws.length === 0) return;
-    this.#isDrawing = true;
+    this.#isRenewing = true;
     const { controlClient, router } = this.#deps;
     const options = { trace: "", deadlineMs: leasePeriodMs, repeatable: false };
     controlClient.send({ operation: "DrawCapacity", router, draws }, options, (result) => {
-      this.#isDrawing = false;
+      this.#isRenewing = false;
       this.#budgets.applyGrants(draws, result.status === "ok" ? result.outcome.grants : undefined);
     });
   }

@@ -8,7 +8,7 @@ import type { UnitsMeter } from "../metrics/request-meter.ts";
 
 const minutesKept = 60;
 
-interface Kept {
+interface UsageHistory {
   readonly table: string;
   readonly index: string | undefined;
   readonly since: number;
@@ -20,7 +20,7 @@ interface Kept {
 export class TableUsage {
   readonly #clock: Clock;
   readonly #meter: UnitsMeter | undefined;
-  readonly #keptByName = new Map<string, Kept>();
+  readonly #historyByName = new Map<string, UsageHistory>();
 
   /** `meter` receives the same events. */
   constructor(clock: Clock, meter?: UnitsMeter) {
@@ -44,11 +44,11 @@ export class TableUsage {
 
   /** Returns the usage in name order, and drops that of tables for which `exists` is false. */
   all(exists: (table: string) => boolean): readonly TableOrIndexUsage[] {
-    for (const [name, { table }] of this.#keptByName) if (!exists(table)) this.#keptByName.delete(name);
+    for (const [name, { table }] of this.#historyByName) if (!exists(table)) this.#historyByName.delete(name);
     const minute = this.#minute();
     const passed = this.#clock.wallNow() / minuteMs - minute;
-    return [...this.#keptByName].toSorted(([left], [right]) => (left < right ? -1 : 1)).map(([, kept]) => {
-      const { table, index, since, total, minutes } = kept;
+    return [...this.#historyByName].toSorted(([left], [right]) => (left < right ? -1 : 1)).map(([, history]) => {
+      const { table, index, since, total, minutes } = history;
       forget(minutes, minute);
       const [before, now] = [minutes.get(minute - 1) ?? noUsage(), minutes.get(minute) ?? noUsage()];
       const perSecond = (direction: "readUnits" | "writeUnits"): number =>
@@ -74,18 +74,18 @@ export class TableUsage {
 
   #now(table: string, index: string | undefined): readonly [Usage, Usage] {
     const name = index === undefined ? table : `${table} ${index}`;
-    let kept = this.#keptByName.get(name);
-    if (kept === undefined) {
-      kept = { table, index, since: this.#clock.wallNow(), total: noUsage(), minutes: new Map() };
-      this.#keptByName.set(name, kept);
+    let history = this.#historyByName.get(name);
+    if (history === undefined) {
+      history = { table, index, since: this.#clock.wallNow(), total: noUsage(), minutes: new Map() };
+      this.#historyByName.set(name, history);
     }
     const minute = this.#minute();
-    let usage = kept.minutes.get(minute);
+    let usage = history.minutes.get(minute);
     if (usage === undefined) {
-      forget(kept.minutes, minute);
-      kept.minutes.set(minute, (usage = noUsage()));
+      forget(history.minutes, minute);
+      history.minutes.set(minute, (usage = noUsage()));
     }
-    return [kept.total, usage];
+    return [history.total, usage];
   }
 }
 

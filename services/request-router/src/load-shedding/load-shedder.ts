@@ -8,11 +8,11 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
-import { RequestQueue, type RequestQueueLimits, type Turn } from "./request-queue.ts";
+import { RequestQueue, type RequestQueueLimits, type Permit } from "./request-queue.ts";
 
 export interface LoadShedder {
   /** Resolves when the request may proceed. Throws a ThrottlingException if the wait would be too long. */
-  enter(bodyBytes: number): Promise<Turn>;
+  enter(bodyBytes: number): Promise<Permit>;
 }
 
 export interface LoadShedderDeps {
@@ -25,14 +25,13 @@ const largeBytesMin = 256 << 10;
 const megabyte = 1 << 20;
 
 const small: RequestQueueLimits = {
-  name: "small requests", weigh: () =>
-    1, concurrencyAtFirst: 128, concurrencyMin: 16, concurrencyMax: 2048, growBy: 4, slowMs: () => 1000,
-  lineBytesMax: 128 * megabyte,
+  name: "small requests", weigh: () => 1, initialConcurrency: 128, concurrencyMin: 16, concurrencyMax: 2048, growBy: 4,
+  slowMs: () => 1000, queuedBytesMax: 128 * megabyte,
 };
 const large: RequestQueueLimits = {
-  name: "large requests", weigh: (bytes) => bytes, concurrencyAtFirst: 8 * megabyte, concurrencyMin: 2 * megabyte,
+  name: "large requests", weigh: (bytes) => bytes, initialConcurrency: 8 * megabyte, concurrencyMin: 2 * megabyte,
   concurrencyMax: 64 * megabyte, growBy: megabyte, slowMs: (bytes) => 1000 * (1 + bytes / megabyte),
-  lineBytesMax: 256 * megabyte,
+  queuedBytesMax: 256 * megabyte,
 };
 
 /**
@@ -42,7 +41,7 @@ const large: RequestQueueLimits = {
 const waitFactor = { small: 3, large: 5 };
 
 export function createLoadShedder({ clock, log, metrics }: LoadShedderDeps, timeLimitMs: number): LoadShedder {
-  const waiting = metrics.gauge("WaitingRequests", "Requests that wait for their turn, because of overload", ["Size"]);
+  const waiting = metrics.gauge("WaitingRequests", "Requests queued by the load shedder", ["Size"]);
   const queue = (size: keyof typeof waitFactor, limits: RequestQueueLimits): RequestQueue =>
     new RequestQueue({ clock, log, waiting: waiting.labels({ Size: size }) }, limits, timeLimitMs * waitFactor[size]);
   const forSmall = queue("small", small);

@@ -10,7 +10,7 @@ import type { BoundGauge } from "@azimuth/foundation/metrics.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 
-export interface Turn {
+export interface Permit {
   /** Releases the permit early, because the request is waiting to be retried and puts no load on the cluster. */
   readonly onRetry: () => void;
   end(): void;
@@ -20,7 +20,7 @@ export interface RequestQueueLimits {
   readonly name: string;
   /** Returns a request's share of the concurrency limit. */
   weigh(bytes: number): number;
-  readonly concurrencyAtFirst: number;
+  readonly initialConcurrency: number;
   readonly concurrencyMin: number;
   readonly concurrencyMax: number;
   /** The additive increase of the limit per round trip, that is, per full limit's worth of fast responses. */
@@ -28,7 +28,7 @@ export interface RequestQueueLimits {
   /** Returns the latency above which a response signals overload. */
   slowMs(bytes: number): number;
   /** The maximum total size of the queued requests, in bytes. */
-  readonly lineBytesMax: number;
+  readonly queuedBytesMax: number;
 }
 
 export interface RequestQueueDeps {
@@ -38,72 +38,72 @@ export interface RequestQueueDeps {
 }
 
 const shrinkBy = 0.75;
-const tellPeriodMs = 5000;
+const warningIntervalMs = 5000;
 
 interface Waiting {
   readonly bytes: number;
   /** The total weight of the queue when this request joined it, including its own. */
   readonly weight: number;
   readonly since: number;
-  readonly admit: (turn: Turn) => void;
-  readonly refuse: (refusal: DynamoDbException) => void;
+  readonly admit: (permit: Permit) => void;
+  readonly reject: (rejection: DynamoDbException) => void;
 }
 
 export class RequestQueue {
   readonly #deps: RequestQueueDeps;
   readonly #limits: RequestQueueLimits;
   readonly #waitMsMax: number;
-  readonly #line: Waiting[] = [];
-  #lineBytes = 0;
-  #lineWeight = 0;
-  #room: number;
-  #underWay = 0;
+  readonly #queue: Waiting[] = [];
+  #queuedBytes = 0;
+  #queuedWeight = 0;
+  #limit: number;
+  #inFlight = 0;
   /** When the concurrency limit was last lowered. The latency of earlier requests is ignored. */
   #shrunkAt = -Infinity;
   /** The wait per unit of weight of the request that last left the queue; it predicts the wait of new ones. */
   #msPerWeight = 0;
-  #impatience: Timer | undefined;
-  #refused = 0;
-  #toldAt = -Infinity;
+  #timeout: Timer | undefined;
+  #rejected = 0;
+  #warnedAt = -Infinity;
 
   constructor(deps: RequestQueueDeps, limits: RequestQueueLimits, waitMsMax: number) {
     this.#deps = deps;
     this.#limits = limits;
     this.#waitMsMax = waitMsMax;
-    this.#room = limits.concurrencyAtFirst;
+    this.#limit = limits.initialConcurrency;
   }
 
-  async enter(bytes: number): Promise<Turn> {
-    const isNext = this.#line.length === 0;
-    if (isNext && this.#hasRoomFor(bytes)) return this.#begin(bytes);
-    const { weigh, lineBytesMax } = this.#limits;
-    const weight = this.#lineWeight + weigh(bytes);
-    const isTooLong = weight * this.#msPerWeight > this.#waitMsMax || this.#lineBytes + bytes > lineBytesMax;
-    if (!isNext && isTooLong) throw this.#refusal();
-    return new Promise((admit, refuse) => {
-      this.#line.push({ bytes, weight, since: this.#deps.clock.now(), admit, refuse });
-      this.#lineBytes += bytes;
-      this.#lineWeight = weight;
-      this.#lineChanged();
+  async enter(bytes: number): Promise<Permit> {
+    const isNext = this.#queue.length === 0;
+    if (isNext && this.#fits(bytes)) return this.#begin(bytes);
+    const { weigh, queuedBytesMax } = this.#limits;
+    const weight = this.#queuedWeight + weigh(bytes);
+    const isTooLong = weight * this.#msPerWeight > this.#waitMsMax || this.#queuedBytes + bytes > queuedBytesMax;
+    if (!isNext && isTooLong) throw this.#rejection();
+    return new Promise((admit, reject) => {
+      this.#queue.push({ bytes, weight, since: this.#deps.clock.now(), admit, reject });
+      this.#queuedBytes += bytes;
+      this.#queuedWeight = weight;
+      this.#queueChanged();
     });
   }
 
   /** Returns whether the request fits. With nothing in flight, a request of any weight does. */
-  #hasRoomFor(bytes: number): boolean {
-    return this.#underWay === 0 || this.#underWay + this.#limits.weigh(bytes) <= this.#room;
+  #fits(bytes: number): boolean {
+    return this.#inFlight === 0 || this.#inFlight + this.#limits.weigh(bytes) <= this.#limit;
   }
 
-  #begin(bytes: number): Turn {
+  #begin(bytes: number): Permit {
     const { clock } = this.#deps;
     const weight = this.#limits.weigh(bytes);
     const began = clock.now();
-    let isUnderWay = true;
-    this.#underWay += weight;
+    let isInFlight = true;
+    this.#inFlight += weight;
     const leave = (): void => {
-      if (!isUnderWay) return;
-      isUnderWay = false;
-      this.#underWay -= weight;
-      assert(this.#underWay >= 0, "more requests have ended than begun");
+      if (!isInFlight) return;
+      isInFlight = false;
+      this.#inFlight -= weight;
+      assert(this.#inFlight >= 0, "more requests have ended than begun");
       this.#adapt(began, weight, clock.now() - began > this.#limits.slowMs(bytes));
       this.#admitNext();
     };
@@ -113,76 +113,76 @@ export class RequestQueue {
   #adapt(began: number, weight: number, isSlow: boolean): void {
     const { concurrencyMin, concurrencyMax, growBy } = this.#limits;
     if (!isSlow) {
-      if (this.#line.length > 0) this.#room = Math.min(concurrencyMax, this.#room + (growBy * weight) / this.#room);
+      if (this.#queue.length > 0) this.#limit = Math.min(concurrencyMax, this.#limit + (growBy * weight) / this.#limit);
     } else if (began >= this.#shrunkAt) {
       this.#shrunkAt = this.#deps.clock.now();
-      this.#room = Math.max(concurrencyMin, this.#room * shrinkBy);
+      this.#limit = Math.max(concurrencyMin, this.#limit * shrinkBy);
     }
   }
 
   #admitNext(): void {
-    for (let next = this.#line[0]; next !== undefined && this.#hasRoomFor(next.bytes); next = this.#line[0]) {
-      const waitedMs = this.#leaveLine(next);
-      if (waitedMs >= this.#limits.slowMs(0)) this.#tell(waitedMs);
+    for (let next = this.#queue[0]; next !== undefined && this.#fits(next.bytes); next = this.#queue[0]) {
+      const waitedMs = this.#dequeue(next);
+      if (waitedMs >= this.#limits.slowMs(0)) this.#warn(waitedMs);
       next.admit(this.#begin(next.bytes));
     }
   }
 
   /** Removes the first request from the queue, and returns how long it waited. */
-  #leaveLine(first: Waiting): number {
+  #dequeue(first: Waiting): number {
     const waitedMs = this.#deps.clock.now() - first.since;
-    this.#line.shift();
-    this.#lineBytes -= first.bytes;
-    this.#lineWeight -= this.#limits.weigh(first.bytes);
+    this.#queue.shift();
+    this.#queuedBytes -= first.bytes;
+    this.#queuedWeight -= this.#limits.weigh(first.bytes);
     this.#msPerWeight = waitedMs / first.weight;
-    this.#lineChanged();
+    this.#queueChanged();
     return waitedMs;
   }
 
-  #lineChanged(): void {
+  #queueChanged(): void {
     const { clock, waiting } = this.#deps;
-    waiting.set(this.#line.length);
-    const [first] = this.#line;
+    waiting.set(this.#queue.length);
+    const [first] = this.#queue;
     if (first === undefined) {
-      this.#impatience?.cancel();
-      this.#impatience = undefined;
+      this.#timeout?.cancel();
+      this.#timeout = undefined;
       return;
     }
     const leftMs = Math.max(1, first.since + this.#waitMsMax - clock.now());
-    this.#impatience ??= clock.after(leftMs, () => this.#refuseLate());
+    this.#timeout ??= clock.after(leftMs, () => this.#rejectExpired());
   }
 
   /** Rejects the requests that have waited too long, because the queue moved more slowly than predicted. */
-  #refuseLate(): void {
-    this.#impatience = undefined;
+  #rejectExpired(): void {
+    this.#timeout = undefined;
     const before = this.#deps.clock.now() - this.#waitMsMax;
-    for (let first = this.#line[0]; first !== undefined && first.since <= before; first = this.#line[0]) {
-      this.#leaveLine(first);
-      first.refuse(this.#refusal());
+    for (let first = this.#queue[0]; first !== undefined && first.since <= before; first = this.#queue[0]) {
+      this.#dequeue(first);
+      first.reject(this.#rejection());
     }
-    this.#lineChanged();
+    this.#queueChanged();
   }
 
-  #refusal(): DynamoDbException {
-    probe("a request was refused for want of room");
-    this.#refused++;
-    this.#tell(Math.round(this.#lineWeight * this.#msPerWeight));
+  #rejection(): DynamoDbException {
+    probe("the load shedder rejected a request");
+    this.#rejected++;
+    this.#warn(Math.round(this.#queuedWeight * this.#msPerWeight));
     return new DynamoDbException(
       "ThrottlingException",
-      `More ${this.#limits.name} come than the cluster can answer: ${this.#line.length} wait for their turn. ` +
+      `More ${this.#limits.name} are arriving than the cluster can serve: ${this.#queue.length} are queued. ` +
         "Please try again shortly.",
     );
   }
 
   /** Logs a warning about the overload, at most once per period. */
-  #tell(waitMs: number): void {
+  #warn(waitMs: number): void {
     const now = this.#deps.clock.now();
-    if (now - this.#toldAt < tellPeriodMs) return;
-    this.#toldAt = now;
-    this.#deps.log.warn(`overloaded: ${this.#limits.name} wait for their turn`, {
-      waiting: this.#line.length, waitMs: Math.round(waitMs), underWay: this.#underWay,
-      room: Math.floor(this.#room), refused: this.#refused,
+    if (now - this.#warnedAt < warningIntervalMs) return;
+    this.#warnedAt = now;
+    this.#deps.log.warn(`overloaded: ${this.#limits.name} are queued`, {
+      waiting: this.#queue.length, waitMs: Math.round(waitMs), inFlight: this.#inFlight,
+      limit: Math.floor(this.#limit), rejected: this.#rejected,
     });
-    this.#refused = 0;
+    this.#rejected = 0;
   }
 }

@@ -38,8 +38,8 @@ export function createRouterMetrics(
   const histogram = metrics.histogram("SuccessfulRequestLatency", "Seconds that successful requests took", labelNames);
   const latency = boundOnce((operation): BoundHistogram => histogram.labels({ Operation: operation }));
   const failures: Readonly<Partial<Record<FailureMetric, (operation: string) => BoundCounter>>> = {
-    UserErrors: counter("UserErrors", "Requests answered with HTTP 400"),
-    SystemErrors: counter("SystemErrors", "Requests answered with HTTP 500"),
+    UserErrors: counter("UserErrors", "Requests that failed with HTTP 400"),
+    SystemErrors: counter("SystemErrors", "Requests that failed with HTTP 500"),
     ThrottledRequests: counter("ThrottledRequests", "Requests that were throttled"),
     ConditionalCheckFailedRequests: counter("ConditionalCheckFailedRequests", "Writes whose condition was false"),
   };

@@ -2,22 +2,22 @@
 // shown are decoded.
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import { keyText, type KeptKey } from "./item-keys.ts";
-import type { KeptRequest } from "./recorded-request.ts";
+import { keyText, type RecordedKey } from "./item-keys.ts";
+import type { RecordedRequest } from "./recorded-request.ts";
 
 const throttles = /^(ProvisionedThroughputExceededException|ThrottlingException|RequestLimitExceeded)$/;
 /** The number of keys shown in each of the two rankings. */
 const shownMax = 10;
 
 interface Counted {
-  readonly key: KeptKey;
+  readonly key: RecordedKey;
   readonly tables: readonly TableDefinition[];
   requests: number;
   throttled: number;
 }
 
 /** Returns the hot keys, most requested first. A key with a single request is not hot. */
-export function hotKeysIn(requests: Iterable<KeptRequest>): readonly HotKey[] {
+export function hotKeysIn(requests: Iterable<RecordedRequest>): readonly HotKey[] {
   const byName = new Map<string, Counted>();
   for (const { keys, planned, error } of requests) {
     const isThrottled = isThrottling(error);

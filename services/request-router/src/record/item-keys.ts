@@ -7,7 +7,7 @@ import type { Plan } from "@azimuth/operations/plan.ts";
 import { decodeKeyAttribute } from "@azimuth/storage/keys/item-key.ts";
 import { tokenBytes } from "@azimuth/storage/keys/token-bytes.ts";
 
-export interface KeptKey {
+export interface RecordedKey {
   readonly tableId: number;
   /** The encoded key, without the table prefix. For a query: the start of its range, shown as a partition key. */
   readonly bytes: string;
@@ -15,10 +15,10 @@ export interface KeptKey {
 }
 
 const keysMax = 100;
-const none: readonly KeptKey[] = [];
+const none: readonly RecordedKey[] = [];
 
 /** Returns a plan's keys; none for scans, index queries and requests with more than 100 items. */
-export function keysOf(plan: Plan | undefined): readonly KeptKey[] {
+export function keysOf(plan: Plan | undefined): readonly RecordedKey[] {
   switch (plan?.kind) {
     case "write":
     case "point-read":
@@ -35,17 +35,17 @@ export function keysOf(plan: Plan | undefined): readonly KeptKey[] {
   }
 }
 
-function keyOf({ tableId, position }: WriteCommand | PointReadCommand): KeptKey {
+function keyOf({ tableId, position }: WriteCommand | PointReadCommand): RecordedKey {
   return { tableId, bytes: bytesName(position.key), isRange: false };
 }
 
-function startOf({ tableId, start }: RangeReadCommand): KeptKey {
+function startOf({ tableId, start }: RangeReadCommand): RecordedKey {
   return { tableId, bytes: bytesName(start), isRange: true };
 }
 
 /** Returns the key as JSON with sorted attribute names; undefined if it is of none of the tables (an index key). */
 export function keyText(
-  { tableId, bytes, isRange }: KeptKey, tables: readonly TableDefinition[],
+  { tableId, bytes, isRange }: RecordedKey, tables: readonly TableDefinition[],
 ): string | undefined {
   const table = tables.find((each) => each.tableId === tableId);
   if (table === undefined) return undefined;
@@ -60,7 +60,7 @@ export function keyText(
 }
 
 /** Returns the partition key's value as text: a string as it is, a number in digits, binary in base64. */
-export function partitionKeyText({ bytes }: KeptKey, { key: { partition } }: TableDefinition): string {
+export function partitionKeyText({ bytes }: RecordedKey, { key: { partition } }: TableDefinition): string {
   return valueText(decodeKeyAttribute(partition.type, Buffer.from(bytes, "latin1"), tokenBytes, "delimited").value);
 }
 

@@ -15,7 +15,8 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
       const after = numberIn(query, "after", 0, Number.MAX_SAFE_INTEGER);
       const limit = numberIn(query, "limit", defaultLimit, limitMax);
       if (after === undefined || limit === undefined) {
-        return refusal(`Say after which number, and how many up to ${limitMax}: GET /requests?after=17&limit=1000`);
+        return badRequest(`Give a request number and a limit of at most ${limitMax}: GET ` +
+          `/requests?after=17&limit=1000`);
       }
       return { status: 200, json: recorder.read(after, limit) };
     },
@@ -23,8 +24,8 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
       const detail = recordDetails.find((each) => each === query.get("detail"));
       const forMs = numberIn(query, "forMs", defaultForMs, forMsMax);
       if (detail === undefined || forMs === undefined) {
-        return refusal(
-          `Say what to keep (${recordDetails.join(", ")}), and for how many ms up to ${forMsMax}: ` +
+        return badRequest(
+          `Give a level of detail (${recordDetails.join(", ")}) and a duration in ms of at most ${forMsMax}: ` +
             "POST /requests?detail=full&forMs=60000",
         );
       }
@@ -34,7 +35,7 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
   };
 }
 
-function refusal(error: string): AdminAnswer {
+function badRequest(error: string): AdminAnswer {
   return { status: 400, json: { error } };
 }
 

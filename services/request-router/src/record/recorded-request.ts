@@ -6,34 +6,34 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { decodeBody } from "@azimuth/aws-protocol/encodings.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
-import { keysOf, keyText, type KeptKey } from "./item-keys.ts";
+import { keysOf, keyText, type RecordedKey } from "./item-keys.ts";
 import { tablesOf, type RequestState } from "./request-state.ts";
 
 /** A header or other value that may be absent. */
-type Said = string | undefined;
+type OptionalText = string | undefined;
 
-export interface KeptRequest {
+export interface RecordedRequest {
   readonly requestId: string;
   readonly operation: string;
-  readonly invocation: Said;
+  readonly invocation: OptionalText;
   /** The header in which the SDK counts its attempts. */
-  readonly attempts: Said;
+  readonly attempts: OptionalText;
   readonly accessKeyId: string;
-  readonly remote: Said;
-  readonly userAgent: Said;
+  readonly remote: OptionalText;
+  readonly userAgent: OptionalText;
   readonly mentioned: readonly string[];
   readonly planned: readonly TableDefinition[];
-  readonly keys: readonly KeptKey[];
+  readonly keys: readonly RecordedKey[];
   /** The start time, by the monotonic clock. */
   readonly began: number;
   readonly ended: number;
   /** The HTTP status; 0 if the client did not receive the response. */
   readonly status: number;
   readonly error: string | null;
-  readonly replicas: Said;
-  readonly hindrances: number;
+  readonly replicas: OptionalText;
+  readonly retries: number;
   readonly isRecognised: boolean;
-  readonly disturbance: RequestRecord["disturbance"];
+  readonly faultEffect: string | null;
   readonly documents: Documents | undefined;
   /** The approximate size in memory, which counts towards the log's limit. */
   readonly bytes: number;
@@ -42,7 +42,7 @@ export interface KeptRequest {
 interface Documents {
   /** The request body as Latin-1. The Buffer itself would keep the memory of other requests alive. */
   readonly input: string | undefined;
-  readonly inputEncoding: Said;
+  readonly inputEncoding: OptionalText;
   readonly output: string | Buffer | undefined;
   readonly pageEnd: string | undefined;
 }
@@ -52,12 +52,13 @@ const documentBytesMax = 400 * 1024;
 /** The approximate size of a recorded request without its keys and bodies. */
 const outlineBytes = 700;
 
-export function keepRequest(
-  { id, target, headers, remote, body }: RouterRequest, requestState: RequestState, answer: HttpResponse, ended: number,
+export function toRecordedRequest(
+  { id, target, headers, remote, body }: RouterRequest, requestState: RequestState, response: HttpResponse,
+  ended: number,
   isFull: boolean,
-): KeptRequest {
+): RecordedRequest {
   const keys = keysOf(requestState.plan);
-  const documents = isFull ? documentsOf(body, headers["content-encoding"], answer.body) : undefined;
+  const documents = isFull ? documentsOf(body, headers["content-encoding"], response.body) : undefined;
   let bytes = outlineBytes + (documents?.input?.length ?? 0) + (documents?.output?.length ?? 0);
   for (const key of keys) bytes += key.bytes.length;
   return {
@@ -73,18 +74,18 @@ export function keepRequest(
     keys,
     began: requestState.began,
     ended,
-    status: answer.status,
+    status: response.status,
     error: requestState.error,
-    replicas: answer.replicas,
-    hindrances: requestState.hindrances,
+    replicas: response.replicas,
+    retries: requestState.retries,
     isRecognised: requestState.isRecognised,
-    disturbance: requestState.disturbance,
+    faultEffect: requestState.faultEffect,
     documents,
     bytes,
   };
 }
 
-function documentsOf(input: Buffer, inputEncoding: Said, output: string | Buffer): Documents {
+function documentsOf(input: Buffer, inputEncoding: OptionalText, output: string | Buffer): Documents {
   return {
     input: input.length > documentBytesMax ? undefined : input.toString("latin1"),
     inputEncoding,
@@ -101,25 +102,26 @@ function pageEndOf(output: string): string | undefined {
 }
 
 /** Converts a recorded request for readers. `startedAt` is the wall-clock time of the monotonic clock's zero. */
-export function describeRequest(kept: KeptRequest, number: number, startedAt: number): RequestRecord {
-  const { requestId, operation, invocation, status, error, hindrances, disturbance, documents, planned } = kept;
+export function describeRequest(recorded: RecordedRequest, number: number, startedAt: number): RequestRecord {
+  const { requestId, operation, invocation, status, error, retries, faultEffect, documents, planned } = recorded;
   return {
     number,
     requestId,
     invocation: invocation ?? null,
-    attempt: attemptIn(kept.attempts ?? ""),
-    ...(kept.isRecognised ? { isRecognised: true } : {}),
-    client: clientOf(kept),
+    attempt: attemptIn(recorded.attempts ?? ""),
+    ...(recorded.isRecognised ? { isRecognised: true } : {}),
+    client: clientOf(recorded),
     operation,
-    tables: tablesOf(kept),
-    keys: kept.keys.flatMap((key) => keyText(key, planned) ?? []),
-    began: startedAt + kept.began,
-    ended: startedAt + kept.ended,
+    tables: tablesOf(recorded),
+    keys: recorded.keys.flatMap((key) => keyText(key, planned) ?? []),
+    began: startedAt + recorded.began,
+    ended: startedAt + recorded.ended,
     status,
     error,
-    replicas: kept.replicas ?? "",
-    hindrances,
-    disturbance,
+    replicas: recorded.replicas ?? "",
+    // These two member names are part of the admin API.
+    hindrances: retries,
+    disturbance: faultEffect,
     ...(documents === undefined ? {} : describeDocuments(documents)),
   };
 }
@@ -134,7 +136,7 @@ function describeDocuments(documents: Documents): Pick<RequestRecord, "input" | 
 }
 
 /** Decodes a request body. Returns "" if that fails, which may be why the request was rejected. */
-function readInput(input: string, encoding: Said): string {
+function readInput(input: string, encoding: OptionalText): string {
   try {
     return decodeBody(encoding, Buffer.from(input, "latin1"), documentBytesMax).toString("utf8");
   } catch {
@@ -150,12 +152,12 @@ function attemptIn(text: string): number {
 }
 
 /** Identifies the client. The feature list in a User-Agent ("m/E,b") is removed, because it varies by request. */
-function clientOf({ accessKeyId, remote, userAgent }: KeptRequest): string {
+function clientOf({ accessKeyId, remote, userAgent }: RecordedRequest): string {
   const program = (userAgent ?? "").replace(/ m\/\S+/, "");
   return [accessKeyId, hostOf(remote), program].filter((part) => part !== undefined && part !== "").join(" ");
 }
 
 /** Normalises an address. Both loopback addresses are one host, because a client may use either at any time. */
-function hostOf(remote: Said): Said {
+function hostOf(remote: OptionalText): OptionalText {
   return remote === "::1" ? "127.0.0.1" : remote?.replace(/^::ffff:/, "");
 }

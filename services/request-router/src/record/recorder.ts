@@ -13,7 +13,7 @@ import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
 import { keyText } from "./item-keys.ts";
-import { describeRequest, keepRequest, type KeptRequest } from "./recorded-request.ts";
+import { describeRequest, toRecordedRequest, type RecordedRequest } from "./recorded-request.ts";
 import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
 
@@ -66,15 +66,15 @@ export class Recorder {
   }
 
   /** Records a completed request. `ended` is by the monotonic clock. */
-  keep(request: RouterRequest, requestState: RequestState, answer: HttpResponse, ended: number): void {
+  record(request: RouterRequest, requestState: RequestState, response: HttpResponse, ended: number): void {
     const { detail } = this;
     if (detail === "off") return;
-    const kept = keepRequest(request, requestState, answer, ended, detail === "full");
+    const recorded = toRecordedRequest(request, requestState, response, ended, detail === "full");
     const number = this.#newest + 1;
     if (number - this.#oldest >= this.#limits.requestsMax) this.#forgetOldest();
-    this.#ring.set(number, kept);
+    this.#ring.set(number, recorded);
     this.#newest = number;
-    this.#bytes += kept.bytes;
+    this.#bytes += recorded.bytes;
     while (this.#bytes > this.#limits.bytesMax && this.#oldest < number) this.#forgetOldest();
   }
 
@@ -94,10 +94,10 @@ export class Recorder {
     const requests: RequestRecord[] = [];
     let bytes = 0;
     for (let number = first; number <= this.#newest && requests.length < limit; number++) {
-      const kept = this.#ring.get(number);
-      bytes += kept.bytes;
+      const recorded = this.#ring.get(number);
+      bytes += recorded.bytes;
       if (bytes > this.#limits.readBytesMax && requests.length > 0) break;
-      requests.push(describeRequest(kept, number, this.#startedAt));
+      requests.push(describeRequest(recorded, number, this.#startedAt));
     }
     const { router, clock } = this.#options;
     const now = this.#startedAt + clock.now();
@@ -125,7 +125,7 @@ export class Recorder {
     return clock.wallNow() - clock.now();
   }
 
-  *#all(): Iterable<KeptRequest> {
+  *#all(): Iterable<RecordedRequest> {
     for (let number = this.#oldest; number <= this.#newest; number++) yield this.#ring.get(number);
   }
 

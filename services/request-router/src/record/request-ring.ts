@@ -2,36 +2,36 @@
 // are copied twice by the garbage collector, which would cost a fifth of the router's CPU time. So a typical request
 // leaves no object here: its times, IDs and key go into preallocated memory, and it shares all other fields with a
 // similar earlier request, its template. Requests with several keys or with bodies are stored as objects.
-import type { KeptKey } from "./item-keys.ts";
-import type { KeptRequest } from "./recorded-request.ts";
+import type { RecordedKey } from "./item-keys.ts";
+import type { RecordedRequest } from "./recorded-request.ts";
 
 /** The bytes per slot for a request's strings, in Latin-1: its ID, the SDK's invocation ID, and its key. */
 const textBytesMax = 192;
 /** The offsets of a request's numeric fields within its slot. */
 const at = { began: 0, ended: 1, status: 2, bytes: 3, idEnd: 4, invocationEnd: 5, keyEnd: 6 } as const;
-const numbersPerPlace = 7;
+const numbersPerSlot = 7;
 /** The number of templates with which a new request is compared. */
-const modelsMax = 16;
+const templatesMax = 16;
 
 export class RequestRing {
   /** For each slot, the request itself or, if the slot is packed, its template. */
-  readonly #requests: (KeptRequest | undefined)[];
+  readonly #requests: (RecordedRequest | undefined)[];
   readonly #numbers: Float64Array;
   readonly #texts: Buffer;
-  readonly #models: KeptRequest[] = [];
-  #nextModel = 0;
+  readonly #templates: RecordedRequest[] = [];
+  #nextTemplate = 0;
 
-  constructor(places: number) {
-    this.#requests = Array.from({ length: places });
-    this.#numbers = new Float64Array(places * numbersPerPlace);
-    this.#texts = Buffer.allocUnsafeSlow(places * textBytesMax);
+  constructor(slots: number) {
+    this.#requests = Array.from({ length: slots });
+    this.#numbers = new Float64Array(slots * numbersPerSlot);
+    this.#texts = Buffer.allocUnsafeSlow(slots * textBytesMax);
   }
 
-  set(number: number, request: KeptRequest): void {
+  set(number: number, request: RecordedRequest): void {
     const { requestId, invocation = "", keys, documents } = request;
-    const place = number % this.#requests.length;
+    const slot = number % this.#requests.length;
     const numbers = this.#numbers;
-    const first = place * numbersPerPlace;
+    const first = slot * numbersPerSlot;
     const texts = keys.length === 1 && documents === undefined ? requestId + invocation + keys[0]!.bytes : "";
     const isPacked = texts !== "" && texts.length <= textBytesMax;
     numbers[first + at.began] = request.began;
@@ -40,49 +40,49 @@ export class RequestRing {
     numbers[first + at.bytes] = request.bytes;
     numbers[first + at.idEnd] = requestId.length;
     numbers[first + at.invocationEnd] = requestId.length + invocation.length;
-    numbers[first + at.keyEnd] = isPacked ? this.#texts.write(texts, place * textBytesMax, "latin1") : 0;
-    this.#requests[place] = isPacked ? this.#modelOf(request) : request;
+    numbers[first + at.keyEnd] = isPacked ? this.#texts.write(texts, slot * textBytesMax, "latin1") : 0;
+    this.#requests[slot] = isPacked ? this.#templateOf(request) : request;
   }
 
-  get(number: number): KeptRequest {
-    const place = number % this.#requests.length;
-    const request = this.#requests[place] as KeptRequest;
-    const read = (offset: number): number => this.#numbers[place * numbersPerPlace + offset] as number;
+  get(number: number): RecordedRequest {
+    const slot = number % this.#requests.length;
+    const request = this.#requests[slot] as RecordedRequest;
+    const read = (offset: number): number => this.#numbers[slot * numbersPerSlot + offset] as number;
     if (read(at.keyEnd) === 0) return { ...request, status: read(at.status) };
-    const texts = this.#texts.toString("latin1", place * textBytesMax, place * textBytesMax + read(at.keyEnd));
+    const texts = this.#texts.toString("latin1", slot * textBytesMax, slot * textBytesMax + read(at.keyEnd));
     return {
       ...request,
       requestId: texts.slice(0, read(at.idEnd)),
       invocation: request.invocation === undefined ? undefined : texts.slice(read(at.idEnd), read(at.invocationEnd)),
-      keys: [{ ...request.keys[0] as KeptKey, bytes: texts.slice(read(at.invocationEnd)) }],
+      keys: [{ ...request.keys[0] as RecordedKey, bytes: texts.slice(read(at.invocationEnd)) }],
       began: read(at.began), ended: read(at.ended), status: read(at.status), bytes: read(at.bytes),
     };
   }
 
   setStatus(number: number, status: number): void {
-    this.#numbers[(number % this.#requests.length) * numbersPerPlace + at.status] = status;
+    this.#numbers[(number % this.#requests.length) * numbersPerSlot + at.status] = status;
   }
 
   /** Clears a request's slot, and returns the size that the request counted for. */
   remove(number: number): number {
-    const place = number % this.#requests.length;
-    this.#requests[place] = undefined;
-    return this.#numbers[place * numbersPerPlace + at.bytes] as number;
+    const slot = number % this.#requests.length;
+    this.#requests[slot] = undefined;
+    return this.#numbers[slot * numbersPerSlot + at.bytes] as number;
   }
 
-  #modelOf(request: KeptRequest): KeptRequest {
-    for (const model of this.#models) if (isAlike(model, request)) return model;
-    this.#models[this.#nextModel] = request;
-    this.#nextModel = (this.#nextModel + 1) % modelsMax;
+  #templateOf(request: RecordedRequest): RecordedRequest {
+    for (const template of this.#templates) if (isAlike(template, request)) return template;
+    this.#templates[this.#nextTemplate] = request;
+    this.#nextTemplate = (this.#nextTemplate + 1) % templatesMax;
     return request;
   }
 }
 
 /** Returns whether two single-key requests agree in every field that a slot does not store itself. */
-function isAlike(one: KeptRequest, other: KeptRequest): boolean {
+function isAlike(one: RecordedRequest, other: RecordedRequest): boolean {
   return one.operation === other.operation && one.replicas === other.replicas && one.error === other.error
     && one.keys[0]!.tableId === other.keys[0]!.tableId && one.keys[0]!.isRange === other.keys[0]!.isRange
-    && one.hindrances === other.hindrances && one.disturbance === other.disturbance
+    && one.retries === other.retries && one.faultEffect === other.faultEffect
     && one.isRecognised === other.isRecognised && (one.invocation === undefined) === (other.invocation === undefined)
     && one.attempts === other.attempts && one.accessKeyId === other.accessKeyId && one.remote === other.remote
     && one.userAgent === other.userAgent

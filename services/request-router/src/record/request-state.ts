@@ -4,7 +4,6 @@ import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
-import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 
 export interface RequestState {
   /** The start time, by the monotonic clock. */
@@ -18,11 +17,12 @@ export interface RequestState {
   plan: Plan | undefined;
   /** The number of items that a query or scan returned. */
   returned: number | undefined;
-  hindrances: number;
+  /** How often the request had to wait for a table, or be sent again, for example to a new leader. */
+  retries: number;
   /** Whether the SDK's retries of this request are deduplicated. */
   isRecognised: boolean;
   error: string | null;
-  disturbance: RequestRecord["disturbance"];
+  faultEffect: string | null;
   /** The fault selected for this request. It also applies to a second plan. */
   fault: DeliveredFault<"answers">["fault"] | undefined;
   /** Whether the active faults have counted this request. */
@@ -31,8 +31,8 @@ export interface RequestState {
 
 export function createRequestState(began: number): RequestState {
   return {
-    began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, hindrances: 0,
-    isRecognised: false, error: null, disturbance: null, fault: undefined, isCounted: false, admitted: undefined,
+    began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
+    isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
   };
 }
 

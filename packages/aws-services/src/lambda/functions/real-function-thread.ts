@@ -2,7 +2,7 @@
 // context, as Lambda does. A handler may return a value, return a promise, or use the callback.
 import { pathToFileURL } from "node:url";
 import { parentPort, workerData } from "node:worker_threads";
-import type { ThreadAnswer, ThreadMessage, ThreadRequest } from "./real-module-function.ts";
+import type { ThreadResult, ThreadMessage, ThreadRequest } from "./real-module-function.ts";
 
 type Callback = (error: unknown, output?: unknown) => void;
 type Handler = (event: unknown, context: object, callback: Callback) => unknown;
@@ -17,12 +17,12 @@ const callbackPlace = 3;
 /** Forwards output by message. Unlike a worker's own stdout, this works while the function blocks the thread. */
 for (const stream of [process.stdout, process.stderr]) {
   stream.write = (chunk: string | Uint8Array) => {
-    tell({ printed: Buffer.from(chunk as string).toString("utf8").trimEnd() });
+    post({ printed: Buffer.from(chunk as string).toString("utf8").trimEnd() });
     return true;
   };
 }
 
-function tell(message: ThreadMessage): void {
+function post(message: ThreadMessage): void {
   parentPort?.postMessage(message);
 }
 
@@ -38,7 +38,7 @@ const loaded = load(workerData as string);
 // A failure to load is reported with each invocation.
 loaded.catch(() => {});
 
-async function answer({ event, requestId, functionArn, name, timeoutMs }: ThreadRequest): Promise<ThreadAnswer> {
+async function invoke({ event, requestId, functionArn, name, timeoutMs }: ThreadRequest): Promise<ThreadResult> {
   const deadline = performance.now() + timeoutMs;
   const context = {
     functionName: name, functionVersion: "$LATEST", invokedFunctionArn: functionArn, awsRequestId: requestId,
@@ -58,5 +58,5 @@ async function answer({ event, requestId, functionArn, name, timeoutMs }: Thread
 }
 
 parentPort?.on("message", (request: ThreadRequest) => {
-  void answer(request).then(tell);
+  void invoke(request).then(post);
 });

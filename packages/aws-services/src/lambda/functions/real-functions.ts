@@ -49,7 +49,7 @@ export function createRealFunctions(
         await appendFile(target, `${JSON.stringify(message)}\n`);
         return true;
       } catch (error) {
-        log.warn("a destination did not take a message", { destination, error: (error as Error).message });
+        log.warn("delivery to an on-failure destination failed", { destination, error: (error as Error).message });
         return false;
       }
     },
@@ -67,7 +67,7 @@ async function post(url: string, { event }: Invocation, timeoutMs: number): Prom
   try {
     const response = await request(url, event, timeoutMs);
     const text = await response.text();
-    const told = response.headers.get("x-amz-function-error");
+    const functionError = response.headers.get("x-amz-function-error");
     // The emulator responds with an empty 400 while it handles another router's call.
     const isBusy = busyStatuses.has(response.status) || (response.status === 400 && !text && emulatorPath.test(url));
     if (isBusy) return { kind: "unreachable", error: `HTTP ${response.status}` };
@@ -75,9 +75,9 @@ async function post(url: string, { event }: Invocation, timeoutMs: number): Prom
     if (emulatorTimeout.test(text)) return { kind: "failed", error: text.slice(0, 200) };
     const output = readOutput(text);
     const { errorType, errorMessage } = (output ?? {}) as Partial<Record<"errorType" | "errorMessage", string>>;
-    const hasFailed = told !== null || (errorType !== undefined && errorMessage !== undefined);
+    const hasFailed = functionError !== null || (errorType !== undefined && errorMessage !== undefined);
     if (!hasFailed) return { kind: "returned", output };
-    return { kind: "failed", error: typeof errorMessage === "string" ? errorMessage : told ?? "" };
+    return { kind: "failed", error: typeof errorMessage === "string" ? errorMessage : functionError ?? "" };
   } catch (error) {
     const { name, message, cause } = error as Error & { readonly cause?: { readonly code?: string } };
     if (unreachedCodes.has(cause?.code ?? "")) return { kind: "unreachable", error: cause?.code ?? message };

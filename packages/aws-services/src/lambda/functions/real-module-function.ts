@@ -22,10 +22,10 @@ export interface ThreadRequest extends Invocation {
 }
 
 /** The result of an invocation: the error that the function threw, or its output as JSON. */
-export type ThreadAnswer = { readonly error: string } | { readonly output: string | undefined };
+export type ThreadResult = { readonly error: string } | { readonly output: string | undefined };
 
 /** A message from a thread: a result, or text that its function printed. */
-export type ThreadMessage = ThreadAnswer | { readonly printed: string };
+export type ThreadMessage = ThreadResult | { readonly printed: string };
 
 interface Thread {
   readonly worker: Worker;
@@ -58,15 +58,15 @@ export class ModuleFunction {
       return { kind: "unreachable", error: (error as Error).message };
     }
     this.#busy++;
-    const answer = await this.#ask(thread.worker, invocation);
+    const response = await this.#ask(thread.worker, invocation);
     this.#busy--;
-    if (answer === undefined) {
+    if (response === undefined) {
       void thread.worker.terminate();
       return { kind: "failed", error: `it took longer than ${this.#options.timeoutMs / 1000} s, or ended its thread` };
     }
     this.#idle.push(thread);
-    if ("error" in answer) return { kind: "failed", error: answer.error };
-    return { kind: "returned", output: answer.output === undefined ? undefined : JSON.parse(answer.output) };
+    if ("error" in response) return { kind: "failed", error: response.error };
+    return { kind: "returned", output: response.output === undefined ? undefined : JSON.parse(response.output) };
   }
 
   #thread(version: string): Thread {
@@ -92,20 +92,20 @@ export class ModuleFunction {
   }
 
   /** Invokes the function. Resolves to undefined if the thread exits or times out. */
-  #ask(worker: Worker, invocation: Invocation): Promise<ThreadAnswer | undefined> {
+  #ask(worker: Worker, invocation: Invocation): Promise<ThreadResult | undefined> {
     const { name, timeoutMs } = this.#options;
     return new Promise((resolve) => {
-      const end = (answer: ThreadAnswer | undefined): void => {
+      const end = (response: ThreadResult | undefined): void => {
         clearTimeout(timer);
-        worker.off("message", told).off("exit", ended);
-        resolve(answer);
+        worker.off("message", onMessage).off("exit", ended);
+        resolve(response);
       };
       const ended = (): void => end(undefined);
-      const told = (message: ThreadMessage): void => {
+      const onMessage = (message: ThreadMessage): void => {
         if (!("printed" in message)) end(message);
       };
       const timer = setTimeout(ended, timeoutMs);
-      worker.on("message", told).on("exit", ended);
+      worker.on("message", onMessage).on("exit", ended);
       worker.postMessage({ ...invocation, name, timeoutMs } satisfies ThreadRequest);
     });
   }

@@ -1,5 +1,5 @@
-// A router over storage nodes of the test's making: they hold real items, and the test draws what becomes of each command
-// sent to them. Answers come in an order of their own.
+// A router over fake storage nodes. They hold real items, the test chooses the result of each command, and responses
+// arrive in random order.
 import assert from "node:assert/strict";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
@@ -18,8 +18,8 @@ import { createPipeline } from "../src/pipeline.ts";
 import type { PipelineDeps } from "../src/pipeline-deps.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 
-/** What becomes of a command. A lost write may have been done or not. */
-export type Fate = "done" | "throttled" | "conflict" | "unavailable" | "lost" | "done but lost";
+/** The result of a command. A lost write may or may not have been applied. */
+export type ScriptedResult = "done" | "throttled" | "conflict" | "unavailable" | "lost" | "done but lost";
 
 const key = (name: string, sort?: string): KeySchema =>
   ({ partition: { name, type: "S" }, sort: sort === undefined ? undefined : { name: sort, type: "N" } });
@@ -38,14 +38,14 @@ export interface Reply {
   readonly body: Record<string, unknown>;
 }
 
-export class FatedNodes {
+export class ScriptedNodes {
   readonly items = new Map<string, Uint8Array>();
-  /** Commands in the order in which they came, with their tokens. */
+  /** The commands received, in order, with their tokens. */
   received: { readonly command: WriteCommand | PointReadCommand; readonly token: string; readonly attempt: number }[] = [];
-  /** Last tokens of the partitions of each table; others may come to be while a page is read. */
+  /** The last token of each partition of a table. Partitions may split while a page is read. */
   partitionEnds: readonly string[] = ["f".repeat(16)];
   afterRange: () => void = () => {};
-  fateOf: (command: WriteCommand | PointReadCommand) => Fate = () => "done";
+  resultOf: (command: WriteCommand | PointReadCommand) => ScriptedResult = () => "done";
   readonly #random: Random;
   readonly #pipeline;
   #ledger: LedgerRecord | undefined;
@@ -65,7 +65,7 @@ export class FatedNodes {
         assert.ok(command.kind === "point-read", "nothing here has streams");
         assert.equal(token, command.position.token, "a read goes to the partition of its item");
         this.received.push({ command, token: "", attempt });
-        this.#later(() => done(this.#answer(command, () => this.#read(command))));
+        this.#later(() => done(this.#response(command, () => this.#read(command))));
       },
     };
     const clock = {
@@ -86,14 +86,14 @@ export class FatedNodes {
   }
 
   async call(operation: string, document: object, headers: Record<string, string> = {}): Promise<Reply> {
-    const answer = await this.#pipeline({
+    const response = await this.#pipeline({
       id: "r", path: "/", query: "", method: "POST", headers, body: Buffer.from(JSON.stringify(document)),
       target: { api: "DynamoDB", operation },
     } as unknown as RouterRequest);
-    return { status: answer.status, body: JSON.parse(String(answer.body) || "{}") as Record<string, unknown> };
+    return { status: response.status, body: JSON.parse(String(response.body) || "{}") as Record<string, unknown> };
   }
 
-  /** Runs things in an order drawn anew each time. */
+  /** Runs callbacks in random order. */
   #later(run: () => void): void {
     this.#waiting.push(run);
     setImmediate(() => {
@@ -103,16 +103,16 @@ export class FatedNodes {
   }
 
   #write(command: WriteCommand): DispatchResult {
-    if (command.operation === "Ledger") return this.#answer(command, () => this.#askLedger(command as LedgerCommand));
-    if (command.operation === "TransactionPrepare") return this.#answer(command, () => this.#prepare(command));
-    if (command.operation.startsWith("Transaction")) return this.#answer(command, () => ({}));
-    return this.#answer(command, () => this.#decide(command, true));
+    if (command.operation === "Ledger") return this.#response(command, () => this.#askLedger(command as LedgerCommand));
+    if (command.operation === "TransactionPrepare") return this.#response(command, () => this.#prepare(command));
+    if (command.operation.startsWith("Transaction")) return this.#response(command, () => ({}));
+    return this.#response(command, () => this.#decide(command, true));
   }
 
-  #answer(command: WriteCommand | PointReadCommand, run: () => Outcome): DispatchResult {
+  #response(command: WriteCommand | PointReadCommand, run: () => Outcome): DispatchResult {
     const answeredBy = { node: "node-1", partition: 1, replica: 4097, leads: true };
     const ok = (outcome: Outcome): DispatchResult => ({ kind: "ok", outcome, answeredBy, lastToken: "f".repeat(16) });
-    switch (this.fateOf(command)) {
+    switch (this.resultOf(command)) {
       case "done": return ok(run());
       case "throttled": return ok({ refused: { type: "ThrottlingException", message: "too fast" } });
       case "conflict": return ok({ refused: conflictError, holder: "0" });
@@ -125,12 +125,12 @@ export class FatedNodes {
   }
 
   #askLedger(command: LedgerCommand): Outcome {
-    const { next, answer } = decideLedger(this.#ledger, command, this.#now);
+    const { next, answer: response } = decideLedger(this.#ledger, command, this.#now);
     if (next !== undefined) this.#ledger = next ?? undefined;
-    return { ...answer };
+    return { ...response };
   }
 
-  /** A partition's part of a page. Its last token is told as of when it was read. */
+  /** Reads a partition's part of a page, and reports its last token as of that read. */
   #readRange(command: RangeReadCommand, token: string): DispatchResult {
     assert.ok(++this.#rangesRead < 1000, "the pages do not end");
     const lastToken = this.partitionEnds.find((end) => token <= end)!;
@@ -148,7 +148,7 @@ export class FatedNodes {
 
   #prepare(command: WriteCommand): Outcome {
     const outcome = this.#decide(command["part"] as WriteCommand, false);
-    return outcome.refused === undefined ? { state: "prepared", answer: { ...outcome, itemBytes: 0 } } : outcome;
+    return outcome.refused === undefined ? { state: "prepared", response: { ...outcome, itemBytes: 0 } } : outcome;
   }
 
   #decide(command: WriteCommand, mayChange: boolean): Outcome {
@@ -175,7 +175,7 @@ export class FatedNodes {
   }
 }
 
-/** Where an item is kept. */
+/** Returns an item's storage key. */
 export function nameOf(tableId: number, at: Uint8Array): string {
   return `${tableId}/${Buffer.from(at).toString("hex")}`;
 }

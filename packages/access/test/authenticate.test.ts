@@ -7,8 +7,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { createAuthenticator } from "@azimuth/access/authentication/authenticate.ts";
 import { signedRequest } from "./signed-request.ts";
 
-/** A router whose map comes when the test says so. Timers run at `tick`, in the order of their times. */
-function createRouter({ answers = true } = {}) {
+/** Creates a router whose map arrives when the test says so. Timers fire at `tick`, in time order. */
+function createRouter({ responds = true } = {}) {
   const follower = new MapFollower();
   const timers: { at: number; run: () => void }[] = [];
   const seen = { refreshes: 0, now: 0, aheadMs: 0 };
@@ -34,7 +34,7 @@ function createRouter({ answers = true } = {}) {
   const refreshMap = (done: () => void): void => {
     seen.refreshes++;
     if (coming.length > 0) learn(...coming);
-    if (answers) done();
+    if (responds) done();
   };
   const tick = async (): Promise<void> => {
     timers.sort((left, right) => left.at - right.at);
@@ -43,7 +43,7 @@ function createRouter({ answers = true } = {}) {
     timer?.run();
     await new Promise(setImmediate);
   };
-  const authenticate = createAuthenticator({ clock, follower, refreshMap, region: "us-east-1", enabled: true, patienceMs: 5000 });
+  const authenticate = createAuthenticator({ clock, follower, refreshMap, region: "us-east-1", enabled: true, mapWaitMs: 5000 });
   return { authenticate, learn, learnSecrets, coming, seen, tick };
 }
 
@@ -56,7 +56,7 @@ test("a request that comes before the first map waits for it", async () => {
   assert.equal(seen.refreshes, 0);
 });
 
-test("without any map, a router says what the SDKs repeat, not that the key is invalid", async () => {
+test("a router without a map returns a retryable error, not that the key is invalid", async () => {
   const { authenticate, tick } = createRouter();
   const caller = authenticate(await signedRequest()) as Promise<Caller>;
   const refused = assert.rejects(caller, { type: "ServiceUnavailableException", status: 503 });
@@ -64,7 +64,7 @@ test("without any map, a router says what the SDKs repeat, not that the key is i
   await refused;
 });
 
-test("a key that was made since the last news of the map is asked for", async () => {
+test("a key created since the last map update is looked up", async () => {
   const { authenticate, learn, coming, tick } = createRouter();
   learn("root");
   coming.push("root", "made");
@@ -74,7 +74,7 @@ test("a key that was made since the last news of the map is asked for", async ()
   assert.deepEqual(authenticate(await signedRequest()), { accessKeyId: "made" }, "at once, now that it is known");
 });
 
-test("invented keys are refused, and the map is asked for once for all who wait", async () => {
+test("invented keys are rejected, and all waiting requests share one map refresh", async () => {
   const { authenticate, learn, seen, tick } = createRouter();
   learn("root");
   const request = await signedRequest("invented");
@@ -89,7 +89,7 @@ test("invented keys are refused, and the map is asked for once for all who wait"
   assert.deepEqual([seen.refreshes, seen.now], [2, 100]);
 });
 
-test("a wrong secret is refused at once", async () => {
+test("a wrong secret is rejected immediately", async () => {
   const { authenticate, learn } = createRouter();
   learn("made");
   const request = await signedRequest("made", "guessed");
@@ -105,7 +105,7 @@ test("a request is for the service that it was signed for", async () => {
   assert.throws(() => authenticate(request, "monitoring"), { type: "InvalidSignatureException" });
 });
 
-test("a router that lives for months lets in what is signed today, and not what was signed yesterday", async () => {
+test("a router that runs for months accepts today's signatures, and not yesterday's", async () => {
   const { authenticate, learn, seen } = createRouter();
   learn("made");
   const dayMs = 86_400_000;
@@ -120,7 +120,7 @@ test("a router that lives for months lets in what is signed today, and not what 
   }
 });
 
-test("a key that was deleted is refused from then on, and one that was renewed is known by its new secret only", async () => {
+test("a deleted key is rejected from then on, and a renewed key works only with its new secret", async () => {
   const { authenticate, learnSecrets, tick } = createRouter();
   learnSecrets({ made: "secret", other: "secret" });
   const [made, other] = [await signedRequest("made"), await signedRequest("other")];

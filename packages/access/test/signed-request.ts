@@ -8,7 +8,7 @@ interface SdkRequest {
   readonly body: Uint8Array;
 }
 
-/** DescribeLimits, which a router answers by itself; signed by a clock that is ahead of this machine's by so much. */
+/** Returns a signed DescribeLimits, which a router serves by itself. `systemClockOffset` skews the signer's clock. */
 export async function signedRequest(
   accessKeyId = "made", secretAccessKey = "secret", systemClockOffset = 0,
 ): Promise<RouterRequest> {

@@ -1,5 +1,5 @@
-// Tests the answers about tables that the router does not know: if it cannot ask the control plane, it must
-// not say that they do not exist.
+// Tests lookups of tables that the router does not know. If it cannot reach the control plane, it must not report that
+// they do not exist.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ensureSystemTable } from "@azimuth/cluster/client/ensure-table.ts";
@@ -7,27 +7,24 @@ import type { ControlClient, ControlResult } from "@azimuth/cluster/control/cont
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { ControlPlan } from "@azimuth/operations/plan.ts";
-import type { PipelineDeps } from "../src/pipeline-deps.ts";
 import { createTableCatalog, type TableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
-import { executeControl } from "../src/table-requests.ts";
 
 const context = { trace: "trace", deadline: 5000 };
 
-function catalogThatHears(answer: ControlResult, asked: unknown[] = []): TableCatalog {
+function catalogThatHears(response: ControlResult, asked: unknown[] = []): TableCatalog {
   const controlClient = {
-    send: (command: unknown, _options: unknown, done: (answer: ControlResult) => void) => (asked.push(command), done(answer)),
+    send: (command: unknown, _options: unknown, done: (response: ControlResult) => void) => (asked.push(command), done(response)),
   } as unknown as ControlClient;
   const clock = { now: () => 0 } as unknown as Clock;
   return createTableCatalog({ clock, follower: new MapFollower(), controlClient, refreshMap: (done) => done(), tableWaitMs: 0 });
 }
 
-test("a table that nobody could be asked about is not denied", async () => {
+test("a table is not reported missing while the control plane is unreachable", async () => {
   const catalog = catalogThatHears({ status: "unavailable", reason: "nobody leads", mayHaveHappened: false });
   await assert.rejects(catalog.prepare(["users"], context), { type: "InternalServerError" });
 });
 
-test("a table that the control plane does not know is denied", async () => {
+test("a table that the control plane does not know is reported missing", async () => {
   const refused = { type: "ResourceNotFoundException", message: "no" };
   const catalog = catalogThatHears({ status: "ok", outcome: { refused } });
   await catalog.prepare(["users"], context);
@@ -63,12 +60,12 @@ function followerOf(revision: number, table: TableDefinition, follower = new Map
   return follower;
 }
 
-test("a table that is being deleted may have been made anew: the control plane is asked, and its map awaited", async () => {
+test("a table that is being deleted may have been recreated: the control plane is asked, and its map awaited", async () => {
   const follower = followerOf(1, users);
   const anew: TableDefinition = { ...users, tableId: 2, status: "ACTIVE" };
   let asked = 0;
   const controlClient = {
-    send: (_command: unknown, _options: unknown, done: (answer: ControlResult) => void) => {
+    send: (_command: unknown, _options: unknown, done: (response: ControlResult) => void) => {
       asked++;
       done({ status: "ok", outcome: { table: anew } });
     },
@@ -84,7 +81,7 @@ test("a table that is being deleted may have been made anew: the control plane i
   assert.equal(catalog.find("users")?.tableId, 2);
 });
 
-/** A router that has `known` in its map, which stays as it is, while the control plane has `actual`. */
+/** Creates a catalog whose map always has `known`, while the control plane has `actual`. */
 function catalogWithOldMap(known: TableDefinition, actual: TableDefinition) {
   const time = { now: 0 };
   const clock = {
@@ -95,17 +92,17 @@ function catalogWithOldMap(known: TableDefinition, actual: TableDefinition) {
     },
   } as unknown as Clock;
   const controlClient = {
-    send: (_command: unknown, _options: unknown, done: (answer: ControlResult) => void) =>
+    send: (_command: unknown, _options: unknown, done: (response: ControlResult) => void) =>
       done({ status: "ok", outcome: { table: actual } }),
   } as unknown as ControlClient;
   const deps = { clock, controlClient, refreshMap: (done: () => void) => done() };
   return { time, deps, catalog: createTableCatalog({ ...deps, follower: followerOf(1, known), tableWaitMs: 0 }) };
 }
 
-test("a table whose map does not come is not denied, and one whose index does not come is used without it", async () => {
+test("a table whose map does not arrive is not reported missing, and one whose index does not is used without it", async () => {
   const active: TableDefinition = { ...users, status: "ACTIVE" };
   const late = catalogWithOldMap(users, { ...active, tableId: 2 });
-  await assert.rejects(late.catalog.prepare(["users"], context), { type: "InternalServerError", message: /did not come in time/ });
+  await assert.rejects(late.catalog.prepare(["users"], context), { type: "InternalServerError", message: /did not arrive in time/ });
   assert.equal(late.time.now, 2000);
   const indexes = [{ name: "ByDate", status: "ACTIVE" }] as unknown as NonNullable<TableDefinition["indexes"]>;
   const other = catalogWithOldMap(active, { ...active, indexes });
@@ -113,23 +110,9 @@ test("a table whose map does not come is not denied, and one whose index does no
   assert.equal(other.time.now, 2000);
 });
 
-test("a table of the cluster's own that does not come up in time is an error", async () => {
+test("a system table that is not ready in time is an error", async () => {
   const { time, deps, catalog } = catalogWithOldMap(users, { ...users, name: "$own", status: "CREATING" });
   const wanted = { definition: { ...users, name: "$own" } };
   await assert.rejects(ensureSystemTable({ ...deps, catalog }, wanted, context), { status: 500, message: /\$own is not ready/ });
   assert.equal(time.now, context.deadline);
-});
-
-test("whether a change of a table took effect is said to be unknown only if it may have", async () => {
-  const tell = async (operation: "DescribeTable" | "DeleteTable", mayHaveHappened: boolean): Promise<string> => {
-    const answer: ControlResult = { status: "unavailable", reason: "nobody leads", mayHaveHappened };
-    const controlClient: ControlClient = { send: (_command, _options, done) => done(answer) };
-    const deps = { parseContext: {}, clock: { now: () => 0 }, controlClient } as unknown as PipelineDeps;
-    const plan: ControlPlan = { kind: "control", command: { operation, name: "users" }, reply: () => "" };
-    const asked = { trace: "", deadline: 1000, requestToken: new Uint8Array(), firstAttempt: 0 };
-    return executeControl(deps, plan, asked).catch((error: Error) => error.message);
-  };
-  const unknown = /could not be told in time whether this request took effect/;
-  assert.match(await tell("DeleteTable", true), unknown);
-  for (const answer of [tell("DeleteTable", false), tell("DescribeTable", true)]) assert.doesNotMatch(await answer, unknown);
 });

@@ -6,11 +6,9 @@
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
 //   npm run bench -- --soak 60 [--pause 0]                   memory over this many minutes; seconds between turns
-//   npm run bench -- --encryption [--starts 5] [--items N]   the cost of encryption at rest, over this many new
-// clusters
+//   npm run bench -- --encryption [--starts 5] [--items N]   the cost of encryption at rest, over new clusters
 //   npm run bench -- --tls [--starts 5] [--only mutual]      the cost of Unix sockets and mutual TLS over plain TCP
-//   npm run bench -- --transport [--starts 5]                the cost of grpc-js over the builtin transport
-//   npm run bench -- --equal [--starts 5]                    the control for those three: two equal clusters
+//   npm run bench -- --equal [--starts 5]                    the control for those two: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
@@ -59,7 +57,6 @@ const flagTypes = {
   access: { type: "boolean", default: false },
   encryption: { type: "boolean", default: false },
   tls: { type: "boolean", default: false },
-  transport: { type: "boolean", default: false },
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text,
@@ -86,7 +83,7 @@ const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? fl
 const chosenOperations = pick(operationNames, flags.operations ?? (isAlone ? "PutItem,GetItem" : undefined));
 /** The targets for added CPU time: of authorization, and of grpc-js, mutual TLS or encryption at rest. */
 const accessTarget = 0.03;
-const settingTarget = flags.transport ? 0.25 : 0.1;
+const settingTarget = 0.1;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
@@ -153,7 +150,7 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
-  if (flags.tls || flags.encryption || flags.transport || flags.equal) return compareWithFirst(comparedSettings());
+  if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
   if (systems.length === 0) return;
@@ -193,9 +190,6 @@ async function measureRecord(system: System): Promise<void> {
 
 function comparedSettings(): readonly Setting[] {
   const [items] = numbersOf("items");
-  if (flags.transport) {
-    return (["builtin", "grpc-js"] as const).map((label) => ({ label, shape: { transport: label } }));
-  }
   if (flags.tls) {
     return (["plain", ...chosenLinks] as const).map((label) =>
       ({ label, environment: { AZIMUTH_PLAIN_PEERS: links[label][0], AZIMUTH_TCP_PEERS: links[label][1] } }));

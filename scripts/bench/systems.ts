@@ -13,7 +13,6 @@ import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/loca
 import { logTail } from "@azimuth/local-cluster/local-files.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
-import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
 import { sendOnce, type DynamoTarget } from "./dynamo-client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 import type { LoadTarget } from "./load-generator.ts";
@@ -45,7 +44,6 @@ export interface ClusterShape {
   /** The number of items in the table for single-item operations. */
   readonly items?: number | undefined;
   readonly keyFile?: string;
-  readonly transport?: DriverName | undefined;
 }
 
 export class MissingSystemError extends Error {
@@ -72,12 +70,12 @@ export function startSystem(name: SystemName, directory: string, shape: ClusterS
 }
 
 async function startAzimuth(
-  directory: string, { partitions, items = itemCount, keyFile, transport }: ClusterShape,
+  directory: string, { partitions, items = itemCount, keyFile }: ClusterShape,
 ): Promise<System> {
   const stop = async (): Promise<void> => void (await stopLocalCluster(directory));
   try {
     const { cluster, credentials } = await startLocalCluster({
-      directory, keyFile, transport, freePorts: true, logLevel: "warn",
+      directory, keyFile, freePorts: true, logLevel: "warn",
       ...(partitions === undefined ? {} : { partitionsPerTable: partitions }),
     });
     if (credentials === undefined) throw new Error("the cluster has no credentials");

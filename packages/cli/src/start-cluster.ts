@@ -81,8 +81,6 @@ export interface StartClusterOptions {
   readonly s3Endpoint?: string;
   /** The bucket for backups and point-in-time recovery; a folder in the data directory by default. */
   readonly archive?: string;
-  /** The gRPC implementation between processes; "grpc-js" by default. "builtin" needs less CPU time. */
-  readonly transport?: "grpc-js" | "builtin";
   /** The minimum severity of the messages in the processes' logs; "info" by default. */
   readonly logLevel?: "debug" | "info" | "warn" | "error";
 }

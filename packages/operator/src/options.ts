@@ -9,7 +9,6 @@ import { enforcements } from "@azimuth/capacity/enforcement.ts";
 import { partitionUnitsIn } from "@azimuth/capacity/partition-units.ts";
 import { functionSecondsMax, targetsIn } from "@azimuth/consumers/functions/function-flags.ts";
 import { FlagError, timerMsMax } from "@azimuth/foundation/flags.ts";
-import { driverNames } from "@azimuth/rpc/drivers/driver.ts";
 import { rowOf, type OptionDeclaration, type OptionRow, type ValueOf } from "./options/declaration.ts";
 import { readModes } from "./read-mode.ts";
 import { vpcEndpointsIn } from "./options/vpc-endpoints.ts";
@@ -162,10 +161,6 @@ const declarations = {
     help: "Bucket for backups and point-in-time recovery",
   },
 
-  transport: {
-    type: "choice", placeholder: "DRIVER", choices: driverNames, default: "grpc-js", processes: both,
-    help: "gRPC implementation between processes: @grpc/grpc-js, or Azimuth's own (builtin), which needs less CPU",
-  },
   logLevel: {
     type: "choice", placeholder: "LEVEL", choices: ["debug", "info", "warn", "error"], default: "info", processes: both,
     help: "Minimum severity of log messages",

@@ -34,13 +34,6 @@ export interface TransportLimits {
   readonly closeTimeoutMs: number;
   /** The flow-control window for receiving. A grpc-js server cannot set it, and has HTTP/2's default of 64 KB. */
   readonly windowBytes: number;
-  /** Builtin driver only: the largest HTTP/2 frame and header block that are accepted. */
-  readonly dataFrameBytesMax: number;
-  readonly headerBytesMax: number;
-  /**
-   * Builtin driver only: the number of unsent acknowledgements of pings and settings at which a connection is closed.
-   */
-  readonly pendingAcksMax: number;
 }
 
 export const defaultTransportLimits: TransportLimits = {
@@ -58,7 +51,4 @@ export const defaultTransportLimits: TransportLimits = {
   idleMs: 10_000,
   closeTimeoutMs: 1000,
   windowBytes: 2 << 20,
-  dataFrameBytesMax: 512 << 10,
-  headerBytesMax: 16 << 10,
-  pendingAcksMax: 1000,
 };

@@ -1,9 +1,8 @@
-// A separate process that echoes requests, for tests that kill or freeze it. Its argument is the driver, and it prints
+// A separate process that echoes requests, for tests that kill or freeze it. It prints
 // its port. It echoes a notice three times and then shuts down.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 
@@ -13,7 +12,6 @@ const transport = createGrpcTransport({
   listen: "127.0.0.1:0",
   clock: createRealClock(),
   log: silentLogger,
-  driver: process.argv[2] as DriverName,
   onListening: (port) => process.stdout.write(`${port}\n`),
 });
 transport.start({

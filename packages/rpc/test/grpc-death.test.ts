@@ -7,7 +7,6 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { type DriverName, driverNames } from "@azimuth/rpc/drivers/driver.ts";
 import { createGrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
 import { notice, request } from "./sample-messages.ts";
 import { TestProcess } from "./transport-conformance.ts";
@@ -15,10 +14,10 @@ import { TestProcess } from "./transport-conformance.ts";
 const clock = createRealClock();
 const echoProgram = fileURLToPath(new URL("echo-process.ts", import.meta.url));
 
-async function withEcho(driver: DriverName, body: (local: TestProcess, echo: ChildProcess) => Promise<void>): Promise<void> {
-  const echo = spawn(process.execPath, [echoProgram, driver], { stdio: ["ignore", "pipe", "inherit"] });
+async function withEcho(body: (local: TestProcess, echo: ChildProcess) => Promise<void>): Promise<void> {
+  const echo = spawn(process.execPath, [echoProgram], { stdio: ["ignore", "pipe", "inherit"] });
   const local = new TestProcess(
-    createGrpcTransport({ self: "local", clusterId: "test", listen: undefined, clock, log: silentLogger, driver }),
+    createGrpcTransport({ self: "local", clusterId: "test", listen: undefined, clock, log: silentLogger }),
   );
   try {
     const [port] = (await once(echo.stdout, "data")) as [Buffer];
@@ -32,33 +31,31 @@ async function withEcho(driver: DriverName, body: (local: TestProcess, echo: Chi
   }
 }
 
-for (const driver of driverNames) {
-  test(`${driver}: a killed process is noticed immediately`, { timeout: 20_000 }, async () => {
-    await withEcho(driver, async (local, echo) => {
-      const killed = clock.now();
-      echo.kill("SIGKILL");
-      await local.untilEvent("down echo");
-      const noticed = clock.now() - killed;
-      assert.ok(noticed < 900, `noticed after ${noticed} ms`);
-    });
+test("a killed process is noticed immediately", { timeout: 20_000 }, async () => {
+  await withEcho(async (local, echo) => {
+    const killed = clock.now();
+    echo.kill("SIGKILL");
+    await local.untilEvent("down echo");
+    const noticed = clock.now() - killed;
+    assert.ok(noticed < 900, `noticed after ${noticed} ms`);
   });
+});
 
-  test(`${driver}: a frozen process is noticed by its silence`, { timeout: 20_000 }, async () => {
-    await withEcho(driver, async (local, echo) => {
-      echo.kill("SIGSTOP");
-      local.transport.send("echo", request(2));
-      await local.untilEvent("down echo");
-      assert.deepEqual(local.events, ["up echo", "down echo"]);
-    });
+test("a frozen process is noticed by its silence", { timeout: 20_000 }, async () => {
+  await withEcho(async (local, echo) => {
+    echo.kill("SIGSTOP");
+    local.transport.send("echo", request(2));
+    await local.untilEvent("down echo");
+    assert.deepEqual(local.events, ["up echo", "down echo"]);
   });
+});
 
-  test(`${driver}: the last messages before a shutdown arrive, even in one read with the status`, { timeout: 20_000 }, async () => {
-    await withEcho(driver, async (local) => {
-      local.transport.send("echo", notice("last"));
-      // Blocks this process once the notice has left.
-      clock.after(1, () => clock.defer(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)));
-      await local.untilEvent("down echo");
-      assert.deepEqual(local.topics(), ["response", "last", "last", "last"]);
-    });
+test("the last messages before a shutdown arrive, even in one read with the status", { timeout: 20_000 }, async () => {
+  await withEcho(async (local) => {
+    local.transport.send("echo", notice("last"));
+    // Blocks this process once the notice has left.
+    clock.after(1, () => clock.defer(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)));
+    await local.untilEvent("down echo");
+    assert.deepEqual(local.topics(), ["response", "last", "last", "last"]);
   });
-}
+});

@@ -1,4 +1,4 @@
-// Tests what each driver must get right by itself: TLS, Unix sockets, shutdown, size limits and backpressure.
+// Tests what the grpc-js driver must get right: TLS, Unix sockets, shutdown, size limits and backpressure.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -5,13 +5,13 @@ import * as grpc from "@grpc/grpc-js";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import type { GrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
-import { driverMixes, GrpcWorld, inWorld } from "./grpc-world.ts";
+import { GrpcWorld, inWorld } from "./grpc-world.ts";
 import { notice, request } from "./sample-messages.ts";
 import { testTransport } from "./transport-conformance.ts";
 
 const clock = createRealClock();
 
-for (const drivers of driverMixes) testTransport(drivers.join(" with "), () => new GrpcWorld({ drivers }));
+testTransport("gRPC", () => new GrpcWorld());
 
 inWorld("a process that does not listen receives messages on the stream it opened", async (world) => {
   const node = await world.start("node-1");

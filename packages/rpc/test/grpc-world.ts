@@ -1,30 +1,18 @@
-// A test network of gRPC transports on real loopback sockets, for every driver and for mixed pairs.
+// A test network of gRPC transports on real loopback sockets.
 import { test } from "node:test";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
 import { createGrpcTransport, type GrpcTransport, type GrpcTransportConfig } from "@azimuth/rpc/grpc-transport.ts";
 import { TestProcess, type World } from "./transport-conformance.ts";
 
 const clock = createRealClock();
-
-/** The processes of a world take the drivers of a mix in turn, in the order in which they start. */
-export const driverMixes: readonly (readonly DriverName[])[] = [
-  ["grpc-js"], ["builtin"], ["grpc-js", "builtin"], ["builtin", "grpc-js"],
-];
 
 export class GrpcWorld implements World {
   readonly endpointByName = new Map<string, string>();
   readonly transportByName = new Map<string, GrpcTransport>();
   readonly faultsByName = new Map<string, ActiveFaults>();
   readonly #running = new Set<TestProcess>();
-  readonly #drivers: readonly DriverName[];
-  #started = 0;
-
-  constructor({ drivers }: { readonly drivers: readonly DriverName[] }) {
-    this.#drivers = drivers;
-  }
 
   async start(name: string, options: StartOptions = {}): Promise<TestProcess> {
     const { clusterId = "test", listen = true, ...rest } = options;
@@ -38,7 +26,6 @@ export class GrpcWorld implements World {
       log: silentLogger,
       onListening,
       faults,
-      driver: this.#drivers[this.#started++ % this.#drivers.length],
       ...rest,
     });
     this.faultsByName.set(name, faults);
@@ -64,16 +51,14 @@ export class GrpcWorld implements World {
 
 type StartOptions = Partial<Pick<GrpcTransportConfig, "clusterId" | "tls" | "local" | "limits">> & { readonly listen?: boolean };
 
-/** Declares the test once for each mix of drivers. */
+/** Declares a test that gets a world of its own. */
 export function inWorld(name: string, body: (world: GrpcWorld) => Promise<void>): void {
-  for (const drivers of driverMixes) {
-    test(`${drivers.join(" with ")}: ${name}`, { timeout: 20_000 }, async () => {
-      const world = new GrpcWorld({ drivers });
-      try {
-        await body(world);
-      } finally {
-        await world.close();
-      }
-    });
-  }
+  test(name, { timeout: 20_000 }, async () => {
+    const world = new GrpcWorld();
+    try {
+      await body(world);
+    } finally {
+      await world.close();
+    }
+  });
 }

@@ -16,7 +16,6 @@ import {
 } from "@azimuth/foundation/tls/tls-flags.ts";
 import { optionFlags, processOptionsIn } from "@azimuth/operator/options/process-options.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
-import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
 import { namesIn, networkOf } from "@azimuth/rpc/network-route.ts";
 import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encryption/key-flags.ts";
 import type { RequestRouterConfig } from "./request-router.ts";
@@ -38,7 +37,6 @@ export interface RouterArguments {
   readonly hasStrictSignatures: boolean;
   /** The files of the user's own certificate for the endpoint. */
   readonly certificate: CertificateFiles | undefined;
-  readonly transport: DriverName;
   readonly logLevel: LogLevel;
   readonly logFile: string | undefined;
   /** The processes from which it is partitioned at its start. */
@@ -92,7 +90,6 @@ export function parseRouterArguments(
     network: networkOf(flags),
     tls: tlsSettingsIn(flags),
     hasStrictSignatures: options.strictSignatures,
-    transport: options.transport,
     logLevel: options.logLevel,
     logFile: flags["log-file"] === "" ? undefined : flags["log-file"],
     cutFrom: namesIn(flags["cut-from"]),

@@ -48,7 +48,6 @@ function main(): void {
     self: name,
     clusterId: network,
     tls: openMutualTls(args.tls.peersFolder),
-    driver: args.transport,
     local: openLocalSockets(args.tls.localFolder),
     listen: undefined,
     clock,

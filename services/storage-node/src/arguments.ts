@@ -13,7 +13,6 @@ import type { LogLevel } from "@azimuth/foundation/winston-logger.ts";
 import { tlsFlags, type TlsSettings, tlsSettingsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { FlagInput } from "@azimuth/operator/options/parse-options.ts";
 import { optionFlags, processOptionsIn } from "@azimuth/operator/options/process-options.ts";
-import type { DriverName } from "@azimuth/rpc/drivers/driver.ts";
 import { namesIn, networkOf } from "@azimuth/rpc/network-route.ts";
 import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encryption/key-flags.ts";
 import type { StorageNodeConfig } from "./storage-node.ts";
@@ -27,7 +26,6 @@ export interface NodeArguments {
   readonly httpNames: readonly string[];
   readonly data: string;
   readonly tls: TlsSettings;
-  readonly transport: DriverName;
   readonly logLevel: LogLevel;
   readonly logFile: string | undefined;
   /** The processes from which it is partitioned at its start. */
@@ -78,7 +76,6 @@ export function parseNodeArguments(
     httpNames: [parseListen("advertise", advertise).host, ...namesIn(flags["http-names"])],
     data: flags.data,
     tls: tlsSettingsIn(flags),
-    transport: options.transport,
     logLevel: options.logLevel,
     logFile: flags["log-file"] === "" ? undefined : flags["log-file"],
     cutFrom: namesIn(flags["cut-from"]),

@@ -73,7 +73,6 @@ function main(): void {
       self: name,
       clusterId: args.network,
       tls,
-      driver: args.transport,
       local: openLocalSockets(args.tls.localFolder),
       listen,
       clock,

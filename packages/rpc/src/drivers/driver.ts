@@ -1,14 +1,10 @@
-// The interface between the transport and a gRPC implementation. A driver runs streams of the one method in
+// The interface between the transport and @grpc/grpc-js. A driver runs streams of the one method in
 // proto/azimuth.proto, each on its own connection, and treats frames as opaque bytes. Listening, peer checks, batching,
-// reconnection and fault injection are above it, in grpc-transport.ts. All drivers speak the same protocol, so the
-// processes of one cluster may use different ones.
+// reconnection and fault injection are above it, in grpc-transport.ts.
 import type { Socket } from "node:net";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { MutualTls } from "@azimuth/foundation/tls/real-tls.ts";
 import type { TransportLimits } from "../limits.ts";
-
-export const driverNames = ["grpc-js", "builtin"] as const;
-export type DriverName = (typeof driverNames)[number];
 
 export interface Driver {
   /** Serves one stream on an accepted socket, whose TLS handshake, if any, is complete. */

@@ -2,7 +2,7 @@
 // (YAML) are parsed into this form, which the runner, the reports and the console use.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CommandLine } from "@azimuth/operator/programs/program.ts";
-import type { IgnoreRule } from "./findings/group-findings.ts";
+import type { IgnoreRule } from "./findings/finding.ts";
 
 export interface Drill {
   readonly name: string;

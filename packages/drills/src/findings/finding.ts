@@ -35,3 +35,10 @@ export interface Finding {
   /** The evidence, ordered by start time. */
   readonly requests: readonly ShownRequest[];
 }
+
+/** A finding is ignored if it matches every field that the rule has. */
+export interface IgnoreRule {
+  readonly type?: FindingType | undefined;
+  readonly table?: string | undefined;
+  readonly attribute?: string | undefined;
+}

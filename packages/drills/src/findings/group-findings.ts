@@ -1,18 +1,11 @@
 // Groups equal findings for the reports, and applies a drill's rules for ignoring findings.
 import { currentFindingType, ignoreRuleAliases } from "../legacy-names.ts";
-import { findingTypes, type Finding, type FindingType } from "./finding.ts";
+import { findingTypes, type Finding, type IgnoreRule } from "./finding.ts";
 
 export interface FindingGroup {
   /** For example "lost update on Carts (lines)". */
   readonly title: string;
   readonly members: readonly [Finding, ...Finding[]];
-}
-
-/** A finding is ignored if it matches every field that the rule has. */
-export interface IgnoreRule {
-  readonly type?: FindingType | undefined;
-  readonly table?: string | undefined;
-  readonly attribute?: string | undefined;
 }
 
 /** Findings of one kind, table, attributes and fix are equal. */

@@ -7,6 +7,7 @@ import { join, posix } from "node:path";
 import { findStaleBugs } from "@azimuth/lab/bugs/plant.ts";
 import { functionLengths } from "./function-lengths.ts";
 import { findStaleMutations } from "./mutation/detectors.ts";
+import { findRetiredWords } from "./retired-words.ts";
 import { binary, root, sourceFiles, type SourceFile } from "./source-files.ts";
 
 /** The style aims at 110; tests may keep a case on one line. */
@@ -30,6 +31,7 @@ export function findUntidy(files: readonly SourceFile[]): readonly Finding[] {
   return [
     ...files.filter(({ path }) => code.test(path)).flatMap((file) => untidyCode(file)),
     ...files.filter(({ path }) => path.endsWith(".md")).flatMap((file) => untidyDocument(file, paths)),
+    ...files.flatMap((file) => findRetiredWords(file).map((finding) => ({ path: file.path, ...finding }))),
     ...fullFolders(files),
     ...deadExports(files),
   ];

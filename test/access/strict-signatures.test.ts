@@ -80,7 +80,7 @@ async function azimuth(...words: readonly string[]): Promise<string> {
 const repeated = /^ThrottlingException: Rate exceeded: this router accepts a signature only once/;
 const elsewhere = /^InvalidSignatureException: The request is signed for the host '.+', which is not an address of this endpoint/;
 
-test("a captured request is carried out once, at whichever port it is sent again", async () => {
+test("a captured request is executed once, at whichever port it is sent again", async () => {
   const captured = sign();
   const answers = await Promise.all(["a", "a", "b"].map((name) => send({ ...captured, "amz-sdk-invocation-id": name })));
   assert.deepEqual(answers.map((answer) => (repeated.test(answer) ? "refused" : answer)).sort(), ["done", "refused", "refused"]);
@@ -89,7 +89,7 @@ test("a captured request is carried out once, at whichever port it is sent again
   assert.equal(await added(), 1);
 });
 
-test("a request from a clock that is a little ahead is carried out when its time has come, and once", async () => {
+test("a request from a clock that is a little ahead is executed when its time has come, and once", async () => {
   const time = Date.now() + 2000;
   const captured = sign({ time });
   const answers = await Promise.all([send(captured), send(captured)].map(async (sent) => [await sent, Date.now()] as const));
@@ -115,7 +115,7 @@ test("the root key has to sign for this host, this region and the operation, and
   assert.equal(await added(), 4);
 });
 
-test("equal calls of one second are all carried out: at once with a signed name, else by retries", async () => {
+test("equal calls of one second are all executed: at once with a signed name, else by retries", async () => {
   await Promise.all(Array.from({ length: 20 }, () => db.updateItem(addOne)));
   const nameless = new DynamoDB({ ...options, maxAttempts: 10 });
   const dropNames = (next: (call: unknown) => unknown) => (call: { request: { headers: Record<string, string> } }) => {
@@ -136,7 +136,7 @@ test("the console and the commands are served, the commands also while the first
   await azimuth("kill", "router-1");
   assert.match(await azimuth("trail"), /CreateTable/);
   await azimuth("kill", "router-2");
-  await assert.rejects(azimuth("trail"), /has not carried out LookupEvents: nothing listens there, does the cluster run\?\n/);
+  await assert.rejects(azimuth("trail"), /did not execute LookupEvents: nothing listens there, does the cluster run\?\n/);
 });
 
 test("the setting is remembered until it is turned off, and a restart does not make a used request good again", async () => {

@@ -11,7 +11,7 @@ import { createTable } from "./load.ts";
 import { startTestCluster } from "./test-cluster.ts";
 
 const TableName = "counters";
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 test("requests are recognised by replicas that got their records from encrypted snapshots", async (context) => {
   const outside = mkdtempSync(join(tmpdir(), "azimuth-key-"));
@@ -52,7 +52,7 @@ test("requests are recognised by replicas that got their records from encrypted 
   const old = await holders();
   for (const node of old) {
     await cluster.act("kill", node);
-    await tryFor(patienceMs, async () => {
+    await tryFor(timeoutMs, async () => {
       const others = await Promise.all(cluster.nodes.map((each) => cluster.status(each)));
       assert.ok(others.some((status) => status?.groups.some(({ group, role }) => group === 0 && role === "leader")));
       assert.ok(!(await holders()).includes(node));

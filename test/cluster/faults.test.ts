@@ -68,8 +68,8 @@ async function during(faults: readonly Fault[], look: () => Promise<void>): Prom
 
 test("slow disks and networks make writes slow", async () => {
   // A majority has one of two slow zones, and each way is slow.
-  for (const [kind, struck, ms] of [["slow-disk", zones, 200], ["delay", zones.slice(1), 100]] as const) {
-    const faults = struck.map((target): Fault => ({ kind, target, ms }));
+  for (const [kind, targets, ms] of [["slow-disk", zones, 200], ["delay", zones.slice(1), 100]] as const) {
+    const faults = targets.map((target): Fault => ({ kind, target, ms }));
     await during(faults, async () => assert.ok((await fastestPutMs()) >= 190));
     assert.ok((await fastestPutMs()) < 190);
   }

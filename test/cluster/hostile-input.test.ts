@@ -104,7 +104,7 @@ async function expectAllAlive(): Promise<void> {
   const now = await runningPids();
   const ended = [...pids].filter(([name, pid]) => now.get(name) !== pid).map(([name]) => name);
   if (ended.length === 0) return;
-  const lastWords = ended.map((name) => {
+  const lastLines = ended.map((name) => {
     const { logFile } = cluster.cluster.processes.find((each) => each.name === name) as { logFile: string };
     return `${name} ended:\n${readFileSync(logFile, "utf8").trimEnd().split("\n").slice(-12).join("\n").slice(-3000)}`;
   });
@@ -112,7 +112,7 @@ async function expectAllAlive(): Promise<void> {
   await cluster.caughtUp(30_000);
   while (statusOf(await say(endpoint, "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n", 500, /\r\n\r\n/)) !== 200) await wait(100);
   pids = await runningPids();
-  assert.fail(lastWords.join("\n\n"));
+  assert.fail(lastLines.join("\n\n"));
 }
 
 function request(body: string | Buffer, headers: Readonly<Record<string, string>> = {}, line = "POST / HTTP/1.1"): Buffer {
@@ -136,7 +136,7 @@ function signed(operation: string, body: string): Buffer {
   return request(body, { ...target, "X-Amz-Date": date, Authorization: authorization });
 }
 
-/** A refusal of a client's mistake, or a closed connection. */
+/** A client error, or a closed connection. */
 async function isRefused(bytes: string | Buffer, what: string): Promise<void> {
   const heard = await say(endpoint, bytes, answerMs);
   const status = statusOf(heard);

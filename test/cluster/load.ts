@@ -84,7 +84,7 @@ export class Load {
       context.clients.map((client, number) => workload.run(context, client, number))));
   }
 
-  /** Calls that have failed for good so far. */
+  /** Calls that have failed after retries so far. */
   get failed(): number {
     return this.#failures.length;
   }

@@ -1,5 +1,5 @@
 // Power cuts under load, on real processes: no acknowledged write is lost, none applied twice, no strong read is stale,
-// no call fails for good, and two zones down give clear errors that end when one returns.
+// no call fails after retries, and two zones down give clear errors that end when one returns.
 //
 // AZIMUTH_ROUNDS sets the number of rounds (default 4).
 import assert from "node:assert/strict";

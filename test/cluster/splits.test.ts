@@ -1,5 +1,5 @@
 // Partitions that split under load, on real processes: while clients put items and scan, and leading nodes lose power,
-// the table and its global index become many partitions. No call fails for good, every scan returns each item once,
+// the table and its global index become many partitions. No call fails after retries, every scan returns each item once,
 // and in the end the figures are exact.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -129,7 +129,7 @@ test("partitions split under load while a node loses power, and each item is the
   let isWritten = false;
   const writing = Promise.all(Array.from({ length: writers }, () => write(() => given++, () => isBack)));
   const scanning = scanUntil(() => isWritten);
-  const striking = (async () => {
+  const injecting = (async () => {
     await until("the first split", async () => (await partitionsOf(TableName)).length > 1);
     for (let round = 0; round < rounds; round++) {
       const target = await cluster.busiestLeader();
@@ -141,7 +141,7 @@ test("partitions split under load while a node loses power, and each item is the
       await cluster.caughtUp(limitMs);
     }
   })().finally(() => (isBack = true));
-  await Promise.all([writing, striking]).finally(() => (isWritten = true));
+  await Promise.all([writing, injecting]).finally(() => (isWritten = true));
   context.diagnostic(`${await scanning} scans under load`);
   await cluster.caughtUp(limitMs);
   context.diagnostic(`${acknowledged.size} items`);

@@ -76,7 +76,7 @@ after(async () => {
   await cluster?.stop();
 });
 
-/** The SDK as the consumer wants it; a call that fails for good is one more reason to go on from the checkpoint. */
+/** The SDK as the consumer wants it; a call that fails after retries is one more reason to go on from the checkpoint. */
 async function call(target: string, input: object): Promise<CallResult> {
   const commands = {
     DescribeStream: DescribeStreamCommand, GetShardIterator: GetShardIteratorCommand, GetRecords: GetRecordsCommand,

@@ -68,14 +68,14 @@ async function underLoad(
   table: string,
   say: (line: string) => void,
   rounds: number,
-  strike: (round: number) => Promise<{ readonly at: number; readonly what: string }>,
+  inject: (round: number) => Promise<{ readonly at: number; readonly what: string }>,
 ): Promise<SurvivalReport> {
   const load = new Load(cluster.endpoint, table, clientsPerWorkload);
   await load.start();
   const outagesMs: number[] = [];
   await wait(lightMs);
   for (let round = 0; round < rounds; round++) {
-    const { at, what } = await strike(round);
+    const { at, what } = await inject(round);
     await cluster.caughtUp(30_000);
     await wait(lightMs);
     const outage = load.outageAfter(at, outageWindowMs);

@@ -51,7 +51,7 @@ test("a table is made, used, deleted and made again without a pause", async () =
   }
 });
 
-test("table operations are carried out once while the control plane's leader loses power", async () => {
+test("table operations are executed once while the control plane's leader loses power", async () => {
   for (let round = 0; round < 3; round++) {
     const TableName = `survivor-${round}`;
     const leader = await controlLeader();

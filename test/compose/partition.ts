@@ -3,7 +3,7 @@
 //
 // Each round cuts one zone off the others for a while (by deploy/partition, or as `azimuth cut` does), heals it, soon
 // after cuts the power of the next zone and gives it back, and then waits until every replica has caught up. At the
-// end: how long clients waited in each round, what failed for good, and whether any answer was wrong.
+// end: how long clients waited in each round, what failed after retries, and whether any answer was wrong.
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { basename, join } from "node:path";
@@ -35,9 +35,9 @@ await wait(calmMs);
 for (let round = 0; round < rounds; round++) await runRound(round);
 const report = await load.finish();
 process.stdout.write(`${report.operations} calls, ${report.refused} refused conditions\n`);
-for (const { kind, error, atMs } of report.failures) say(`failed for good at ${atMs.toFixed(0)} ms: ${kind}, ${error}`);
+for (const { kind, error, atMs } of report.failures) say(`failed after retries at ${atMs.toFixed(0)} ms: ${kind}, ${error}`);
 for (const violation of report.violations) say(`VIOLATION ${violation}`);
-say(`${report.violations.length} violations, ${report.failures.length} calls failed for good`);
+say(`${report.violations.length} violations, ${report.failures.length} calls failed after retries`);
 process.exitCode = report.violations.length + report.failures.length > 0 ? 1 : 0;
 
 async function runRound(round: number): Promise<void> {

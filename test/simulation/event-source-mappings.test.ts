@@ -32,7 +32,7 @@ async function start(): Promise<{ readonly world: World; readonly ask: Ask; read
   return { world, ask, arn: (body["Table"] as { readonly LatestStreamArn: string }).LatestStreamArn };
 }
 
-test("a mapping is made, found, changed and deleted, and mistakes are refused as by Lambda", async () => {
+test("a mapping is made, found, changed and deleted, and invalid requests are rejected as by Lambda", async () => {
   const { world, ask, arn } = await start();
   const input = { FunctionName: "copy", EventSourceArn: arn, StartingPosition: "LATEST" };
   const refused = async (change: object): Promise<string> => {

@@ -96,7 +96,7 @@ test("a single copy of the items is found right, and every form is asked", async
   }
 });
 
-test("answers that are lost, before or after the deed, convict nobody", async () => {
+test("lost requests and lost responses are not reported as violations", async () => {
   const random = createSeededRandom("losses");
   const { verdict, violations } = await judge("lost", ({ run }) => {
     const choice = random.next();

@@ -20,7 +20,7 @@ after(async () => {
   await s3.close();
 });
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 const TableName = "orders";
 const Item = { id: { S: "a" } };
 const creation = {
@@ -31,7 +31,7 @@ const page = { status: 200, body: "<html>Welcome</html>", headers: { "content-ty
 
 /** Resolves to the description of an export or import that is over. */
 async function ended<Description>(describe: () => Promise<Description>): Promise<Description> {
-  await tryFor(patienceMs, async () => assert.doesNotMatch(JSON.stringify(await describe()), /IN_PROGRESS/));
+  await tryFor(timeoutMs, async () => assert.doesNotMatch(JSON.stringify(await describe()), /IN_PROGRESS/));
   return describe();
 }
 
@@ -48,21 +48,21 @@ test("a backup is not available while the endpoint stores nothing, and has every
   await db.updateContinuousBackups({ TableName, PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true } });
   const { BackupArn } = (await db.createBackup({ TableName, BackupName: "backup" })).BackupDetails!;
   const status = async () => (await db.describeBackup({ BackupArn })).BackupDescription?.BackupDetails?.BackupStatus;
-  await tryFor(patienceMs, async () => {
+  await tryFor(timeoutMs, async () => {
     const metrics = await Promise.all(cluster.cluster.nodes.map(async ({ http }) => (await fetch(`http://${http}/metrics`)).text()));
     assert.match(metrics.join(""), /^azimuth_archive_failures_total\S* [1-9]/m);
   });
   assert.equal(await status(), "CREATING");
   s3.intercept = undefined;
-  await tryFor(patienceMs, async () => assert.equal(await status(), "AVAILABLE"));
+  await tryFor(timeoutMs, async () => assert.equal(await status(), "AVAILABLE"));
   await db.restoreTableFromBackup({ BackupArn, TargetTableName: "restored" });
-  await tryFor(patienceMs, async () => assert.deepEqual((await db.scan({ TableName: "restored" })).Items, [Item]));
+  await tryFor(timeoutMs, async () => assert.deepEqual((await db.scan({ TableName: "restored" })).Items, [Item]));
   assert.ok(s3.calls.every(({ headers }) => headers["x-amz-security-token"] === "token"));
 });
 
 test("an export fails at a server that responds with 404 or with a page", async () => {
   for (const answer of [{ status: 404 }, page]) {
-    s3.intercept = ({ key }, carryOut) => (key.startsWith("AWSDynamoDB/") ? answer : carryOut());
+    s3.intercept = ({ key }, execute) => (key.startsWith("AWSDynamoDB/") ? answer : execute());
     const { ExportStatus, FailureMessage = "" } = await exportTable();
     assert.equal(ExportStatus, "FAILED");
     assert.match(FailureMessage, /is this an S3 endpoint/);
@@ -73,9 +73,9 @@ test("an import whose list or download keeps breaking off fails, and the router 
   s3.intercept = undefined;
   const S3KeyPrefix = (await exportTable()).ExportManifest!.replace("manifest-summary.json", "data/");
   for (const [broken, expected] of [["list", "FAILED"], ["download", "FAILED"], ["nothing", "COMPLETED"]]) {
-    s3.intercept = ({ key, query }, carryOut) => {
+    s3.intercept = ({ key, query }, execute) => {
       const request = query.get("prefix") === S3KeyPrefix ? "list" : key.startsWith(S3KeyPrefix) ? "download" : "other";
-      return { ...carryOut(), ...(request === broken ? { breaksAfter: 0 } : {}) };
+      return { ...execute(), ...(request === broken ? { breaksAfter: 0 } : {}) };
     };
     const { ImportArn } = (await db.importTable({
       S3BucketSource: { S3Bucket, S3KeyPrefix }, InputFormat: "DYNAMODB_JSON", InputCompressionType: "GZIP",

@@ -26,7 +26,7 @@ test("what was signed before the start may have been used before it", () => {
   assert.deepEqual([use("a", -1000, 100), use("a", -1000, 4000), use("b", 0, 4000)], ["sign-again", "expired", "new"]);
 });
 
-test("a signature of the next five seconds waits for its time, and a later one is refused for good", () => {
+test("a signature of the next five seconds waits for its time, and a later one is rejected permanently", () => {
   const use = createRouter();
   assert.deepEqual([1000, 5999, 6000].map((now) => use("a", 6000, now)), ["early", "early", "new"]);
   assert.deepEqual([6999, 7000, 12_000].map((now) => use("b", 12_000, now)), ["not-yet-current", "early", "sign-again"]);

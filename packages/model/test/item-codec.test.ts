@@ -75,7 +75,7 @@ test("sizes are DynamoDB's", () => {
   }
 });
 
-test("an error in the middle of an item does not disturb the next one", () => {
+test("an error in the middle of an item does not affect the next one", () => {
   assert.throws(() => encodeItemFromJson({ a: { S: "x".repeat(1000) }, b: { N: "x" } }), /numeric value/);
   assert.deepEqual(JSON.parse(encodedItemToJson(encodeItemFromJson({ a: { N: "1" } }))), { a: { N: "1" } });
 });

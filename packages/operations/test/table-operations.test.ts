@@ -277,7 +277,7 @@ for (const [change, message] of refusals) {
   });
 }
 
-test("what is given but switched off, or empty of meaning, is no obstacle", () => {
+test("settings that are disabled or empty are accepted", () => {
   const off = { StreamSpecification: { StreamEnabled: false }, LocalSecondaryIndexes: null, ResourcePolicy: null };
   assert.deepEqual(commandOf("CreateTable", { ...request, ...off }), commandOf("CreateTable", request));
 });

@@ -1,4 +1,4 @@
-// What `azimuth explain-access` and the console are told about a request that is not carried out.
+// Tests the explanations that `azimuth explain-access` and the console get for a hypothetical request.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";

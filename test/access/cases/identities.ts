@@ -44,12 +44,13 @@ test("a role is assumed as its trust policy says, within the session's policy, u
   };
   const RoleArn = (await iam.createRole(role)).Role!.Arn;
   await iam.putRolePolicy(role);
-  const wish = { RoleArn, RoleSessionName: "one", ExternalId: "word", Tags: [{ Key: "tenant", Value: "a" }] };
-  await denied(stranger.sts.assumeRole(wish), `User: ${stranger.arn} is not authorized to perform: sts:AssumeRole on resource: ${RoleArn}`);
-  await denied(sts.assumeRole({ ...wish, ExternalId: "other" }));
-  await denied(root.sts.assumeRole({ ...wish, RoleArn: arn }));
-  await assert.rejects(sts.assumeRole({ ...wish, DurationSeconds: 3601 }), /exceeds the MaxSessionDuration/);
-  const key = keyOf(await sts.assumeRole({ ...wish, Policy: policy({ Action: "dynamodb:GetItem" }) }));
+  const input = { RoleArn, RoleSessionName: "one", ExternalId: "word", Tags: [{ Key: "tenant", Value: "a" }] };
+  await denied(stranger.sts.assumeRole(input),
+    `User: ${stranger.arn} is not authorized to perform: sts:AssumeRole on resource: ${RoleArn}`);
+  await denied(sts.assumeRole({ ...input, ExternalId: "other" }));
+  await denied(root.sts.assumeRole({ ...input, RoleArn: arn }));
+  await assert.rejects(sts.assumeRole({ ...input, DurationSeconds: 3601 }), /exceeds the MaxSessionDuration/);
+  const key = keyOf(await sts.assumeRole({ ...input, Policy: policy({ Action: "dynamodb:GetItem" }) }));
   const session = clients(key, { router: "router-2" });
   assert.equal((await session.sts.getCallerIdentity({})).Arn, "arn:aws:sts::000000000000:assumed-role/app/one");
   await session.db.getItem(table);

@@ -89,16 +89,16 @@ test("a write that reaches another user's item is denied whole, but in a batch o
 test("attributes, Select and ReturnValues keep a column from being read", async () => {
   const { TableName, Key } = await newTable("Staff");
   const { db } = await newUser("clerk", policy({ Action: "dynamodb:*", Condition: {
-    "ForAllValues:StringEquals": { "dynamodb:Attributes": ["Id", "Desk"] },
+    "ForAllValues:StringEquals": { "dynamodb:Attributes": ["Id", "Office"] },
     StringEqualsIfExists: { "dynamodb:Select": "SPECIFIC_ATTRIBUTES", "dynamodb:ReturnValues": ["NONE", "UPDATED_NEW"] },
   } }));
-  const update = { TableName, Key, UpdateExpression: "SET Desk = Id" };
+  const update = { TableName, Key, UpdateExpression: "SET Office = Id" };
   await root.db.putItem({ TableName, Item: { ...Key, Pay: { N: "9" } } });
   await db.updateItem(update);
   assert.deepEqual((await db.getItem({ TableName, Key, ProjectionExpression: "Id", ConsistentRead: true })).Item, Key);
   await denied(db.getItem({ TableName, Key }));
   await denied(db.scan({ TableName, ProjectionExpression: "Id", FilterExpression: "attribute_exists(Pay)" }));
-  await denied(db.updateItem({ ...update, UpdateExpression: "SET Desk = Pay" }));
+  await denied(db.updateItem({ ...update, UpdateExpression: "SET Office = Pay" }));
   await denied(db.updateItem({ ...update, ReturnValues: "ALL_NEW" }));
   await denied(db.updateItem({ ...update, ReturnValuesOnConditionCheckFailure: "ALL_OLD" }));
 });

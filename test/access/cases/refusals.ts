@@ -32,7 +32,7 @@ test("a request with a wrong key, secret or token, or that was changed after sig
   await clients(session).db.putItem({ TableName, Item });
 });
 
-test("another region, a stray session token and an unsigned operation are let in only with the root key", async () => {
+test("another region, an unexpected session token and an unsigned operation are let in only with the root key", async () => {
   const { TableName, Key: Item } = await newTable("Aimed");
   const { key, sts } = await newUser("aimer", policy({ Action: "*" }));
   const session = keyOf(await sts.getSessionToken({}));

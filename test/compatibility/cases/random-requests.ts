@@ -1,5 +1,5 @@
 // Requests drawn at random, valid and invalid, as they are sent: whatever they say, a cluster answers them with a
-// result or with an exception that is the client's to mend, never with a 5xx.
+// result or with a client error, never with a 5xx.
 import { before, describe, test } from "node:test";
 import assert from "node:assert/strict";
 import fc from "fast-check";
@@ -86,7 +86,7 @@ describe("random requests", () => {
     }],
   }));
 
-  test("are answered by a result or a mistake of the client's", { skip: chaos && "a zone without power is no mistake" }, async () => {
+  test("get a result or a client error", { skip: chaos && "a zone outage may cause a 500" }, async () => {
     const statuses = new Map<number, number>();
     await fc.assert(fc.asyncProperty(fc.array(fc.oneof(...requests), { minLength: 20, maxLength: 20 }), async (drawn) => {
       await Promise.all(drawn.map(async ([operation, request]) => {

@@ -44,11 +44,11 @@ test("an export is known at once, and an import of it has the items and a vector
   await createTable(TableName, "S");
   await put(TableName, Item);
   const { TableArn, KeySchema, AttributeDefinitions } = (await call("DescribeTable", { TableName })).Table!;
-  const wish = { TableArn, S3Bucket: bucket };
-  await assertRefused("ExportTableToPointInTime", wish, "PointInTimeRecoveryUnavailableException", /./);
+  const input = { TableArn, S3Bucket: bucket };
+  await assertRefused("ExportTableToPointInTime", input, "PointInTimeRecoveryUnavailableException", /./);
   await call("UpdateContinuousBackups", { TableName, PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true } });
   let begun: sdk.ExportDescription = {};
-  await eventually(async () => void (begun = (await call<sdk.DescribeExportOutput>("ExportTableToPointInTime", wish)).ExportDescription!));
+  await eventually(async () => void (begun = (await call<sdk.DescribeExportOutput>("ExportTableToPointInTime", input)).ExportDescription!));
   const { ExportArn = "", ExportStatus } = begun;
   assert.equal(ExportStatus, "IN_PROGRESS");
   const described = async () => (await call<sdk.DescribeExportOutput>("DescribeExport", { ExportArn })).ExportDescription;

@@ -1,13 +1,12 @@
-// Sends the requests of an export or an import to the endpoint. Like an SDK it sends again what was throttled or
-// failed, after pauses that double; unlike one it has patience for minutes, because a long import must outlive the
-// restart of a zone.
+// Sends the requests of an export or an import to the endpoint. Like an SDK, it retries throttled and failed requests
+// with exponential back-off. Unlike an SDK it retries for minutes, because a long import must survive a zone's restart.
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { isRetryable, sendSigned, type Service } from "@azimuth/operator/signed-client.ts";
 import { CommandError } from "../command-error.ts";
 
-const patienceMs = 120_000;
+const retryTimeoutMs = 120_000;
 const attemptMs = 30_000;
 const pauseMsMin = 50;
 const pauseMsMax = 5_000;
@@ -48,8 +47,8 @@ export class TableClient {
       const failure = await this.#attempt<Reply>(operation, input);
       if (typeof failure !== "string") return failure.reply;
       const waitedMs = performance.now() - began;
-      if (waitedMs > patienceMs || this.#isStopped()) {
-        const what = `${this.#service.endpoint} has not carried out ${operation}`;
+      if (waitedMs > retryTimeoutMs || this.#isStopped()) {
+        const what = `${this.#service.endpoint} did not execute ${operation}`;
         const time = attempt === 0 ? "" : ` for ${Math.round(waitedMs / 1000)} s`;
         throw new CommandError(`${what}${time}: ${failure}${/[.?]$/.test(failure) ? "" : "."}`);
       }

@@ -16,7 +16,7 @@ export interface ServiceDeps {
 export type Answer =
   | { readonly kind: "ok"; readonly body: Readonly<Record<string, unknown>> }
   | { readonly kind: "refused"; readonly error: string; readonly message: string; readonly body: unknown }
-  /** Failed for good after all attempts. It may have been carried out. */
+  /** The call failed after retries. It may have been executed. */
   | { readonly kind: "failed"; readonly reason: string };
 
 interface Attempt {
@@ -30,7 +30,7 @@ const attemptTimeoutMs = 15_000;
 const backoffMs = 100;
 /** After an answer that says that there was too much. */
 const throttledBackoffMs = 500;
-const patienceMs = 1_000;
+const retryPauseMs = 1_000;
 
 export class ServiceClient {
   readonly #deps: ServiceDeps;
@@ -66,7 +66,7 @@ export class ServiceClient {
     for (;;) {
       const answer = await this.call(operation, input);
       if (answer.kind !== "failed" || clock.now() >= until) return answer;
-      await sleep(clock, patienceMs);
+      await sleep(clock, retryPauseMs);
     }
   }
 

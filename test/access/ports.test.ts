@@ -104,7 +104,7 @@ test("the console's page Access shows denials and explains a request, over HTTPS
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
   await page.goto(`${cluster.console.replace("http", "https")}/#access`);
   await page.locator("#denials").getByText(/needs aws:SecureTransport/).first().waitFor();
-  await page.getByLabel("Who").selectOption("user/ann");
+  await page.getByLabel("Principal").selectOption("user/ann");
   for (const [operation, keys, shown] of [
     ["dynamodb:ListTables", "", /^Denied/], ["list-tables", "aws:SourceVpce=vpce-office", /^Allowed/], ["GetItem", "", /whole request/],
   ] as const) {
@@ -160,7 +160,7 @@ test("a start describes the cluster that runs, whatever the environment of the c
   }
   assert.equal(await statusOf(`${readLocalCluster(directory)!.console}/api/status`, { auth: own.AZIMUTH_LOGIN }), 200);
   await stopLocalCluster(directory);
-  assert.match((await azimuthWith({}, "start")).stderr, /last start had AZIMUTH_LOGIN [^]*last start had AZIMUTH_TLS_CERT /);
+  assert.match((await azimuthWith({}, "start")).stderr, /AZIMUTH_LOGIN is no longer set[^]*AZIMUTH_TLS_CERT is no longer set/);
 });
 
 test("a shared cluster serves other machines by HTTPS, and its console asks them for a login", needsNetwork, async () => {

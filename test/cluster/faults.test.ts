@@ -75,11 +75,11 @@ test("slow disks and networks make writes slow", async () => {
   }
 });
 
-test("full disks refuse writes until they have room", async () => {
+test("full disks reject writes until they have space", async () => {
   await during(zones.map((target) => ({ kind: "full-disk", target })), async () => {
     await assert.rejects(async () => {
       for (;;) await put(client);
-    }, /have no room/);
+    }, /have no space/);
   });
   await put();
 });

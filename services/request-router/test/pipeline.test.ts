@@ -34,7 +34,7 @@ interface Written {
 function transactionOutcomes(): (command: WriteCommand) => Outcome {
   let record: LedgerRecord | undefined;
   return (command) => {
-    if (command.operation !== "Ledger") return { state: "prepared", response: {} };
+    if (command.operation !== "Ledger") return { state: "prepared", answer: {} };
     const { next, answer: response } = decideLedger(record, command as LedgerCommand, 0);
     if (next !== undefined) record = next ?? undefined;
     return { ...response };

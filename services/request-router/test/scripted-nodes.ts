@@ -148,7 +148,7 @@ export class ScriptedNodes {
 
   #prepare(command: WriteCommand): Outcome {
     const outcome = this.#decide(command["part"] as WriteCommand, false);
-    return outcome.refused === undefined ? { state: "prepared", response: { ...outcome, itemBytes: 0 } } : outcome;
+    return outcome.refused === undefined ? { state: "prepared", answer: { ...outcome, itemBytes: 0 } } : outcome;
   }
 
   #decide(command: WriteCommand, mayChange: boolean): Outcome {

@@ -37,7 +37,7 @@ test("a table's name stands for a request on a key that is not the caller's, unl
   }
   await assert.rejects(verdicts("asker", "GetItem", "asked-not"), /There is no table asked-not/);
   await assert.rejects(verdicts("asker", "Query", "asked-S/index/No"), /has no index No/);
-  await assert.rejects(verdicts("asker", "GetItem", "asked-S/index/BySort"), /not done to an index/);
+  await assert.rejects(verdicts("asker", "GetItem", "asked-S/index/BySort"), /does not apply to an index/);
   await assert.rejects(verdicts("asker", "GetRecords", "asked-S"), /has no stream/);
   await assert.rejects(verdicts("asker", "BatchExecuteStatement", { Statements: [{ Statement: "SELEC" }] }), /no statement is well formed/);
 });

@@ -27,7 +27,9 @@ export function parseWords(set: CommandSet, words: readonly string[]): ParsedLin
   if (split.flags.some((flag) => flag === "--help" || flag === "-h")) return { kind: "help", topic: path.join(" ") };
   if (split.flags.some((flag) => flag === "--version" || flag === "-V")) return { kind: "version" };
   if (command === undefined) throw unknownCommand(set, split);
-  if (command.program === "required" && (program.length === 0 || args.length > 0)) {
+  // The value of a mistyped flag looks like an argument, so such a flag is reported first, by `readFlags`.
+  const hasKnownFlags = split.flags.every((flag) => findAnyFlag(set, nameOf(flag)) !== undefined);
+  if (command.program === "required" && hasKnownFlags && (program.length === 0 || args.length > 0)) {
     throw new UsageError(`Put the program after two dashes: ${usageOf(command)}`);
   }
   const bare = split.flags.find((flag) => findFlag(command, flag)?.value !== undefined);

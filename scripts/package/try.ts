@@ -98,7 +98,7 @@ async function pack(): Promise<string> {
     readonly filename: string; readonly size: number; readonly files: readonly { readonly path: string }[];
   }];
   const paths = packed.files.map(({ path }) => path);
-  const own = ["LICENSE", "README.md", "package.json", "packages/cli/bin/azimuth.js"];
+  const own = ["LICENSE", "README.md", "package.json", "packages/cli/bin/azimuth.js", "proto/azimuth.proto"];
   const built = /^dist\/(lib\/[\w-]+\.(js|cjs|d\.c?ts)|(page|lab)\/[\w-]+\.(html|css|js|svg)|licences\.txt)$/;
   const drills = /^drills\/[\w-]+\.yaml$/;
   const others = paths.filter((path) => !own.includes(path) && !built.test(path) && !drills.test(path));

@@ -89,6 +89,7 @@ export const variableSections: readonly VariableSection[] = [
     introduction: "Azimuth sets these for programs that it starts. [`azimuth env`](commands.md#env) prints the " +
       "variables for AWS tools.",
     variables: {
+      AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
       AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
       AZIMUTH_FAULTS: "For a node or router that is restarted: the active faults, as JSON.",
       AZIMUTH_UNEXPECTED_ERRORS_FILE: "Under `npm test`: the file in which processes record unexpected exceptions.",

@@ -8,6 +8,7 @@ import { drill, drillList, drillNew, drillRun } from "./drill.ts";
 import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
 import { capacity, cost, logs, status } from "./inspect.ts";
+import { run, serve } from "./launch.ts";
 import { addNode, drain, encrypt, removeNode, split } from "./operate.ts";
 import { exportTable, importTable, replicate } from "./transfer.ts";
 
@@ -17,7 +18,7 @@ const commands = [
   start, stop, reset, env, status, logs, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   split, addNode, drain, removeNode, encrypt, exportTable, importTable, replicate,
-  explainAccess, trail, certificate, replaceRootKey, drillList, drillRun, drillNew,
+  explainAccess, trail, certificate, replaceRootKey, drillList, drillRun, drillNew, serve, run,
   completionCommand((): CommandSet => commandSet), explore,
 ] as const;
 
@@ -35,7 +36,7 @@ export const commandSet: CommandSet = {
     "Run a cluster": ["start", "stop", "reset", "env"],
     "Inspect": ["status", "logs", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
-    "Test an application": ["explore", "drill"],
+    "Test an application": ["explore", "drill", "run", "serve"],
     "Move data": ["import", "export", "replicate"],
     "Operate": ["split", "add-node", "drain", "remove-node", "encrypt"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],

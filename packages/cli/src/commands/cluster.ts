@@ -2,7 +2,7 @@
 // act on single processes instead. The flags of `start` come from the table of start options, so a new option needs no
 // change here.
 import { FlagError } from "@azimuth/foundation/flags.ts";
-import { clusterOptions, type ClusterOption } from "@azimuth/operator/options.ts";
+import { clusterOptions, type ClusterOption, type ClusterOptions } from "@azimuth/operator/options.ts";
 import { parseClusterOptions } from "@azimuth/operator/options/parse-options.ts";
 import type { ProcessCommand } from "../cluster/cluster-client.ts";
 import type { ClusterCommand } from "../cluster-commands.ts";
@@ -16,7 +16,7 @@ import { faultShortcuts, processCommand, runOnCluster } from "./fault.ts";
 type Input = ClusterCommand | ProcessCommand | FaultCommand;
 
 const advanced = "Advanced options";
-const optionFlags = Object.fromEntries(clusterOptions.flatMap(flagsOfOption));
+export const optionFlags = Object.fromEntries(clusterOptions.flatMap(flagsOfOption));
 const optionalTarget = { ...targetArgument, optional: true } as const;
 const targetFlags = {
   ...dataFlag, console: { ...whereFlags.console, description: "With TARGET: the console of a remote cluster" },
@@ -42,12 +42,7 @@ export const start = defineCommand({
       return { ...processCommand("start", args, flags), ...(flags.json ? { json: true } : {}) };
     }
     rejectWithoutTarget(flags, ["console"]);
-    try {
-      const options = parseClusterOptions(flags);
-      return { kind: "start-cluster", data: flags.data, options, json: flags.json === true };
-    } catch (error) {
-      throw error instanceof FlagError ? new UsageError(error.message) : error;
-    }
+    return { kind: "start-cluster", data: flags.data, options: parseStartOptions(flags), json: flags.json === true };
   },
   run,
 });
@@ -95,6 +90,15 @@ export const env = defineCommand({
     ({ kind: "environment", data: flags.data, allServices: flags["all-services"] === true, json: flags.json === true }),
   run,
 });
+
+/** Throws a UsageError for an invalid option. */
+export function parseStartOptions(flags: FlagValues): ClusterOptions {
+  try {
+    return parseClusterOptions(flags);
+  } catch (error) {
+    throw error instanceof FlagError ? new UsageError(error.message) : error;
+  }
+}
 
 function flagsOfOption(option: ClusterOption): readonly (readonly [string, Flag])[] {
   const { flag, negatedFlag, help, defaultText, aliases } = option;

@@ -1,6 +1,6 @@
 // Declares `azimuth drill list`, `drill run` and `drill new`.
 import { seedMax } from "@azimuth/faults/catalog.ts";
-import { defineCommand, type ParentCommand } from "../parser/definition.ts";
+import { defineCommand, type FlagValues, type ParentCommand } from "../parser/definition.ts";
 import { jsonFlag, parseProgram, parseWhere, parseWholeNumber, whereFlags } from "./common.ts";
 
 export const drill: ParentCommand = {
@@ -8,6 +8,14 @@ export const drill: ParentCommand = {
   summary: "Run a chaos experiment that passes or fails",
   details: "A drill is a YAML file with a workload, a schedule of faults and assertions. See docs/guides/drills.md.",
 };
+
+/** The flags that `drill run` and `run --drill` share. */
+export const drillFlags = {
+  setup: { value: "COMMAND", description: "A shell command that creates the application's tables" },
+  "may-exit": { description: "Allow the application to exit before the drill ends" },
+  seed: { value: "N", description: "The seed that makes random faults repeatable" },
+  reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
+} as const;
 
 export const drillList = defineCommand({
   name: "drill list",
@@ -28,22 +36,15 @@ export const drillRun = defineCommand({
     complete: async () => (await import("../drills/drill-files.ts")).builtInDrills().map(({ name }) => name),
   }],
   program: "optional",
-  flags: {
-    setup: { value: "COMMAND", description: "A shell command that creates the application's tables" },
-    "may-exit": { description: "Allow the application to exit before the drill ends" },
-    seed: { value: "N", description: "The seed that makes random faults repeatable" },
-    reports: { value: "DIR", description: "The folder for the HTML, JSON and JUnit reports (default: drill-reports)" },
-    ...whereFlags,
-  },
+  flags: { ...drillFlags, ...whereFlags },
   examples: [
     ["azimuth drill run zone-loses-power", "Run a built-in drill"],
     ["azimuth drill run zone-loses-power --setup ./create-tables.sh -- python app.py", "Run it with your application"],
   ],
   errorExitCode: 2,
   parse: ({ flags, args: [file = ""], program }) => ({
-    kind: "run-drill", file, reports: flags.reports, where: parseWhere(flags),
-    run: program.length === 0 ? undefined : parseProgram(program), setup: flags.setup, mayExit: flags["may-exit"],
-    seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
+    kind: "run-drill", file, where: parseWhere(flags), run: program.length === 0 ? undefined : parseProgram(program),
+    ...parseDrillFlags(flags),
   }),
   run: async (context, input) => (await import("../drills/run-drill.ts")).runDrill(context, input),
 });
@@ -61,3 +62,10 @@ export const drillNew = defineCommand({
       "docs/guides/drills.md describes the format.\n");
   },
 });
+
+export function parseDrillFlags(flags: FlagValues<typeof drillFlags>) {
+  return {
+    reports: flags.reports, setup: flags.setup, mayExit: flags["may-exit"],
+    seed: flags.seed === undefined ? undefined : parseWholeNumber("seed", flags.seed, 0, seedMax),
+  };
+}

@@ -1,0 +1,80 @@
+// Runs `azimuth run`: starts a cluster, runs the user's program or a drill with it, and stops the cluster. Without a
+// drill the program has this process's terminal, and its signals and exit code are passed on as a shell would.
+import { spawn } from "node:child_process";
+import { constants } from "node:os";
+import { isatty } from "node:tty";
+import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
+import type { CommandLine } from "@azimuth/operator/programs/program.ts";
+import type { CommandContext, Environment } from "../context.ts";
+import type { RunDrill } from "../drills/run-drill.ts";
+import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
+
+export interface RunCommand {
+  readonly launch: LaunchRequest;
+  readonly command: CommandLine;
+  readonly drill: Omit<RunDrill, "run" | "where"> | undefined;
+}
+
+const signals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
+
+/** Returns the exit code. */
+export async function runWithCluster(context: CommandContext, { launch, command, drill }: RunCommand): Promise<number> {
+  // An invalid drill is reported before a cluster is started for it.
+  if (drill !== undefined) (await import("../drills/drill-files.ts")).findDrill(context.invocation.folder, drill.file);
+  let interruptedBy: NodeJS.Signals | undefined;
+  // This handler stays until the cluster has stopped, so that a signal never prevents the clean-up.
+  const removeHandlers = onSignals((signal) => (interruptedBy ??= signal));
+  let cluster: LaunchedCluster | undefined;
+  try {
+    cluster = await launchCluster(context, launch);
+    if (interruptedBy !== undefined) return exitCodeOf(interruptedBy);
+    const inner = { ...context, environment: environmentFor(cluster, context.environment) };
+    if (drill === undefined) return await runProgram(inner, command);
+    const { runDrill } = await import("../drills/run-drill.ts");
+    return await runDrill(inner, { ...drill, run: command, where: { console: cluster.controlUrl, data: undefined } });
+  } finally {
+    await cluster?.stop();
+    removeHandlers();
+  }
+}
+
+/** Redirects every AWS service, also those that the cluster does not provide, so that no call reaches AWS. */
+function environmentFor(cluster: LaunchedCluster, inherited: Environment): Environment {
+  return {
+    ...applicationEnvironment(inherited, cluster),
+    AWS_ENDPOINT_URL: cluster.endpoint,
+    // The variable overrides the same setting in ~/.aws/config.
+    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false",
+    AZIMUTH_CONTROL_URL: cluster.controlUrl,
+    AZIMUTH_CONSOLE: cluster.controlUrl,
+  };
+}
+
+function runProgram({ invocation, environment, warn }: CommandContext, command: CommandLine): Promise<number> {
+  const [file = "", ...words] = typeof command === "string" ? [command] : command;
+  const child = spawn(file, words, {
+    shell: typeof command === "string", cwd: invocation.folder, env: { ...environment }, stdio: "inherit",
+  });
+  const removeHandlers = onSignals((signal) => {
+    // A terminal sends these to the program too, and many programs treat a second Ctrl-C as an order to abort.
+    const isFromTerminal = (signal === "SIGINT" || signal === "SIGQUIT") && isatty(0);
+    if (!isFromTerminal) child.kill(signal);
+  });
+  return new Promise<number>((resolve) => {
+    child.once("exit", (code, signal) => resolve(signal === null ? code ?? 1 : exitCodeOf(signal)));
+    child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      warn(`${file}: ${code === "ENOENT" ? "command not found" : code === "EACCES" ? "permission denied" : message}`);
+      resolve(code === "ENOENT" ? 127 : 126);
+    });
+  }).finally(removeHandlers);
+}
+
+/** Returns a function that removes the handlers. */
+function onSignals(handle: (signal: NodeJS.Signals) => void): () => void {
+  for (const signal of signals) process.on(signal, handle);
+  return () => signals.forEach((signal) => process.off(signal, handle));
+}
+
+function exitCodeOf(signal: NodeJS.Signals): number {
+  return 128 + constants.signals[signal];
+}

@@ -1,0 +1,47 @@
+// Runs `azimuth serve`. Its standard output is a contract with test harnesses in other languages
+// (docs/reference/launcher.md): exactly one line of JSON. All messages go to standard error. The harness holds the pipe
+// to standard input, which the system closes however the harness ends.
+import { fstatSync } from "node:fs";
+import { isatty } from "node:tty";
+import type { CommandContext } from "../context.ts";
+import { onInterrupt } from "../terminal/on-interrupt.ts";
+import { launchCluster, type LaunchRequest } from "./launch-cluster.ts";
+
+export interface ServeCommand {
+  readonly launch: LaunchRequest;
+  readonly ignoreStdin: boolean;
+}
+
+const dayMs = 86_400_000;
+
+export async function serve(context: CommandContext, { launch, ignoreStdin }: ServeCommand): Promise<void> {
+  const ended = Promise.withResolvers<void>();
+  // A harness that has died no longer reads, and a failed write must not prevent the clean-up.
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+  const removeHandlers = onInterrupt(ended.resolve);
+  // A background job that reads from its terminal is suspended. A terminal that closes sends SIGHUP instead.
+  const stopReading = ignoreStdin || isatty(0) ? undefined : onInputClosed(context, ended.resolve);
+  const keepAlive = setInterval(() => undefined, dayMs);
+  try {
+    const { stop, ...addresses } = await launchCluster(context, launch);
+    if (launch.options.auth === false) {
+      context.warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
+    }
+    context.print(`${JSON.stringify({ ...addresses, pid: process.pid })}\n`);
+    await ended.promise;
+    await stop();
+  } finally {
+    clearInterval(keepAlive);
+    stopReading?.();
+    removeHandlers();
+  }
+}
+
+/** Returns a function that stops reading. */
+function onInputClosed({ warn }: CommandContext, closed: () => void): () => void {
+  if (fstatSync(0).isCharacterDevice()) {
+    warn("Standard input is closed, so the cluster will stop immediately; --ignore-stdin keeps it running.");
+  }
+  process.stdin.once("end", closed).on("error", closed).resume();
+  return () => void process.stdin.destroy();
+}

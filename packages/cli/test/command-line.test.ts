@@ -132,7 +132,16 @@ test("a mistyped command or flag gets a suggestion", () => {
     "dance": 'Unknown command "dance". See `azimuth --help`.',
     "start --prot 9000": "Unknown option --prot. Did you mean --port?",
     "--dta x status": "Unknown option --dta. Did you mean --data?",
+    "explore --budgte 5 -- app": "Unknown option --budgte. Did you mean --budget?",
   })) assert.deepEqual(parse(line), { kind: "usage-error", message });
+});
+
+test("an invalid value of a fault names its flag", () => {
+  assert.match(JSON.stringify(parse("delay az-1 --ms 5 --jitter-ms -1")), /"--jitter-ms of .*delay.* must be a number/);
+});
+
+test("the version is printed by each of its usual spellings", () => {
+  for (const line of ["--version", "-V", "-v", "version"]) assert.deepEqual(parse(line), { kind: "version" });
 });
 
 test("every example in the help is a valid command line", () => {

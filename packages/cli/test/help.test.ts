@@ -58,7 +58,7 @@ test("completion offers commands, subcommands, flags, choices and drills", async
     "star": "start", "--data x cer": "certificate", "drill ": "list run new", "help dra": "drain",
     "fault cl": "clock-jump clock-drift",
     "start --console-": "--console-port", "start --log-level ": "debug info warn error", "start --log-level = w": "warn",
-    "drill run slow": "slow-disk", "import ": "", "explore -- sta": "",
+    "start --log-level=w": "--log-level=warn", "drill run slow": "slow-disk", "import ": "", "explore -- sta": "",
   })) {
     const out = await outputOf(["completion", "bash", "--candidates", "--", ...typed.split(" ")]);
     assert.equal(out.trim().replaceAll("\n", " "), expected, typed);

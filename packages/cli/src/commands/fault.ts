@@ -150,10 +150,15 @@ function parseInjection(
   if (action !== undefined && isPlain) return processCommand(action, targets, common);
   const specs = (targets.length === 0 ? [{}] : targets.map((target) => ({ target }))).map((target): FaultSpec => {
     const parsed = parseFault({ kind: entry.name, ...target, ...values });
-    if (parsed.kind === "invalid") throw new UsageError(parsed.message);
+    if (parsed.kind === "invalid") throw new UsageError(withFlagNames(entry, parsed.message));
     return parsed.spec;
   });
   return { kind: "inject", specs, where: parseWhere(common) };
+}
+
+/** Replaces the JSON members that a message of `parseFault` quotes with their flags. */
+function withFlagNames(entry: CatalogEntry, message: string): string {
+  return flagParameters(entry).reduce((text, [name]) => text.replaceAll(`"${name}"`, `--${kebabCase(name)}`), message);
 }
 
 function isLeader(target: string): boolean {

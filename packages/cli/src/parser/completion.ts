@@ -39,7 +39,11 @@ export async function completeWords(
   set: CommandSet, context: CommandContext, words: readonly string[],
 ): Promise<readonly string[]> {
   const current = words.at(-1) ?? "";
-  // Bash splits --flag=value into three words.
+  // Bash splits --flag=value into three words; the other shells pass one.
+  const [, flag, value = ""] = /^(--[^=]+)=(.*)/.exec(current) ?? [];
+  if (flag !== undefined) {
+    return (await completeWords(set, context, [...words.slice(0, -1), flag, value])).map((each) => `${flag}=${each}`);
+  }
   const before = words.slice(0, -1).filter((word) => word !== "=");
   const candidates = await candidatesAfter(set, context, before[0] === "help" ? before.slice(1) : before, current);
   return candidates.filter((candidate) => candidate.startsWith(current));

@@ -26,6 +26,7 @@ export function parseWords(set: CommandSet, words: readonly string[]): ParsedLin
   if (path[0] === "help") return { kind: "help", topic: splitWords(set, args).path.join(" ") };
   if (split.flags.some((flag) => flag === "--help" || flag === "-h")) return { kind: "help", topic: path.join(" ") };
   if (split.flags.some((flag) => flag === "--version" || flag === "-V")) return { kind: "version" };
+  if (words.length === 1 && (words[0] === "version" || words[0] === "-v")) return { kind: "version" };
   if (command === undefined) throw unknownCommand(set, split);
   // The value of a mistyped flag looks like an argument, so such a flag is reported first, by `readFlags`.
   const hasKnownFlags = split.flags.every((flag) => findAnyFlag(set, nameOf(flag)) !== undefined);

@@ -32,7 +32,7 @@ function send(
   });
   const results: ControlResult[] = [];
   const command = { operation: "DeleteTable", name: "orders" } as const;
-  client.send(command, { trace: "t", deadlineMs: 5000, repeatable: false, ...options }, (result) => results.push(result));
+  client.send(command, { trace: "t", deadlineMs: 5000, isIdempotent: false, ...options }, (result) => results.push(result));
   clock.advance(10_000);
   assert.equal(results.length, 1);
   return { result: results[0] as ControlResult, sent };

@@ -26,7 +26,7 @@ import { controlRange } from "@azimuth/storage/keys/control-key.ts";
 import { createAutoadmin, type Autoadmin, type AutoadminOptions } from "./autoadmin/autoadmin.ts";
 import { controlGroup, type ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type {
-  ControlAnswer, ControlCommand, ControlOutcome, ControlRequest, DrawCapacityCommand,
+  ControlResponse, ControlCommand, ControlOutcome, ControlRequest, DrawCapacityCommand,
 } from "@azimuth/cluster/control/commands.ts";
 import { ControlMachine } from "./state/control-machine.ts";
 import { encodeEffects, type ControlEffect } from "./state/control-records.ts";
@@ -63,7 +63,7 @@ export interface ControlPlaneConfig extends DecisionOptions {
 
 export interface ControlPlane extends StateMachine, MapSource {
   /** Handles a command; `done` runs exactly once. With an identity, a repeated command is executed only once. */
-  handle(command: ControlRequest, done: (response: ControlAnswer) => void, identity?: CommandIdentity): void;
+  handle(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void;
   /** Records a node's report; only the leader uses it. */
   report(report: NodeReport): void;
   map(): ClusterMap;
@@ -86,7 +86,7 @@ const batchMax = 64;
 
 interface Waiting extends WaitingCommand {
   readonly identity: CommandIdentity | undefined;
-  readonly done: (response: ControlAnswer) => void;
+  readonly done: (response: ControlResponse) => void;
 }
 
 interface Decided {
@@ -184,7 +184,7 @@ class GroupZero implements ControlPlane {
     });
   }
 
-  handle(command: ControlRequest, done: (response: ControlAnswer) => void, identity?: CommandIdentity): void {
+  handle(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void {
     if (this.#closed) return done({ status: "unavailable", reason: "shutting down" });
     if (!this.#leading) return done(this.#notLeader());
     if (command.operation === "DrawCapacity") return done({ status: "ok", outcome: { grants: this.#lease(command) } });
@@ -354,7 +354,7 @@ class GroupZero implements ControlPlane {
   }
 
   /** Returns the failure response for a proposal; undefined if its effects are applied. */
-  #failureOf(result: ProposalResult): ControlAnswer | undefined {
+  #failureOf(result: ProposalResult): ControlResponse | undefined {
     switch (result.kind) {
       case "applied":
         return undefined;
@@ -367,13 +367,13 @@ class GroupZero implements ControlPlane {
     }
   }
 
-  #finish(decided: readonly Decided[], failure: ControlAnswer | undefined): void {
+  #finish(decided: readonly Decided[], failure: ControlResponse | undefined): void {
     this.#inFlight = false;
     for (const { waiting, outcome } of decided) waiting.done(failure ?? { status: "ok", outcome });
     if (this.#queue.length > 0) this.#schedulePump();
   }
 
-  #notLeader(): ControlAnswer {
+  #notLeader(): ControlResponse {
     const leader = this.#deps.host.status(controlGroup)?.leader ?? 0;
     return { status: "not-leader", leader: nodeOfReplica(leader) };
   }

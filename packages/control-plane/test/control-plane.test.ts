@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createMemoryEngine } from "@azimuth/storage/memory-engine.ts";
-import type { ControlAnswer } from "@azimuth/cluster/control/commands.ts";
+import type { ControlResponse } from "@azimuth/cluster/control/commands.ts";
 import { createControlPlane, type ControlPlane } from "../src/control-plane.ts";
 import { ChangeHistory } from "../src/state/map-view.ts";
 import { defaultAutoadminOptions } from "../src/autoadmin/observations.ts";
@@ -17,7 +17,7 @@ const three = { a: 1, b: 1, c: 1 };
 test("a follower of group 0 names the leader's node instead of deciding", () => {
   const cluster = new FakeCluster({ seed: 1, zones: three });
   const follower = [...cluster.planes].find(([replica]) => replica !== cluster.control.leader)?.[1].plane;
-  let answer: ControlAnswer | undefined;
+  let answer: ControlResponse | undefined;
   follower?.handle({ operation: "ListTables", limit: 10 }, (given) => (answer = given));
   assert.deepEqual(answer, { status: "not-leader", leader: cluster.control.leader });
 });
@@ -26,7 +26,7 @@ test("a command in flight when leadership is lost gets unavailable, and may or m
   const seen = new Set<number>();
   for (let seed = 0; seed < 20; seed++) {
     const cluster = new FakeCluster({ seed, zones: three });
-    let answer: ControlAnswer | undefined;
+    let answer: ControlResponse | undefined;
     cluster.plane.handle({ operation: "CreateTable", definition: newTable("orders") }, (given) => (answer = given));
     // The decision is made at the end of the turn; the entry commits a millisecond or more later.
     cluster.clock.advance(0.5);
@@ -41,7 +41,7 @@ test("a command in flight when leadership is lost gets unavailable, and may or m
 test("a leader that has lost its leadership meanwhile does not return a rejection", () => {
   const cluster = new FakeCluster({ seed: 2, zones: three });
   cluster.createTable("orders");
-  let answer: ControlAnswer | undefined;
+  let answer: ControlResponse | undefined;
   cluster.plane.handle({ operation: "CreateTable", definition: newTable("orders") }, (given) => (answer = given));
   cluster.clock.advance(0.5);
   cluster.control.elect(3);
@@ -51,7 +51,7 @@ test("a leader that has lost its leadership meanwhile does not return a rejectio
 
 test("commands that wait when leadership is lost are redirected to the new leader", () => {
   const cluster = new FakeCluster({ seed: 3, zones: three });
-  const answers: ControlAnswer[] = [];
+  const answers: ControlResponse[] = [];
   cluster.plane.handle({ operation: "ListTables", limit: 1 }, (given) => answers.push(given));
   cluster.control.elect(2);
   cluster.clock.advance(5);
@@ -106,7 +106,7 @@ test("before the bootstrap has committed nothing else is decided", () => {
   }, { replicas: 3, partitionsPerTable: undefined, accountId: "000000000000", autoadmin: defaultAutoadminOptions });
   group.join(1, plane, engine);
   group.elect(1);
-  const answers: ControlAnswer[] = [];
+  const answers: ControlResponse[] = [];
   plane.handle({ operation: "ListTables", limit: 1 }, (answer) => answers.push(answer));
   clock.advance(100);
   plane.handle({ operation: "ListTables", limit: 1 }, (answer) => answers.push(answer));

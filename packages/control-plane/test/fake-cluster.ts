@@ -12,7 +12,7 @@ import { createMemoryEngine } from "@azimuth/storage/memory-engine.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { ClusterMap, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
-import type { ControlAnswer, ControlRequest, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import type { ControlResponse, ControlRequest, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { createControlPlane, type ControlPlane } from "../src/control-plane.ts";
 import { executeInstruction, type Instruction } from "@azimuth/cluster/control/instructions.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -138,8 +138,8 @@ export class FakeCluster {
   }
 
   /** Sends a command and runs the clock until the response arrives. */
-  ask(command: ControlRequest): ControlAnswer {
-    let answer: ControlAnswer | undefined;
+  ask(command: ControlRequest): ControlResponse {
+    let answer: ControlResponse | undefined;
     this.plane.handle(command, (given) => (answer = given));
     for (let turns = 0; answer === undefined && turns < 200; turns++) this.clock.advance(1);
     assert.ok(answer, `no answer to ${command.operation}`);

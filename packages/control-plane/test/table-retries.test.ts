@@ -1,7 +1,7 @@
 // Tests table commands that are sent again, and those that wait for a table that is about to change its state.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ControlAnswer, ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import type { ControlResponse, ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { responsesKept, type CommandIdentity } from "../src/decide/idempotency.ts";
 import { FakeCluster, newTable } from "./fake-cluster.ts";
 
@@ -13,7 +13,7 @@ const describe = { operation: "DescribeTable", name: "orders" } as const;
 const attempt = (attempt: number, token = "a"): CommandIdentity => ({ token, attempt });
 
 function ask(cluster: FakeCluster, command: ControlCommand, identity?: CommandIdentity): () => ControlOutcome | undefined {
-  let answer: ControlAnswer | undefined;
+  let answer: ControlResponse | undefined;
   cluster.plane.handle(command, (given) => (answer = given), identity);
   return () => (answer?.status === "ok" ? answer.outcome : undefined);
 }
@@ -136,7 +136,7 @@ test("a wait ends after a second with the response at that time, or when leaders
   assert.equal(answer(), undefined);
   cluster.clock.advance(100);
   assert.equal(answer()?.table?.status, "CREATING");
-  let dropped: ControlAnswer | undefined;
+  let dropped: ControlResponse | undefined;
   cluster.plane.handle(waiting, (given) => (dropped = given));
   cluster.clock.advance(50);
   cluster.control.elect(2);
@@ -149,7 +149,7 @@ test("a thousand commands may wait, for their turn or for a table, and no more",
   for (const node of cluster.nodes.slice(1)) node.alive = false;
   for (let count = 0; count < 400; count++) ask(cluster, { ...describe, patienceMs: 1000 });
   cluster.clock.advance(50);
-  const refused: ControlAnswer[] = [];
+  const refused: ControlResponse[] = [];
   for (let count = 0; count < 601; count++) cluster.plane.handle(describe, (answer) => refused.push(answer));
   assert.deepEqual(refused, [{ status: "unavailable", reason: "too many commands wait" }]);
 });

@@ -4,7 +4,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import { sleep, type Ending } from "./sleep.ts";
-import { aheadOf, type Reading } from "./traffic/router-clock.ts";
+import { estimateClockOffset, type Reading } from "./traffic/router-clock.ts";
 
 const pollMs = 500;
 /** How long the final read waits for a router that is still recovering from a fault. */
@@ -42,7 +42,7 @@ export class TrafficReader {
   readonly #polledAtByRouter = new Map<string, number>();
   /** Periods in which no router responded, in milliseconds since 1970 by this process's clock. */
   readonly #silences: Silence[] = [];
-  #heard = -Infinity;
+  #receivedAt = -Infinity;
   #restarts = 0;
   /** The routers that responded earlier, but not to the last poll. */
   silent: readonly string[] = [];
@@ -80,16 +80,16 @@ export class TrafficReader {
   /** Reads until the routers have nothing new. */
   async read(): Promise<void> {
     for (;;) {
-      const asked = this.#clock.wallNow();
+      const sentAt = this.#clock.wallNow();
       const replies = await this.#deps.readRequests(this.#after);
-      const heard = this.#clock.wallNow();
+      const receivedAt = this.#clock.wallNow();
       const restartsBefore = this.#restarts;
-      for (const reply of replies) this.#take(reply, { asked, heard });
+      for (const reply of replies) this.#take(reply, { sentAt, receivedAt });
       // Silence counts only if a restart ends it, because a running router may be too busy to respond.
-      if (this.#restarts > restartsBefore && asked - this.#heard > silenceMsMin) {
-        this.#silences.push({ began: this.#heard, ended: asked });
+      if (this.#restarts > restartsBefore && sentAt - this.#receivedAt > silenceMsMin) {
+        this.#silences.push({ began: this.#receivedAt, ended: sentAt });
       }
-      if (replies.length > 0) this.#heard = heard;
+      if (replies.length > 0) this.#receivedAt = receivedAt;
       if (replies.some(({ requests }) => requests.length > 0)) continue;
       const responded = new Set(replies.map(({ router }) => router));
       this.silent = [...this.#runs.keys()].filter((router) => !responded.has(router));
@@ -123,9 +123,9 @@ export class TrafficReader {
     const known = this.#runs.get(router);
     const isNew = known !== undefined && known !== run;
     if (isNew || missed > 0) {
-      this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.heard });
+      this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.receivedAt });
     }
-    this.#polledAtByRouter.set(router, read.asked);
+    this.#polledAtByRouter.set(router, read.sentAt);
     this.#runs.set(router, run);
     if (isNew) {
       this.#restarts++;
@@ -137,7 +137,7 @@ export class TrafficReader {
     this.missed += missed;
     // All requests of one run get the same offset, or their order would change.
     const start = `${router} ${run}`;
-    const shift = this.#aheadByStart.get(start) ?? aheadOf(now, read);
+    const shift = this.#aheadByStart.get(start) ?? estimateClockOffset(now, read);
     this.#aheadByStart.set(start, shift);
     for (const request of requests) this.#keep(request, shift);
     const last = requests.at(-1);

@@ -1,11 +1,11 @@
 // The HTTP route by which the host agent delivers faults to a process: POST /faults with { faults: DeliveredFault[] },
 // always the whole list. A new process finds the same JSON in the variable AZIMUTH_FAULTS.
-import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import type { AdminResponse, AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { ActiveFaults, DeliveredFault } from "./active-faults.ts";
 import { parseFault } from "./parse-fault.ts";
 
 export function faultsRoute(faults: ActiveFaults) {
-  return async ({ readJson }: AdminRequest): Promise<AdminAnswer> => {
+  return async ({ readJson }: AdminRequest): Promise<AdminResponse> => {
     const list = parseDeliveredFaults(await readJson());
     if (typeof list === "string") return { status: 400, json: { error: list } };
     faults.set(list);

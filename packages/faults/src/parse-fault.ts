@@ -1,5 +1,5 @@
-// Validates a fault against the catalog. The input comes from a command, a page, a drill file or another process, and
-// may use standard or legacy names. The result always uses the legacy names (see fault-definition.ts).
+// Validates a fault against the catalog. The input comes from a command, the console, a drill file or another process,
+// and may use standard or legacy names. The result always uses the legacy names (see fault-definition.ts).
 import { catalogEntries, durationMsMax, findCatalogEntry, seedMax } from "./catalog.ts";
 import type { ParameterType } from "./fault-definition.ts";
 import type { FaultInput, FaultSpec } from "./fault.ts";

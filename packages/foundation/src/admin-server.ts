@@ -13,7 +13,7 @@ import { acceptMembers, isFromMember, lacksCertificate } from "./tls/real-ports.
 import type { PortTls } from "./tls/tls-flags.ts";
 
 /** The response of a route: JSON, or text that is sent unchanged. */
-export type AdminAnswer =
+export type AdminResponse =
   | { readonly status: number; readonly json: unknown }
   | { readonly status: number; readonly text: string; readonly contentType: string };
 
@@ -26,7 +26,7 @@ export interface AdminRequest {
 }
 
 /** The routes, keyed by "GET /path" or "POST /path". */
-export type AdminRoutes = Readonly<Record<string, (request: AdminRequest) => AdminAnswer | Promise<AdminAnswer>>>;
+export type AdminRoutes = Readonly<Record<string, (request: AdminRequest) => AdminResponse | Promise<AdminResponse>>>;
 
 const requestTimeoutMs = 10_000;
 const bodyBytesMax = 64 * 1024;
@@ -62,7 +62,7 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
     const route = Object.hasOwn(options.routes, `${request.method} ${path}`)
       ? options.routes[`${request.method} ${path}`]
       : undefined;
-    const respond = async (): Promise<AdminAnswer> => {
+    const respond = async (): Promise<AdminResponse> => {
       const error = `no such page: ${request.method} ${path}`;
       if (route === undefined) return { status: 404, json: { error } };
       const { host, origin } = request.headers;
@@ -78,7 +78,7 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       return route({ query: new URLSearchParams(search), mayKnowSecrets, readJson: () => readJson(request) });
     };
     respond()
-      .catch((error: unknown): AdminAnswer => {
+      .catch((error: unknown): AdminResponse => {
         if (error instanceof RouteError) return { status: error.status, json: { error: error.message } };
         // The client closed the connection in the middle of the body.
         if (error === request.errored) return { status: 400, json: { error: "the document is incomplete" } };

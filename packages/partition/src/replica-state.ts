@@ -2,9 +2,9 @@
 // splits, expiry. It decides nothing; partition.ts says which part does what.
 //
 // `descriptor`, `statistics`, `streams` and `archive` are replicated: they follow from the entries applied so far,
-// which may be slightly ahead of what engine reads show (`whenVisible`). Locks, watches and the ages of record
-// generations are this replica's in-memory view of the same entries. Role, leader and `readyTerm` are as Raft last
-// reported them.
+// which may be slightly ahead of what engine reads show (`whenVisible`). `locks`, `watches` and
+// `recordGenerations` are this replica's in-memory view of the same entries. Role, leader and `readyTerm` are as Raft
+// last reported them.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Role } from "@azimuth/raft/types.ts";
@@ -24,7 +24,7 @@ export interface StoredMetadata {
   readonly statistics: PartitionStatistics;
   readonly streams: StreamState;
   readonly archive: ArchiveState;
-  /** ChangeClock.now. */
+  /** The timestamp of the latest change, from which the ChangeClock resumes. */
   readonly changedAt: number;
 }
 
@@ -36,6 +36,7 @@ export class ReplicaState {
   statistics: PartitionStatistics = emptyStatistics;
   streams: StreamState = noStreams;
   archive: ArchiveState = noArchive;
+  /** Issues monotonic timestamps for changes, which order them in the archive. */
   readonly changeClock = new ChangeClock();
   /** This replica's estimate of the bytes of changes waiting to be archived. */
   recordedBytes = 0;
@@ -48,11 +49,13 @@ export class ReplicaState {
   /** Whether the replica is being removed from this node. */
   isClosed = false;
 
+  /** Idempotency records are grouped by age into generations, which expire as a whole. */
   readonly recordGenerations: RecordGenerations;
   retried = new RetriedRequests();
   /** In a child, the parent's retried requests, which apply to the first state loaded. */
   inherited: RetriedRequests | undefined = undefined;
   readonly locks: LockTable;
+  /** Detects changes to the items that a TransactGetItems has read and must still validate. */
   readonly watches: ReadWatches;
 
   role: Role = "follower";

@@ -1,7 +1,7 @@
 // The HTTP route by which the host agent partitions a process from others and heals the partition. POST
 // /network?cut=node-1,router-1 names the peers that the process can no longer exchange messages with; `cut=` reconnects
 // it to all. This file also has `networkOf`, the name by which processes recognize their cluster.
-import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import type { AdminResponse, AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { GrpcTransport } from "./grpc-transport.ts";
 
 /** Parses a comma-separated list of process names. */
@@ -18,7 +18,7 @@ export function networkOf({ cluster, instance }: { readonly cluster: string; rea
 }
 
 export function networkRoute(transport: Pick<GrpcTransport, "cutOffFrom">) {
-  return ({ query }: AdminRequest): AdminAnswer => {
+  return ({ query }: AdminRequest): AdminResponse => {
     const cut = query.get("cut");
     if (cut === null) return { status: 400, json: { error: "Say from whom: POST /network?cut=node-1,node-2" } };
     transport.cutOffFrom(namesIn(cut));

@@ -108,10 +108,10 @@ export class ClusterWatch {
     const { clock, fetchJson } = this.#deps;
     const routers = this.#sources.routers.filter(({ name }) => this.#runningRouters?.includes(name) ?? true);
     for (let round = 0; round < roundsMax; round++) {
-      const asked = clock.wallNow();
+      const sentAt = clock.wallNow();
       const replies = await collectRequests(fetchJson, { ...this.#sources, routers }, this.#traffic.after);
-      const heard = clock.wallNow();
-      for (const reply of replies) this.#traffic.take(reply, heard, asked);
+      const receivedAt = clock.wallNow();
+      for (const reply of replies) this.#traffic.take(reply, receivedAt, sentAt);
       if (replies.every(({ requests }) => requests.length === 0)) return;
     }
   }

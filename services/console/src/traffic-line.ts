@@ -3,7 +3,7 @@
 //
 // An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
 // few seconds. If a retry arrives, even later, the attempt counts as retried.
-import { aheadOf } from "@azimuth/drills/traffic/router-clock.ts";
+import { estimateClockOffset } from "@azimuth/drills/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
 import { checkerName } from "@azimuth/drills/verdict/read-back.ts";
@@ -16,6 +16,7 @@ export interface TrafficSecond extends TimeBucket {
 }
 
 export interface TrafficSum {
+  /** The number of calls that succeeded. */
   readonly answered: number;
   readonly failed: number;
   readonly retries: number;
@@ -56,12 +57,13 @@ export class TrafficLine {
   readonly #seconds = new Map<number, Second>();
   /** Calls whose last attempt failed. */
   readonly #open = new Map<string, OpenCall>();
+  /** The id of each router's current process, which changes when the router restarts. */
   readonly #runs = new Map<string, string>();
   /** The number of the last known request of each router. */
   readonly after: Record<string, number> = {};
 
-  /** Adds a router's records. `asked` and `heard` are the local wall-clock times of the request and its response. */
-  take({ router, run, now, requests }: RecordedRequests, heard: number, asked: number = heard): void {
+  /** Adds a router's records. `sentAt` and `receivedAt` are the local times of the poll and of its response. */
+  take({ router, run, now, requests }: RecordedRequests, receivedAt: number, sentAt: number = receivedAt): void {
     const known = this.#runs.get(router);
     this.#runs.set(router, run);
     if (known !== undefined && known !== run) {
@@ -69,11 +71,11 @@ export class TrafficLine {
       this.after[router] = 0;
       return;
     }
-    const ahead = aheadOf(now, { asked, heard });
-    for (const request of requests) this.#count(request, ahead);
+    const clockOffset = estimateClockOffset(now, { sentAt, receivedAt });
+    for (const request of requests) this.#count(request, clockOffset);
     const last = requests.at(-1);
     if (last !== undefined) this.after[router] = last.number;
-    this.#giveUp(heard);
+    this.#giveUp(receivedAt);
   }
 
   /** Returns the statistics for each second of the last minutes, up to the last complete one. */
@@ -97,15 +99,15 @@ export class TrafficLine {
     return sum;
   }
 
-  #count(request: RequestRecord, ahead: number): void {
+  #count(request: RequestRecord, clockOffset: number): void {
     if (notApplications.some((agent) => request.client.includes(agent))) return;
-    const [began, ended] = [request.began - ahead, request.ended - ahead];
+    const [began, ended] = [request.began - clockOffset, request.ended - clockOffset];
     const second = this.#secondAt(Math.floor(ended / secondMs));
     second.cached = undefined;
-    const name = request.invocation === null ? undefined : `${request.client}\n${request.invocation}`;
-    const before = name === undefined ? undefined : this.#open.get(name);
-    if (before !== undefined && name !== undefined) {
-      this.#open.delete(name);
+    const callId = request.invocation === null ? undefined : `${request.client}\n${request.invocation}`;
+    const before = callId === undefined ? undefined : this.#open.get(callId);
+    if (before !== undefined && callId !== undefined) {
+      this.#open.delete(callId);
       if (before.isFailed) before.second.failed--;
       before.second.retries++;
       before.second.cached = undefined;
@@ -114,8 +116,8 @@ export class TrafficLine {
     if (second.durations.length < durationsMax) second.durations.push(ended - first);
     if (!isFailure(request)) return void second.answered++;
     // Without an invocation id, a retry cannot be distinguished from a new call.
-    if (name === undefined) second.failed++;
-    else this.#open.set(name, { began: first, ended, second, isFailed: false });
+    if (callId === undefined) second.failed++;
+    else this.#open.set(callId, { began: first, ended, second, isFailed: false });
   }
 
   #giveUp(now: number): void {
@@ -153,6 +155,6 @@ export class TrafficLine {
   #forget(now: number): void {
     const oldest = Math.floor(now / secondMs) - secondsShown;
     for (const number of this.#seconds.keys()) if (number < oldest) this.#seconds.delete(number);
-    for (const [name, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(name);
+    for (const [callId, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(callId);
   }
 }

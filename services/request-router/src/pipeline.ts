@@ -6,7 +6,7 @@
 import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
-import type { AnsweringReplica, DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { RespondingReplica, DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import { optionalSyncMs } from "@azimuth/cluster/map/map-sync.ts";
 import { regionalArn, type ArnScope } from "@azimuth/model/arn.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -48,7 +48,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
   return async (request) => {
     const requestState = createRequestState(deps.stopwatch.now());
     const operationName = request.target.operation;
-    const answeredBy: AnsweringReplica[] = [];
+    const answeredBy: RespondingReplica[] = [];
     const recorded = (response: HttpResponse, ended: number): HttpResponse => {
       const sent = dropIfLost(response, requestState);
       deps.recorder?.record(request, requestState, sent, ended);
@@ -79,7 +79,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
 
 /** Runs a request under the load shedder. It is queued before parsing and validation, which are most of its cost. */
 async function runWithPermit(
-  deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: AnsweringReplica[],
+  deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: RespondingReplica[],
 ): Promise<string> {
   const isForItems = itemOperations.has(request.target.operation);
   const permit = isForItems ? await deps.loadShedder.enter(request.body.length) : undefined;
@@ -148,7 +148,7 @@ function isMapOld({ catalog }: PipelineDeps, { planned }: RequestState): boolean
 /** The context of a request in flight. */
 interface RequestContext extends DispatchContext {
   /** The replicas that have responded so far. */
-  readonly answeredBy: AnsweringReplica[];
+  readonly answeredBy: RespondingReplica[];
   readonly onRetry: () => void;
   readonly requestState: RequestState;
   /** Returns whether a missing table may be due to a stale map, in which case the request is planned again. */

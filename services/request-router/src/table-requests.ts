@@ -54,7 +54,7 @@ function send(
   const options = {
     trace,
     deadlineMs: Math.max(1, deadline - clock.now()),
-    repeatable: isRead,
+    isIdempotent: isRead,
     identity: isRead ? undefined : { requestToken, firstAttempt },
   };
   // `patienceMs` is the wire name of the control plane's wait timeout.

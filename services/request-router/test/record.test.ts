@@ -1,7 +1,7 @@
 // Tests the request log: what it records about each request, and what it drops.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AdminAnswer, AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import type { AdminResponse, AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { RecordDetail, RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { keysOf, keyText } from "../src/record/item-keys.ts";
@@ -163,8 +163,8 @@ test("the order of requests is unchanged when the wall clock is set", () => {
 test("operators read and configure the request log over HTTP, and get errors for invalid parameters", () => {
   const { recorder, note } = startRecorder();
   const routes = recordRoutes(recorder);
-  const ask = (method: "GET" | "POST", query: string): AdminAnswer =>
-    routes[`${method} /requests`]!({ query: new URLSearchParams(query) } as AdminRequest) as AdminAnswer;
+  const ask = (method: "GET" | "POST", query: string): AdminResponse =>
+    routes[`${method} /requests`]!({ query: new URLSearchParams(query) } as AdminRequest) as AdminResponse;
   assert.equal(ask("POST", "detail=full&forMs=60000").status, 200);
   note("PutItem", put);
   const response = ask("GET", "after=0&limit=1") as { readonly json: RecordedRequests };

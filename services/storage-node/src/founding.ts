@@ -21,7 +21,7 @@ export interface FoundingDeps {
 }
 
 /** `done` gets the identity with its number; the caller stores it before acting on it. */
-export function findNumber(
+export function obtainNodeNumber(
   deps: FoundingDeps,
   own: Identity,
   self: Member,
@@ -67,7 +67,7 @@ export function findNumber(
   const join = (): void => {
     const { name, zone, endpoint } = self;
     const command = { operation: "RegisterNode", name, zone, endpoint, incarnation: own.incarnation } as const;
-    const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
+    const options = { trace: "", deadlineMs: registerDeadlineMs, isIdempotent: true };
     deps.controlClient.send(command, options, (response) => {
       const number = response.status === "ok" ? response.outcome.node?.number : undefined;
       if (number === undefined) {

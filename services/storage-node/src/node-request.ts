@@ -45,7 +45,7 @@ export function requestNodeAction(
   controlClient: ControlClient, { name, action }: NodeRequest, done: (response: NodeResponse) => void,
 ): void {
   // A removal is not retried, because a repeat would fail with "no such node".
-  const options = { trace: "", deadlineMs, repeatable: action !== "remove" };
+  const options = { trace: "", deadlineMs, isIdempotent: action !== "remove" };
   controlClient.send({ operation: "NodeWish", name, wish: action }, options, (response) =>
     done(response.status === "ok" ? responseOf(name, response.outcome)
       : failure(503, `The control plane does not respond: ${response.reason}. The action may have been applied.`)));

@@ -45,7 +45,7 @@ export function requestSplit(
     return done(failure(404, `There is no partition ${partition}.`));
   }
   const command = { operation: "StartSplit", partition, at, epoch: record.epoch } as const;
-  deps.controlClient.send(command, { trace: "", deadlineMs, repeatable: true }, (response) =>
+  deps.controlClient.send(command, { trace: "", deadlineMs, isIdempotent: true }, (response) =>
     done(response.status === "ok" ? responseOf(partition, response.outcome)
       : failure(503, `The split may not have started: ${response.reason}.`)));
 }

@@ -1,16 +1,21 @@
 // A storage node: one process of one zone that holds replicas of partitions, and perhaps one of the control plane. This
 // file wires the parts together; each part is in a file or package of its own:
 //
-//   identity and number      identity.ts, founding.ts
+//   identity, first start    identity.ts, founding.ts
 //   replicas of partitions   replicas/ → packages/partition
 //   periodic work            housekeeping.ts
 //   control plane, if here   control-membership.ts, control.ts → packages/control-plane
 //   many groups, one log     packages/replication
 //   requests                 requests.ts
 //   the rest of the cluster  packages/cluster, stored-map.ts
-//   reports                  reporter.ts
-//   disk space               disk-guard.ts, reclaimer.ts
+//   status reports           reporter.ts → the control plane
+//   disk space               disk-guard.ts rejects writes, reclaimer.ts starts compactions
 //   archives of tables       table-archives.ts
+//
+// Raft addresses a node by its *number*, an integer id that it gets when it first joins. The initial members, called
+// *founders*, are numbered by their position in the member list and hold the first replicas of the control plane (Raft
+// group 0). A *notice* is a one-way message, and an *instruction* is a notice in which the control plane tells a
+// partition's leader to change its membership, transfer leadership or split.
 //
 // The node reaches the outside only through its injected dependencies, so the simulator runs this same code.
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
@@ -57,7 +62,7 @@ import { requestSplit, type SplitResponse, type SplitRequest } from "./split-req
 import { createControl, type Control } from "./control.ts";
 import { createControlMembership, type ControlMembership } from "./control-membership.ts";
 import { createDiskGuard, spaceTopic, type DiskGuard } from "./disk-guard.ts";
-import { findNumber } from "./founding.ts";
+import { obtainNodeNumber } from "./founding.ts";
 import { heatOf, type NodeHeat } from "./heat.ts";
 import { createHousekeeping, type Housekeeping, type HousekeepingPeriods } from "./housekeeping.ts";
 import { loadIdentity, saveIdentity, type Identity } from "./identity.ts";
@@ -179,6 +184,7 @@ class NodeProcess implements StorageNode {
   readonly #connection: ClusterConnection;
   readonly #handleRequest: (from: string, request: RequestMessage) => void;
   readonly #timers: Timer[] = [];
+  /** The engine snapshots of the last second, which serve deliberately stale reads. */
   readonly #past: PastStates;
   readonly #expired = new ExpiredCounts();
   readonly #heat: HeatHistory;
@@ -237,7 +243,7 @@ class NodeProcess implements StorageNode {
     this.#follower.onChange(() => this.#mapChanged());
     if (this.#identity.number !== 0) return this.#open();
     const founding = { clock, log, requester: this.#requester, controlClient: this.#connection.controlClient };
-    findNumber(founding, this.#identity, { name, zone, endpoint }, members, (found) => {
+    obtainNodeNumber(founding, this.#identity, { name, zone, endpoint }, members, (found) => {
       this.#identify(found);
       this.#open();
     });
@@ -297,8 +303,8 @@ class NodeProcess implements StorageNode {
       clock, log, disk, node, nameOf,
       status: (group) => host.status(group),
       measured: createReclaimer(engine, this.#partitions),
-      broadcast: (room) => {
-        const message = notice(spaceTopic, room as unknown as Plain);
+      broadcast: (freeSpace) => {
+        const message = notice(spaceTopic, freeSpace as unknown as Plain);
         for (const { number } of this.#follower.nodes()) if (number !== node) this.#sendToNode(number, message);
       },
     });
@@ -408,7 +414,7 @@ class NodeProcess implements StorageNode {
     saveIdentity(this.#deps.files, identity);
   }
 
-  /** On a node with a replica of group 0 the copy follows that replica, without a watch. */
+  /** Fetches the latest cluster map. A node with a replica of group 0 already receives every change from it. */
   #refreshMap(done: () => void): void {
     if (this.#opened?.control.current() === undefined) this.#connection.refreshMap(done);
     else this.#deps.clock.defer(done);
@@ -429,7 +435,7 @@ class NodeProcess implements StorageNode {
     const { name, zone, advertise: endpoint } = this.#config;
     const { incarnation, number } = this.#identity;
     const command = { operation: "RegisterNode", name, zone, endpoint, incarnation, founder: number } as const;
-    const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
+    const options = { trace: "", deadlineMs: registerDeadlineMs, isIdempotent: true };
     this.#connection.controlClient.send(command, options, (response) => {
       const { node: registered, refused } = response.status === "ok" ? response.outcome : {};
       if (refused?.type === "NodeNotFound") {
@@ -524,7 +530,7 @@ class NodeProcess implements StorageNode {
   }
 
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void {
-    const options = { trace: "", deadlineMs: registerDeadlineMs, repeatable: true };
+    const options = { trace: "", deadlineMs: registerDeadlineMs, isIdempotent: true };
     this.#connection.controlClient.send({ operation: "ArchiveEncrypted" }, options, (response) =>
       done(response.status === "ok" ? undefined : response.reason));
   }

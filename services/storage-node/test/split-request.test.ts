@@ -14,8 +14,8 @@ function ask(
 ): { readonly told: SplitResponse; readonly asked: readonly ControlRequest[] } {
   const asked: ControlRequest[] = [];
   const controlClient: ControlClient = {
-    send(command, { repeatable }, done) {
-      assert.ok(repeatable);
+    send(command, { isIdempotent }, done) {
+      assert.ok(isIdempotent);
       asked.push(command);
       done(answer);
     },

@@ -90,7 +90,7 @@ export class AccountStore {
       const response = await promised<ControlResult>((done) => controlClient.send(
         { operation: "ChangeAccount", version, changes },
         {
-          trace: "account", deadlineMs: Math.max(1, deadline - clock.now()), repeatable: isRead,
+          trace: "account", deadlineMs: Math.max(1, deadline - clock.now()), isIdempotent: isRead,
           identity: isRead ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 },
         }, done));
       if (response.status !== "ok") {

@@ -27,7 +27,7 @@ export class Authorizer {
   }
 
   /** Throws an AccessDeniedException unless the need is allowed. `guard` replaces the resource's own policy. */
-  require(sender: Sender, need: Need, guard = this.#guardOf(sender, need)): void {
+  require(sender: Sender, need: Need, guard = this.#effectivePolicyOf(sender, need)): void {
     const { identity, now, request } = sender;
     if (identity.isRoot && guard === undefined) return;
     const denial = this.denialOf(sender, need, guard);
@@ -47,7 +47,7 @@ export class Authorizer {
     return new DynamoDbException("AccessDeniedException", denialMessage(sender.identity, question, verdict));
   }
 
-  explain(sender: Sender, need: Need, guard = this.#guardOf(sender, need)): Explanation {
+  explain(sender: Sender, need: Need, guard = this.#effectivePolicyOf(sender, need)): Explanation {
     return explain(sender.identity, this.#question(sender, need), guard);
   }
 
@@ -60,7 +60,7 @@ export class Authorizer {
   }
 
   /** Returns the resource's policy. The root user can always delete one, so that no table is locked permanently. */
-  #guardOf({ identity }: Sender, { policy, action, resource }: Need): Guard | undefined {
+  #effectivePolicyOf({ identity }: Sender, { policy, action, resource }: Need): Guard | undefined {
     if (policy === undefined || (identity.isRoot && action === "dynamodb:DeleteResourcePolicy")) return undefined;
     let guard = this.#guardByPolicy.get(policy);
     if (guard === undefined) {

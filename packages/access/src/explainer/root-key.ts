@@ -21,7 +21,7 @@ export async function replaceRootKey(deps: RootKeyDeps, sender: Sender): Promise
   const response = await promised<ControlResult>((done) => controlClient.send(
     { operation: "CreateCredential", userName: old.userName, replaces: old.accessKeyId },
     {
-      trace: sender.request.id, deadlineMs, repeatable: false,
+      trace: sender.request.id, deadlineMs, isIdempotent: false,
       identity: { requestToken: newIdentity(random).token, firstAttempt: 0 },
     }, done));
   if (response.status !== "ok") {

@@ -3,7 +3,7 @@
 // derived from the key and never stored, so the two cannot disagree. In an account without keys, only a key of another
 // account is rejected here.
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "@azimuth/iam/kms/find-key.ts";
-import { contextKeysOf, guardOf } from "@azimuth/iam/kms/key-guard.ts";
+import { contextKeysOf, effectivePolicyOf } from "@azimuth/iam/kms/key-guard.ts";
 import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
 import type { Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -100,7 +100,8 @@ class RequestKeys implements TableKeys {
     const { authorizer, isEnforced } = this.#deps;
     return Object.fromEntries(this.#scope.account.all("key").flatMap((key) => {
       const problem = problemOf(this.#scope, key)
-        ?? (isEnforced ? authorizer.denialOf(this.#sender, this.#need(key, "kms:Decrypt"), guardOf(key)) : undefined);
+        ?? (isEnforced ? authorizer.denialOf(this.#sender, this.#need(key, "kms:Decrypt"), effectivePolicyOf(key))
+          : undefined);
       if (problem === undefined) return [];
       const { type, message } = asOfDynamoDb(problem);
       return [[keyArn(this.#scope, key), { type, message }]];
@@ -115,7 +116,7 @@ class RequestKeys implements TableKeys {
     const problem = problemOf(this.#scope, key);
     if (problem !== undefined) throw asOfDynamoDb(problem);
     try {
-      this.#ask(this.#need(key, action, table), guardOf(key));
+      this.#ask(this.#need(key, action, table), effectivePolicyOf(key));
     } catch (error) {
       throw error instanceof DynamoDbException ? asOfDynamoDb(error) : error;
     }

@@ -70,7 +70,7 @@ export class ScalingStore {
     const isRead = command.operation === "DescribeTable";
     const identity = isRead ? undefined : { requestToken: newIdentity(random).token, firstAttempt: 0 };
     const result = await promised<ControlResult>((done) =>
-      controlClient.send(command, { trace: "auto-scaling", deadlineMs, repeatable: isRead, identity }, done));
+      controlClient.send(command, { trace: "auto-scaling", deadlineMs, isIdempotent: isRead, identity }, done));
     if (result.status === "ok") return result.outcome;
     const effect = !isRead && result.mayHaveHappened ? "The change may have been applied" : "Nothing has changed";
     throw internalError(`${effect}: ${result.reason}.`);

@@ -186,7 +186,7 @@ export class KinesisDelivery {
   async #report({ name }: TableDefinition, destination: KinesisDestination, settled: Settled): Promise<void> {
     const { number, changedAt } = destination;
     const change = { kind: "settle", number, changedAt, ...settled } as const;
-    const options = { trace: name, deadlineMs: settleWithinMs, repeatable: true };
+    const options = { trace: name, deadlineMs: settleWithinMs, isIdempotent: true };
     await promised((done) =>
       this.#deps.controlClient.send({ operation: "SetKinesisDestination", name, change }, options, done));
   }

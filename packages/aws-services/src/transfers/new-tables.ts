@@ -61,7 +61,7 @@ export class NewTables {
   }
 
   async #ask(command: ControlCommand): Promise<Extract<ControlResult, { status: "ok" }>["outcome"]> {
-    const options = { trace: "new-table", deadlineMs, repeatable: true };
+    const options = { trace: "new-table", deadlineMs, isIdempotent: true };
     const result = await promised<ControlResult>((done) => this.#deps.controlClient.send(command, options, done));
     if (result.status === "ok") return result.outcome;
     throw failureOf({ kind: "unavailable", reason: result.reason });

@@ -48,7 +48,7 @@ export async function archiveMoment(
   // `patienceMs` is the wire name of the control plane's wait timeout.
   const command = { operation: "ArchiveMoment", name, time, patienceMs: 1000 } as const;
   const result = await promised<ControlResult>((done) =>
-    controlClient.send(command, { trace: "export", deadlineMs: askMs, repeatable: true }, done));
+    controlClient.send(command, { trace: "export", deadlineMs: askMs, isIdempotent: true }, done));
   if (result.status === "ok") return result.outcome;
   throw failureOf({ kind: "unavailable", reason: result.reason });
 }

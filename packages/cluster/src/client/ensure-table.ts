@@ -26,7 +26,7 @@ export async function ensureSystemTable(
   if (known !== undefined) return known;
   await promised((done) => {
     const command = { operation: "CreateTable", ...wanted } as const;
-    controlClient.send(command, { trace, deadlineMs: deadline - clock.now(), repeatable: true }, done);
+    controlClient.send(command, { trace, deadlineMs: deadline - clock.now(), isIdempotent: true }, done);
   });
   while (clock.now() < deadline) {
     await catalog.prepare([name], { trace, deadline });

@@ -83,7 +83,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
     // `patienceMs` is the wire name of the control plane's wait timeout.
     const command = { operation: "DescribeTable", name, patienceMs: tableWaitMs } as const;
     const result = await promised<ControlResult>((done) =>
-      controlClient.send(command, { trace, deadlineMs: lookUpWithinMs, repeatable: true }, done));
+      controlClient.send(command, { trace, deadlineMs: lookUpWithinMs, isIdempotent: true }, done));
     if (result.status === "ok") return result.outcome.table;
     // The table is unknown here and the control plane is unreachable. Do not report that it does not exist.
     if (isNeeded || find(name) === undefined) {

@@ -207,7 +207,7 @@ export interface ControlOutcome extends TableCommandOutcome {
   readonly ignored?: boolean;
 }
 
-export type ControlAnswer =
+export type ControlResponse =
   | { readonly status: "ok"; readonly outcome: ControlOutcome }
   /** `leader` is a node number, 0 when unknown. */
   | { readonly status: "not-leader"; readonly leader: number }

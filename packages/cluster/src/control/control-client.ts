@@ -28,7 +28,7 @@ export interface ControlSendOptions {
   readonly trace: string;
   readonly deadlineMs: number;
   /** True if the command is idempotent. */
-  readonly repeatable: boolean;
+  readonly isIdempotent: boolean;
   /** The identity of a command that must execute only once however often it is sent. The token has 16 bytes. */
   readonly identity?: { readonly requestToken: Uint8Array; readonly firstAttempt: number } | undefined;
 }
@@ -144,7 +144,7 @@ class PendingCommand {
   #lost(): void {
     this.#mayHaveHappened = true;
     this.#attempts++;
-    if (this.#options.repeatable || this.#options.identity !== undefined) this.#pauseThenRetry();
+    if (this.#options.isIdempotent || this.#options.identity !== undefined) this.#pauseThenRetry();
     else this.#giveUp();
   }
 

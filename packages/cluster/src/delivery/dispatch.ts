@@ -51,7 +51,7 @@ export interface DispatchContext {
 }
 
 /** The replica that sent a response. */
-export interface AnsweringReplica {
+export interface RespondingReplica {
   readonly node: string;
   readonly partition: number;
   readonly replica: number;
@@ -64,7 +64,7 @@ export type DispatchResult =
       readonly kind: "ok";
       readonly outcome: Outcome;
       /** The replica that responded, or undefined if none was contacted. */
-      readonly answeredBy: AnsweringReplica | undefined;
+      readonly answeredBy: RespondingReplica | undefined;
       /**
        * The last token of the responding partition at the time of the request; a split may have changed the map since.
        * Undefined when the router rejected the command itself.

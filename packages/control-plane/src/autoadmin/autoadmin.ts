@@ -8,7 +8,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { ControlAnswer, ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import type { ControlResponse, ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import type { ControlState } from "../state/control-state.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
@@ -26,7 +26,7 @@ export type { AutoadminOptions } from "./observations.ts";
 export interface AutoadminDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  run(command: ControlCommand, done: (response: ControlAnswer) => void): void;
+  run(command: ControlCommand, done: (response: ControlResponse) => void): void;
   instruct(node: number, instruction: Instruction): void;
 }
 

@@ -47,4 +47,5 @@ export class LeaderLoads {
   }
 }
 
+/** The cumulative counters of a report: read units, write units, requests over the limit, throttled requests. */
 const nothingServed = [0, 0, 0, 0] as const;

@@ -5,12 +5,12 @@ const clockErrorMs = 250;
 
 /** When a poll of a router was sent and when its response arrived, in milliseconds since 1970. */
 export interface Reading {
-  readonly asked: number;
-  readonly heard: number;
+  readonly sentAt: number;
+  readonly receivedAt: number;
 }
 
 /** `now` is the router's time in the response. A slow response does not count as a clock offset. */
-export function aheadOf(now: number, { asked, heard }: Reading): number {
-  const isRight = now >= asked - clockErrorMs && now <= heard + clockErrorMs;
-  return isRight ? 0 : now - (asked + heard) / 2;
+export function estimateClockOffset(now: number, { sentAt, receivedAt }: Reading): number {
+  const isRight = now >= sentAt - clockErrorMs && now <= receivedAt + clockErrorMs;
+  return isRight ? 0 : now - (sentAt + receivedAt) / 2;
 }

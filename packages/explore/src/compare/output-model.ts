@@ -62,9 +62,9 @@ export class OutputModel {
     const seen = new Map<string, number>();
     const additional = lines.filter((text) => {
       const words = wordsOf(text);
-      const hasRoom = (key: string): boolean => (seen.get(key) ?? 0) < (this.#counts.get(key)?.most ?? 0);
-      const key = [this.#masked(text).join(" ")].find(hasRoom)
-        ?? patterns.find(({ line }) => hasRoom(line.join(" ")) && matches(line, words))?.line.join(" ");
+      const isBelowCount = (key: string): boolean => (seen.get(key) ?? 0) < (this.#counts.get(key)?.most ?? 0);
+      const key = [this.#masked(text).join(" ")].find(isBelowCount)
+        ?? patterns.find(({ line }) => isBelowCount(line.join(" ")) && matches(line, words))?.line.join(" ");
       if (key !== undefined) seen.set(key, (seen.get(key) ?? 0) + 1);
       return key === undefined;
     });

@@ -35,14 +35,14 @@ function aliasName(call: KmsCall): string {
 }
 
 function attach(call: KmsCall, alias: Alias): void {
-  const key = without(namedKey(call, "change", {}, "TargetKeyId"), alias.name);
+  const key = without(namedKey(call, "not-pending-deletion", {}, "TargetKeyId"), alias.name);
   checkLimit("aliases", key.aliases.length + 1, aliasesMax);
   call.put({ ...key, aliases: [...key.aliases, alias] });
 }
 
 function detach(call: KmsCall): Alias {
   const name = aliasName(call);
-  const key = allowedKey(call, existingKey(call, name), "any");
+  const key = allowedKey(call, existingKey(call, name), "any-state");
   call.put(without(key, name));
   return key.aliases.find((alias) => alias.name === name)!;
 }

@@ -54,7 +54,7 @@ export function dataKeyOperations({ seal, unseal }: Envelopes): KmsOperations {
 function sealingOf(call: KmsCall, key: KmsKey) {
   call.input.choice("EncryptionAlgorithm", [EncryptionAlgorithm], EncryptionAlgorithm);
   const context = contextIn(call.input) ?? {};
-  const { secret } = allowedKey(call, key, "use", { context });
+  const { secret } = allowedKey(call, key, "enabled", { context });
   const label = JSON.stringify(Object.keys(context).sort().map((name) => [name, context[name]]));
   return { key: Buffer.from(secret, "base64"), label };
 }

@@ -7,7 +7,7 @@ import { MalformedPolicy } from "../policy/malformed-policy.ts";
 import { rootArn } from "../policy/principals.ts";
 import { keysOf } from "../policy/access-request.ts";
 import { allKeys, keyArn } from "./find-key.ts";
-import { guardOf } from "./key-guard.ts";
+import { effectivePolicyOf } from "./key-guard.ts";
 import type { Grant, KmsKey } from "./key-record.ts";
 import { checkLimit, contextIn, existingKey, namedKey, pageOf, type KmsCall, type KmsOperations } from "./kms-call.ts";
 
@@ -20,8 +20,9 @@ const grantable = [
 export const grantOperations: KmsOperations = {
   CreateGrant(call) {
     const terms = termsIn(call.input);
-    const keys = keysOf([["kms:GrantOperations", terms.Operations], ["kms:GranteePrincipal", terms.GranteePrincipal]]);
-    const key = namedKey(call, "use", { keys });
+    const conditionKeys =
+      keysOf([["kms:GrantOperations", terms.Operations], ["kms:GranteePrincipal", terms.GranteePrincipal]]);
+    const key = namedKey(call, "enabled", { keys: conditionKeys });
     // A name makes the request idempotent.
     const same = key.grants.find((each) => terms.Name !== "" && JSON.stringify(each.terms) === JSON.stringify(terms));
     const grant = same ?? { name: toHex(call.random.bytes(32)), createdAt: call.now, terms };
@@ -29,7 +30,7 @@ export const grantOperations: KmsOperations = {
     return { GrantId: grant.name, GrantToken: grant.name };
   },
   ListGrants(call) {
-    const key = namedKey(call, "any");
+    const key = namedKey(call, "any-state");
     const matches = (member: string, value: string): boolean => (call.input.maybeText(member) ?? value) === value;
     const grants = key.grants.filter(({ name, terms }) =>
       matches("GrantId", name) && matches("GranteePrincipal", terms.GranteePrincipal));
@@ -38,7 +39,7 @@ export const grantOperations: KmsOperations = {
       IssuingAccount: rootArn(call.account.id), ...terms,
     }));
   },
-  RevokeGrant: (call) => void remove(call, [namedKey(call, "any")], call.input.text("GrantId")),
+  RevokeGrant: (call) => void remove(call, [namedKey(call, "any-state")], call.input.text("GrantId")),
   RetireGrant(call) {
     const { input, caller } = call;
     const { key, terms } = input.has("GrantToken") ? remove(call, allKeys(call), input.text("GrantToken"))
@@ -72,7 +73,8 @@ function withGrant(before: KmsKey, grant: Grant): KmsKey {
   const key = { ...before, grants: [...before.grants, grant] };
   checkLimit("grants", key.grants.length, grantsMax);
   try {
-    guardOf(key);
+    // Building the policy validates the principals of the grant.
+    effectivePolicyOf(key);
     return key;
   } catch (error) {
     throw error instanceof MalformedPolicy ? awsError("InvalidArnException", error.message) : error;

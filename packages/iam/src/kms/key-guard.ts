@@ -9,7 +9,7 @@ import type { EncryptionContext, Grant, KmsKey } from "./key-record.ts";
 const guardByKey = new WeakMap<KmsKey, Guard>();
 
 /** Throws a MalformedPolicy. */
-export function guardOf(key: KmsKey): Guard {
+export function effectivePolicyOf(key: KmsKey): Guard {
   const known = guardByKey.get(key);
   if (known !== undefined) return known;
   const name = `key/${key.name}`;

@@ -7,7 +7,7 @@ import { readNewPolicy } from "../policy/policy.ts";
 import { rootArn } from "../policy/principals.ts";
 import { requestTagKeys } from "../policy/access-request.ts";
 import { allKeys, keyArn, keyIdFrom } from "./find-key.ts";
-import { contextKeysOf, guardOf } from "./key-guard.ts";
+import { contextKeysOf, effectivePolicyOf } from "./key-guard.ts";
 import { stateOf, type KmsKey } from "./key-record.ts";
 import { allowedKey, checkLimit, existingKey, namedKey, pageOf, type KmsCall, type KmsOperations } from "./kms-call.ts";
 
@@ -21,45 +21,48 @@ const onlyKind = {
 
 export const keyOperations: KmsOperations = {
   CreateKey: createKey,
-  DescribeKey: (call) => describe(call, allowedKey(call, existingKey(call), "any")),
+  DescribeKey: (call) => describe(call, allowedKey(call, existingKey(call), "any-state")),
   ListKeys(call) {
     call.authorize("*");
     return pageOf(call, "Keys", allKeys(call), (key) => ({ KeyId: key.name, KeyArn: keyArn(call, key) }));
   },
-  UpdateKeyDescription: (call) =>
-    call.put({ ...namedKey(call, "change"), description: descriptionIn(call.input.members["Description"]) }),
-  EnableKey: (call) => call.put({ ...namedKey(call, "change"), disabledAt: undefined }),
-  DisableKey: (call) => call.put({ disabledAt: call.now, ...namedKey(call, "change") }),
+  UpdateKeyDescription: (call) => call.put({
+    ...namedKey(call, "not-pending-deletion"), description: descriptionIn(call.input.members["Description"]),
+  }),
+  EnableKey: (call) => call.put({ ...namedKey(call, "not-pending-deletion"), disabledAt: undefined }),
+  DisableKey: (call) => call.put({ disabledAt: call.now, ...namedKey(call, "not-pending-deletion") }),
   ScheduleKeyDeletion(call) {
     const days = call.input.integer("PendingWindowInDays", 7, 30) ?? 30;
-    const key = { disabledAt: call.now, ...namedKey(call, "change"), deletionAt: call.now + days * dayMs };
+    const deletionAt = call.now + days * dayMs;
+    const key = { disabledAt: call.now, ...namedKey(call, "not-pending-deletion"), deletionAt };
     call.put(key);
-    const DeletionDate = new Date(key.deletionAt);
+    const DeletionDate = new Date(deletionAt);
     return { KeyId: keyArn(call, key), DeletionDate, KeyState: "PendingDeletion", PendingWindowInDays: days };
   },
   CancelKeyDeletion(call) {
-    const key = namedKey(call, "any");
+    const key = namedKey(call, "any-state");
     const KeyId = keyArn(call, key);
     if (key.deletionAt === undefined) throw awsError("KMSInvalidStateException", `${KeyId} is not pending deletion.`);
     call.put({ ...key, deletionAt: undefined });
     return { KeyId };
   },
 
-  GetKeyPolicy: (call) => ({ Policy: namedKey(call, "any").policy, PolicyName: policyName(call) }),
-  ListKeyPolicies: (call) => pageOf(call, "PolicyNames", [namedKey(call, "any")], () => "default"),
+  GetKeyPolicy: (call) => ({ Policy: namedKey(call, "any-state").policy, PolicyName: policyName(call) }),
+  ListKeyPolicies: (call) => pageOf(call, "PolicyNames", [namedKey(call, "any-state")], () => "default"),
   PutKeyPolicy(call) {
     policyName(call);
     const key = existingKey(call);
     // The root user can always replace a policy, so that no key is locked permanently.
-    if (!call.caller.isRoot || key.isOfAws) namedKey(call, key.isOfAws ? "change" : "any");
+    if (!call.caller.isRoot || key.isOfAws) namedKey(call, key.isOfAws ? "not-pending-deletion" : "any-state");
     call.put(withPolicy(call, key));
   },
 
-  EnableKeyRotation: (call) =>
-    call.put({ ...namedKey(call, "use"), rotationDays: call.input.integer("RotationPeriodInDays", 90, 2560) ?? 365 }),
-  DisableKeyRotation: (call) => call.put({ ...namedKey(call, "use"), rotationDays: undefined }),
+  EnableKeyRotation: (call) => call.put({
+    ...namedKey(call, "enabled"), rotationDays: call.input.integer("RotationPeriodInDays", 90, 2560) ?? 365,
+  }),
+  DisableKeyRotation: (call) => call.put({ ...namedKey(call, "enabled"), rotationDays: undefined }),
   GetKeyRotationStatus(call) {
-    const key = namedKey(call, "any");
+    const key = namedKey(call, "any-state");
     const { rotationDays: days } = key;
     return { KeyId: keyArn(call, key), KeyRotationEnabled: days !== undefined, RotationPeriodInDays: days };
   },
@@ -67,7 +70,7 @@ export const keyOperations: KmsOperations = {
   TagResource: (call) => changeTags(call, tagsIn(call), []),
   UntagResource: (call) => changeTags(call, {}, call.input.texts("TagKeys", tagsMax)),
   ListResourceTags(call) {
-    const tags = Object.entries(namedKey(call, "any").tags).map(([name, value]) => ({ name, value }));
+    const tags = Object.entries(namedKey(call, "any-state").tags).map(([name, value]) => ({ name, value }));
     return pageOf(call, "Tags", tags, ({ name, value }) => ({ TagKey: name, TagValue: value }));
   },
 };
@@ -126,7 +129,7 @@ function withPolicy(call: KmsCall, before: KmsKey): KmsKey {
   const question = { action: "kms:PutKeyPolicy", resource: keyArn(call, key), keys };
   try {
     readNewPolicy(key.policy, { name: key.name, kind: "resource" });
-    const { decision } = evaluate(caller, question, guardOf(key));
+    const { decision } = evaluate(caller, question, effectivePolicyOf(key));
     if (decision === "allowed" || input.flag("BypassPolicyLockoutSafetyCheck")) return key;
     throw new MalformedPolicy("The new key policy will not allow you to update the key policy in the future.");
   } catch (error) {
@@ -141,7 +144,7 @@ function tagsIn({ input }: KmsCall): KmsKey["tags"] {
 }
 
 function changeTags(call: KmsCall, added: KmsKey["tags"], removed: readonly string[]): void {
-  const key = namedKey(call, "change", { keys: requestTagKeys(added, removed) });
+  const key = namedKey(call, "not-pending-deletion", { keys: requestTagKeys(added, removed) });
   const tags = Object.entries({ ...key.tags, ...added }).filter(([name]) => !removed.includes(name));
   checkLimit("tags", tags.length, tagsMax);
   call.put({ ...key, tags: Object.fromEntries(tags) });

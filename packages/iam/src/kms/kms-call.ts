@@ -5,14 +5,14 @@ import { awsError, type Call } from "../api/call.ts";
 import type { Input } from "../api/input.ts";
 import type { ContextKeys } from "../policy/access-request.ts";
 import { findKey, keyArn, notFound, problemOf, type KeyScope } from "./find-key.ts";
-import { contextKeysOf, guardOf } from "./key-guard.ts";
+import { contextKeysOf, effectivePolicyOf } from "./key-guard.ts";
 import { stateOf, type EncryptionContext, type KmsKey } from "./key-record.ts";
 
 export type KmsCall = Call & KeyScope;
 export type KmsOperations = Readonly<Record<string, (call: KmsCall) => object | void>>;
 
-/** The key state that an operation requires. "change": not pending deletion. "use": enabled. */
-type Purpose = "any" | "change" | "use";
+/** The key state that an operation requires. */
+type RequiredState = "any-state" | "not-pending-deletion" | "enabled";
 
 export interface KeyRequest {
   readonly context?: EncryptionContext | undefined;
@@ -20,12 +20,12 @@ export interface KeyRequest {
 }
 
 /** Finds and authorizes the key of an operation that accepts no alias. */
-export function namedKey(call: KmsCall, purpose: Purpose, request: KeyRequest = {}, member = "KeyId"): KmsKey {
+export function namedKey(call: KmsCall, required: RequiredState, request: KeyRequest = {}, member = "KeyId"): KmsKey {
   const named = call.input.text(member);
   if (/(^|:)alias\//.test(named)) {
     throw awsError("InvalidArnException", "Key Aliases are not supported for this operation.");
   }
-  return allowedKey(call, existingKey(call, named), purpose, request);
+  return allowedKey(call, existingKey(call, named), required, request);
 }
 
 export function existingKey(call: KmsCall, named = call.input.text("KeyId")): KmsKey {
@@ -34,13 +34,18 @@ export function existingKey(call: KmsCall, named = call.input.text("KeyId")): Km
   return key;
 }
 
-export function allowedKey(call: KmsCall, key: KmsKey, purpose: Purpose, { context, keys }: KeyRequest = {}): KmsKey {
+export function allowedKey(
+  call: KmsCall, key: KmsKey, required: RequiredState, { context, keys }: KeyRequest = {},
+): KmsKey {
   const ofKey = contextKeysOf(call, key, context);
-  call.authorize(keyArn(call, key), { guard: guardOf(key), keys: (name) => keys?.(name) ?? ofKey(name) });
+  call.authorize(keyArn(call, key), { guard: effectivePolicyOf(key), keys: (name) => keys?.(name) ?? ofKey(name) });
   // The key's policy denies this too, but policies are not enforced in a cluster without authentication.
-  if (key.isOfAws && purpose !== "any") throw awsError("AccessDeniedException", `AWS manages ${keyArn(call, key)}.`);
+  if (key.isOfAws && required !== "any-state") {
+    throw awsError("AccessDeniedException", `AWS manages ${keyArn(call, key)}.`);
+  }
   const problem = problemOf(call, key);
-  if (problem && (purpose === "use" || (purpose === "change" && key.deletionAt !== undefined))) throw problem;
+  const isUnmet = required === "enabled" || (required === "not-pending-deletion" && key.deletionAt !== undefined);
+  if (problem && isUnmet) throw problem;
   return key;
 }
 

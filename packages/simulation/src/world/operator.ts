@@ -41,7 +41,7 @@ export function startOperator(parts: {
   return {
     map: () => follower.map(),
     send(command, done) {
-      const options = { trace: "operator", deadlineMs, repeatable: true };
+      const options = { trace: "operator", deadlineMs, isIdempotent: true };
       connection.controlClient.send(command, options, (response) =>
         done?.(response.status === "ok" ? response.outcome : undefined));
     },

@@ -40,7 +40,7 @@ export class SimulatedClient implements Client {
     this.calls++;
     const invocation = Buffer.from(this.#random.bytes(16)).toString("hex");
     const { recognisesRetries } = this.#world;
-    const isRepeatable = recognisesRetries || repeatable.has(target);
+    const isIdempotent = recognisesRetries || idempotentOperations.has(target);
     const sent = recognisesRetries || !takesToken.has(target) ? input : { ClientRequestToken: invocation, ...input };
     let reason = "";
     let mayHaveHappened = false;
@@ -55,7 +55,7 @@ export class SimulatedClient implements Client {
         // The cluster guarantees this; if the attempt takes effect anyway, the history check detects it.
         if (what.includes(nothingChanged)) continue;
         mayHaveHappened = true;
-        if (!isRepeatable) break;
+        if (!isIdempotent) break;
         continue;
       }
       const body = JSON.parse(response.body) as Record<string, unknown>;
@@ -112,7 +112,7 @@ function isThrottled(body: Record<string, unknown>): boolean {
 
 /** The operations to which SDKs add a token, by which the ledger identifies all attempts of a call. */
 const takesToken: ReadonlySet<string> = new Set(["TransactWriteItems", "ExecuteTransaction"]);
-const repeatable: ReadonlySet<string> = new Set([
+const idempotentOperations: ReadonlySet<string> = new Set([
   ...takesToken, "GetItem", "Query", "Scan", "BatchGetItem", "TransactGetItems", "DescribeTable", "ListTables",
   "DescribeStream", "GetShardIterator", "GetRecords", "GetEventSourceMapping", "ListEventSourceMappings",
   "UpdateEventSourceMapping", "DeleteEventSourceMapping",

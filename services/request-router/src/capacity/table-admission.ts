@@ -143,7 +143,7 @@ export class TableAdmission {
     if (draws.length === 0) return;
     this.#isRenewing = true;
     const { controlClient, router } = this.#deps;
-    const options = { trace: "", deadlineMs: leasePeriodMs, repeatable: false };
+    const options = { trace: "", deadlineMs: leasePeriodMs, isIdempotent: false };
     controlClient.send({ operation: "DrawCapacity", router, draws }, options, (result) => {
       this.#isRenewing = false;
       this.#budgets.applyGrants(draws, result.status === "ok" ? result.outcome.grants : undefined);

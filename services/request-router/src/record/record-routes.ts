@@ -1,6 +1,6 @@
 // The admin HTTP routes of the request log (recorder.ts). GET /requests reads it, and POST /requests temporarily sets
 // its level of detail (packages/operator/src/request-record.ts).
-import type { AdminAnswer, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
+import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
 import { recordDetails } from "@azimuth/operator/request-record.ts";
 import type { Recorder } from "./recorder.ts";
 
@@ -35,7 +35,7 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
   };
 }
 
-function badRequest(error: string): AdminAnswer {
+function badRequest(error: string): AdminResponse {
   return { status: 400, json: { error } };
 }
 

@@ -34,9 +34,11 @@ const harmlessPlaces: readonly { readonly text: RegExp; readonly reason: string 
 
 export const harmlessMutations: readonly HarmlessMutation[] = [
   {
-    file: "packages/aws-services/src/auto-scaling/auto-scaling.ts",
-    from: "return this.#deps.follower.map().tables.toSorted((left, right) => (left.name < right.name ? -1 : 1))",
-    to: "return this.#deps.follower.map().tables.toSorted((left, right) => (left.name <= right.name ? -1 : 1))",
+    file: "packages/aws-services/src/auto-scaling/scaling-store.ts",
+    from: "return [...this.#deps.follower.tables()].filter(isLive).sort((left, right) => "
+      + "(left.name < right.name ? -1 : 1))",
+    to: "return [...this.#deps.follower.tables()].filter(isLive).sort((left, right) => "
+      + "(left.name <= right.name ? -1 : 1))",
     reason: "No two tables have the same name.",
   },
   {
@@ -165,8 +167,10 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/expression/src/condition-check.ts",
-    from: "if (!samePath(path, resolvePath(second, bindings))) return undefined;",
-    to: "if (!samePath(resolvePath(second, bindings), path)) return undefined;",
+    from: 'const isSame = (other: Operand): boolean => other.kind === "path" && '
+      + "samePath(path, resolvePath(other, bindings));",
+    to: 'const isSame = (other: Operand): boolean => other.kind === "path" && '
+      + "samePath(resolvePath(other, bindings), path);",
     reason: "Path equality is symmetric.",
   },
   {
@@ -268,9 +272,9 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   {
     file: "packages/partition/src/splits/splitter.ts",
     from: "epoch, generation: 0, expires: false, itemCountDelta: 0, itemBytesDelta: 0, record: undefined, split, "
-      + "effects,",
+      + "streamWork,",
     to: "epoch, generation: 1, expires: false, itemCountDelta: 0, itemBytesDelta: 0, record: undefined, split, "
-      + "effects,",
+      + "streamWork,",
     reason: "An entry that neither adds nor drops an idempotency record does not use its generation.",
   },
   {
@@ -308,12 +312,6 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     from: "if (message.readPosition > progress.readPosition) {",
     to: "if (message.readPosition >= progress.readPosition) {",
     reason: "Repeating the same position confirms nothing new.",
-  },
-  {
-    file: "packages/raft/src/replication/inflights.ts",
-    from: "for (let i = 0; i < this.#count; i++) {",
-    to: "for (let i = 0; i <= this.#count; i++) {",
-    reason: "The next append overwrites the extra slot that is copied.",
   },
   {
     file: "packages/replication/src/snapshot-receiver.ts",
@@ -414,8 +412,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/operations/src/request/capacity.ts",
-    from: "return { local: sum(left.local, right.local), global: sum(left.global, right.global) };",
-    to: "return { local: sum(right.local, left.local), global: sum(left.global, right.global) };",
+    from: "const units = { local: sum(left.local, right.local), global: sum(left.global, right.global) };",
+    to: "const units = { local: sum(right.local, left.local), global: sum(left.global, right.global) };",
     reason: "Addition is commutative.",
   },
   {
@@ -485,7 +483,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "The in-memory map splits a chunk one pair earlier.",
   },
   {
-    file: "packages/partition/src/transactions/transaction-reads.ts",
+    file: "packages/partition/src/transactions/read-watches.ts",
     from: "if (watch.openedAt >= before && this.#watches.size < watchesMax) return;",
     to: "if (watch.openedAt >= before && this.#watches.size <= watchesMax) return;",
     reason: "One more than 100,000 watches is not observable.",
@@ -706,8 +704,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/operations/src/index-entries.ts",
-    from: "return writeUnits(sizeOf(old), sizeOf(next));",
-    to: "return writeUnits(sizeOf(next), sizeOf(old));",
+    from: "return charge(sizeOf(old), sizeOf(next));",
+    to: "return charge(sizeOf(next), sizeOf(old));",
     reason: "A write is charged by the larger of the two sizes, in either order.",
   },
 ];

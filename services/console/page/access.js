@@ -10,7 +10,6 @@ import { post } from "./server.js";
  */
 
 export async function showAccess() {
-  if (byId("access").hidden) return;
   try {
     /** @type {{ Principals: string[], Denials: Explanation[] }} */
     const { Principals, Denials } = await post("requests", { operation: "DescribeAccess", input: {} });

@@ -5,14 +5,16 @@ import { get } from "./server.js";
 
 const refreshMs = 10_000;
 const keysShown = 5;
+let nextRefresh;
 
-/** Renders the capacity section, and refreshes it periodically while the overview is visible. */
+/** Renders the capacity section, and refreshes it periodically while its page is visible. */
 export async function showCapacity() {
-  if (!document.hidden && !byId("overview").hidden) {
+  if (!document.hidden && !byId("partitions-page").hidden) {
     const report = await get("capacity").catch(() => undefined);
     if (report !== undefined) patch(byId("capacity"), ...capacityPart(report));
   }
-  setTimeout(showCapacity, refreshMs);
+  clearTimeout(nextRefresh);
+  nextRefresh = setTimeout(showCapacity, refreshMs);
 }
 
 function capacityPart({ tables, keys, sentences }) {

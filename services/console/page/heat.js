@@ -25,10 +25,10 @@ const state = {
 };
 let nextRefresh;
 
-/** Renders the heat map, and refreshes it periodically while the overview is visible. */
+/** Renders the heat map, and refreshes it periodically while its page is visible. */
 export async function showHeat() {
   clearTimeout(nextRefresh);
-  if (!document.hidden && !byId("overview").hidden) {
+  if (!document.hidden && !byId("partitions-page").hidden) {
     const asked = state.selection;
     const map = await post("heat", asked).catch(() => undefined);
     if (map !== undefined && asked === state.selection) {

@@ -5,21 +5,38 @@ import { afterEachAction, keepFocus } from "./actions.js";
 import { showCapacity } from "./capacity.js";
 import { byId, element, patch } from "./dom.js";
 import { drillPart } from "./drill.js";
+import { showDrills } from "./drills-page.js";
 import { eventList } from "./events.js";
 import { currentFaults, faultForm } from "./faults.js";
 import { showHeat } from "./heat.js";
 import { partitionGroups } from "./partitions.js";
 import { filterTables, pictureOf } from "./picture.js";
 import { ringShapes } from "./ring.js";
+import { currentRoute } from "./route.js";
 import { get } from "./server.js";
 import { openTable, showTables } from "./tables.js";
 import { timeline, trafficNumbers } from "./timeline.js";
 import { processCards, zoneCards } from "./zones.js";
 
+/** @typedef {ReturnType<typeof pictureOf>} Picture */
+/** @typedef {import("./route.js").Route} Route */
+
 const refreshMs = 1000;
 
+/**
+ * The pages. `open` runs when the fragment changes, and `draw` after that and after each poll.
+ * @type {Record<Route["page"], { open?: (route: Route) => void, draw: (picture: Picture) => void }>}
+ */
+const pages = {
+  overview: { draw: drawOverview },
+  partitions: { open: () => void Promise.all([showCapacity(), showHeat()]), draw: drawPartitions },
+  tables: { open: ({ name }) => void openTable(name), draw: ({ tableNames }) => showTables(tableNames) },
+  drills: { draw: (picture) => showDrills(picture, state.offer) },
+  access: { draw: () => void showAccess() },
+};
+
 const state = {
-  /** @type {ReturnType<typeof pictureOf> | undefined} */
+  /** @type {Picture | undefined} */
   picture: undefined,
   /** The error of the last poll, or empty if it succeeded. */
   pollError: "",
@@ -59,10 +76,12 @@ function draw() {
   patch(byId("cluster"), picture.cluster);
   patch(byId("endpoint"), picture.endpoint === null ? "" : `Endpoint ${picture.endpoint}`);
   patch(byId("problems"), ...picture.problems.map((problem) => element("li", {}, problem)));
+  pages[currentRoute().page].draw(picture);
+}
+
+/** @param {Picture} picture */
+function drawOverview(picture) {
   patch(byId("drill"), ...drillPart(picture, state.offer));
-  showTables(picture.tableNames);
-  void showAccess();
-  if (byId("overview").hidden) return;
   drawTraffic(picture);
   patch(byId("zones"), ...zoneCards(picture));
   patch(byId("fault-form"), faultForm(picture, state.faultKinds, state.fault, (kind) => {
@@ -72,12 +91,16 @@ function draw() {
   patch(byId("faults"), ...currentFaults(picture));
   patch(byId("events"), ...eventList(picture.events));
   patch(byId("processes"), ...processCards(picture));
+}
+
+/** @param {Picture} picture */
+function drawPartitions(picture) {
   const tables = filterTables(picture.tables, state.filter);
   patch(byId("partitions"), ...partitionGroups(tables, picture.accentOf));
   patch(byId("ring"), ...ringShapes(tables));
 }
 
-/** @param {NonNullable<typeof state.picture>} picture */
+/** @param {Picture} picture */
 function drawTraffic({ traffic, seenFaults }) {
   const svg = byId("timeline");
   const letter = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 16;
@@ -89,17 +112,16 @@ function drawTraffic({ traffic, seenFaults }) {
   patch(byId("numbers"), ...trafficNumbers(traffic));
 }
 
-/** Shows the view and the table that the URL fragment names, such as #tables/Orders. */
-function showView() {
-  const [view, table = ""] = location.hash.slice(1).split("/");
-  const views = ["overview", "tables", "access"];
-  const shown = views.find((name) => name === view) ?? "overview";
-  for (const name of views) {
-    byId(name).hidden = name !== shown;
-    byId(`to-${name}`).ariaCurrent = name === shown ? "page" : null;
+/** Shows the page that the URL's fragment names. */
+function showPage() {
+  const route = currentRoute();
+  for (const name of Object.keys(pages)) {
+    byId(`${name}-page`).hidden = name !== route.page;
+    byId(`to-${name}`).ariaCurrent = name === route.page ? "page" : null;
   }
-  if (shown === "tables") void openTable(decodeURIComponent(table));
-  else draw();
+  document.title = `${byId(`to-${route.page}`).textContent} · Azimuth`;
+  pages[route.page].open?.(route);
+  draw();
 }
 
 byId("filter").addEventListener("input", () => {
@@ -112,8 +134,6 @@ get("drills").then((offer) => {
   state.offer = offer;
   draw();
 }).catch(() => undefined);
-addEventListener("hashchange", showView);
-showView();
+addEventListener("hashchange", showPage);
+showPage();
 refresh();
-showCapacity();
-showHeat();

@@ -1,5 +1,6 @@
 // The view model: all that the page shows about the cluster, derived in one place from one response of /api/now, so
 // that header, zones, ring and partitions cannot contradict each other. Nothing here changes the page.
+import { zoneColour } from "./marks.js";
 import { plural } from "./words.js";
 
 /** @typedef {import("../src/cluster-watch.ts").ClusterNow} ClusterNow */
@@ -21,7 +22,7 @@ const controlName = "control plane";
 
 /** @param {ClusterNow} now */
 export function pictureOf({ status, faults, seenFaults, events, traffic, drill }) {
-  const accents = new Map(status.zones.map((zone, index) => [zone.name, `var(--zone-${index % 3})`]));
+  const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */
   const accentOf = (node) => accentByNode.get(node) ?? noAccent;

@@ -1,5 +1,6 @@
 // The ring: one circle for each table, the first outermost, an arc for each of its partitions in its leader's colour.
 import { element } from "./dom.js";
+import { arcPath } from "./geometry.js";
 
 /** @typedef {import("./picture.js").ShownTable} ShownTable */
 /** @typedef {import("./picture.js").ShownPartition} ShownPartition */
@@ -25,11 +26,9 @@ function arc({ group, firstToken, lastToken, leader, accent }, { name, radius, w
   const gap = 0.004;
   const from = share(firstToken) + gap;
   const to = (lastToken.startsWith("ffffffff") ? 1 : share(lastToken)) - gap;
-  const point = (/** @type {number} */ part) =>
-    `${radius * Math.sin(part * 2 * Math.PI)} ${-radius * Math.cos(part * 2 * Math.PI)}`;
   return element("path", {
     key: String(group),
-    d: `M ${point(from)} A ${radius} ${radius} 0 ${to - from > 0.5 ? 1 : 0} 1 ${point(to)}`,
+    d: arcPath({ radius, from, to }),
     fill: "none", stroke: accent, "stroke-width": String(width), "stroke-dasharray": leader === null ? "3 3" : null,
   }, element("title", {}, `${name}, partition ${group}, leader ${leader ?? "none"}`));
 }

@@ -75,7 +75,7 @@ function createCluster() {
   return { fetchJson, states, split };
 }
 
-async function openPage(context: TestContext) {
+async function openPage(context: TestContext, fragment = "") {
   const { fetchJson, states, split } = createCluster();
   const server = await startHttpServer({
     listen: "127.0.0.1:0", port: "console", headers: pageHeaders, failed: (error) => assert.fail(String(error)),
@@ -96,7 +96,7 @@ async function openPage(context: TestContext) {
   const errors: string[] = [];
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("console", (message) => void (message.type() === "error" && errors.push(message.text())));
-  await page.goto(`http://${server.address}/`);
+  await page.goto(`http://${server.address}/${fragment}`);
   return { page, states, split, errors };
 }
 
@@ -105,6 +105,7 @@ test("the page shows zones, nodes and partitions, and takes names as text", need
   await page.waitForSelector(".zone");
   assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running; the one partition has a leader.");
   assert.equal(await page.locator(".zone").count(), 3);
+  await page.click("#to-partitions");
   assert.equal(await page.textContent("#partitions .table-name"), "<img src=x onerror=alert(1)>");
   assert.equal(await page.locator("#ring path").count(), 1);
   assert.deepEqual(errors, []);
@@ -139,7 +140,7 @@ test("a press on Cut off cuts the zone off, and one on Heal joins it again", nee
 });
 
 test("a press on Split shows the split under way and then both halves", needsBrowser, async (context) => {
-  const { page, split, errors } = await openPage(context);
+  const { page, split, errors } = await openPage(context, "#partitions");
   await page.click('[aria-label="Split partition 1 in the middle"]');
   await page.waitForSelector(".splitting");
   assert.equal(await page.textContent(".splitting"), "splitting → 2 at 8000…");
@@ -214,7 +215,7 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
 });
 
 test("the picture of partitions over time is read with the arrow keys, from before a split to after it", needsBrowser, async (context) => {
-  const { page, errors } = await openPage(context);
+  const { page, errors } = await openPage(context, "#partitions");
   const minute = Math.floor(Date.now() / 60_000) * 60_000 - 120_000;
   const whole = {
     partition: 1, firstToken: "0000000000000000", lastToken: "ffffffffffffffff", epoch: 1, since: null, until: minute + 10_000,

@@ -1,0 +1,39 @@
+// The geometry of the cluster diagrams that the console and the lab draw: links between boxes, and arcs of the ring.
+
+/** @typedef {{ x: number, y: number }} Point */
+
+/**
+ * Returns a link as an SVG path that leaves and arrives along one axis, and its middle, where a mark can stand.
+ * @param {Point} from @param {Point} to @param {"x" | "y"} axis
+ */
+export function linkBetween(from, to, axis) {
+  const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
+  const bends = [from, to].map((end) => pointText({ ...end, [axis]: middle[axis] }));
+  return { path: `M${pointText(from)}C${bends.join(" ")} ${pointText(to)}`, middle };
+}
+
+/**
+ * Returns a link that goes around the boxes between its ends: down by `depth`, across, and up again.
+ * @param {Point} from @param {Point} to @param {number} depth
+ */
+export function linkAround(from, to, depth) {
+  const y = Math.max(from.y, to.y) + depth;
+  const bend = Math.sign(to.x - from.x) * depth;
+  const path = `M${pointText(from)}Q${pointText({ x: from.x, y })} ${pointText({ x: from.x + bend, y })}` +
+    `L${pointText({ x: to.x - bend, y })}Q${pointText({ x: to.x, y })} ${pointText(to)}`;
+  return { path, middle: { x: (from.x + to.x) / 2, y } };
+}
+
+/**
+ * Returns an arc around the origin as an SVG path. Its ends are fractions of a turn, clockwise from the top.
+ * @param {{ radius: number, from: number, to: number }} arc
+ */
+export function arcPath({ radius, from, to }) {
+  const at = (/** @type {number} */ turn) =>
+    pointText({ x: radius * Math.sin(turn * 2 * Math.PI), y: -radius * Math.cos(turn * 2 * Math.PI) });
+  return `M${at(from)}A${radius} ${radius} 0 ${to - from > 0.5 ? 1 : 0} 1 ${at(to)}`;
+}
+
+function pointText(/** @type {Point} */ { x, y }) {
+  return `${Math.round(x * 10) / 10} ${Math.round(y * 10) / 10}`;
+}

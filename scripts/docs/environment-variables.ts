@@ -91,6 +91,7 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       AZIMUTH_CONTROL_URL: "For the program of `azimuth run`: the URL of the control API.",
       AZIMUTH_EXIT_CODE: "For the --check command of `explore`: the program's exit code, or `killed`.",
+      AZIMUTH_FAULT_SEARCH: "`1` for the commands of `explore`, so that a test's fixture uses the search's cluster.",
       AZIMUTH_FAULTS: "For a node or router that is restarted: the active faults, as JSON.",
       AZIMUTH_UNEXPECTED_ERRORS_FILE: "Under `npm test`: the file in which processes record unexpected exceptions.",
     },

@@ -23,6 +23,8 @@ export interface Call {
   readonly index: number;
   readonly operation: string;
   readonly access: Access;
+  /** The program asked for no faults at this call, as a test's fixtures do. Its writes are still tracked. */
+  readonly isExempt: boolean;
   readonly request: Json;
   readonly names: Readonly<Record<TableNaming, CallName>>;
   readonly tableNames: readonly string[];
@@ -49,8 +51,9 @@ export function nameText({ operation, shape, occurrence }: CallName): string {
   return `${operation}.${shape}.${occurrence}`;
 }
 
-export function isItemCall({ access }: Call): boolean {
-  return access === "read" || access === "write";
+/** Whether the call is a read or write of the program under test, and so can receive faults. */
+export function isItemCall({ access, isExempt }: Call): boolean {
+  return !isExempt && (access === "read" || access === "write");
 }
 
 /** Whether the two calls may concern the same item. */

@@ -26,7 +26,8 @@ export const staleRead: FaultDefinition = {
   description: "the read is served by a replica or index that lacks the latest write",
   visibility: "response",
   appliesTo: (call, calls) => isEventual(call) &&
-    calls.some((other) => other.index < call.index && other.access === "write" && mayShareItem(other, call)),
+    calls.some((other) => other.index < call.index && other.access === "write" && !other.isExempt &&
+      mayShareItem(other, call)),
   fix: ({ request }) => ("IndexName" in request
     ? "A global index always lags and has no consistent reads. Read the item from the table by its key with " +
       "ConsistentRead. To keep a value unique, write a marker item for it with a condition, in the same transaction."

@@ -13,6 +13,7 @@ export interface Arrival {
   readonly operation: string;
   readonly request: Json;
   readonly invocation: string | undefined;
+  readonly isExempt: boolean;
   readonly at: number;
 }
 
@@ -29,7 +30,7 @@ export class CallLog {
   }
 
   /** Returns the call that the request belongs to, and marks it as pending. */
-  async enter({ operation, request, invocation, at }: Arrival): Promise<Call> {
+  async enter({ operation, request, invocation, isExempt, at }: Arrival): Promise<Call> {
     const known = invocation === undefined ? undefined : this.#callByInvocation.get(`${operation} ${invocation}`);
     if (known !== undefined) {
       this.pending.add(known);
@@ -49,7 +50,7 @@ export class CallLog {
     const name = (prefix: string, identify: (table: string) => string): CallName =>
       this.#name(operation, shapeOf(operation, parts, (table) => `${prefix}${identify(table)}`));
     const call: Call = {
-      index: this.calls.length, operation, access, request, tableNames, tables,
+      index: this.calls.length, operation, access, isExempt, request, tableNames, tables,
       items: items.length === parts.length ? items : undefined,
       names: { name: name("", (table) => table), schema: name("schema ", (table) => tableOf(table)?.schema ?? "") },
       began: at, ended: at, overlaps: [...this.pending][0], attempts: [], response: undefined, hasResponse: false,

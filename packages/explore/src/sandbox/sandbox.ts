@@ -183,6 +183,9 @@ export class Sandbox {
       ...applicationEnvironment(environment, { endpoint, region: this.cluster.region, credentials }),
       // Under this variable, Node's test runner reports to a parent runner and does not print its results.
       NODE_TEST_CONTEXT: undefined,
+      // A test's fixture must use the proxy, and neither start a cluster nor control an enclosing one.
+      AZIMUTH_FAULT_SEARCH: "1",
+      AZIMUTH_CONTROL_URL: undefined,
       // The command runs many times, so no call of any other AWS service may reach a real account.
       AWS_ENDPOINT_URL: endpoint,
       // Kinesis clients speak HTTP/2, which the proxy does not.

@@ -73,7 +73,8 @@ export class Session {
       return send(http);
     }
     const invocation = (http.headers["amz-sdk-invocation-id"] ?? http.headers["aws-sdk-invocation-id"])?.toString();
-    const call = await this.log.enter({ operation, request, invocation, at: clock.now() });
+    const isExempt = http.headers["x-azimuth-no-faults"] !== undefined;
+    const call = await this.log.enter({ operation, request, invocation, isExempt, at: clock.now() });
     const attempt = call.attempts.push("no response yet");
     const pass = (position: number, document: Json): Promise<Reply> => {
       const interceptor = isItemCall(call) ? this.interceptors[position] : undefined;

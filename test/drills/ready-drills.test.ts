@@ -5,6 +5,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.ts";
+import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { drillsToTry, runDrill, summaryOf } from "./drill-command.ts";
 
@@ -49,4 +51,28 @@ assertions: [recovery: 5s]
   assert.deepEqual([verdict?.seed, verdict?.faults[0]?.touched, verdict?.application?.code], [7, 3, 1], output);
   assert.deepEqual(verdict?.assertions.map(({ result }) => result), ["failed", "failed"], output);
   assert.match(output, /the last call ended at/);
+});
+
+const askConsole = async (path: string) => (await fetch(new URL(path, readLocalCluster(data)?.console))).json();
+
+test("the console's first visitor sees the five zone kills of a drill from the command line", { timeout: 180_000 }, async () => {
+  const zones = ["az-1", "az-2", "az-3", "az-1", "az-2"];
+  writeFileSync(join(folder, "five.yaml"), `name: five
+load: counter
+steady: 1s
+steps: [${zones.map((zone, position) => `{ at: ${position * 1_500}ms, fault: kill, target: ${zone}, for: 300ms }`).join(", ")}]
+recovery: 1s
+`);
+  const { verdict, output } = await runDrill("five.yaml", { folder, where: ["--data", data] });
+  assert.ok(verdict !== undefined, output);
+  const { began, ended } = verdict.times;
+  const { seenFaults, events } = await askConsole("/api/now") as ClusterNow;
+  const bands = seenFaults.filter(({ since }) => since >= began);
+  assert.deepEqual(bands.map(({ sentence }) => sentence).toSorted(), zones.map((zone) => `${zone} is killed`).toSorted());
+  for (const band of bands) assert.ok(band.ended !== null && band.ended > band.since && band.ended <= ended, JSON.stringify(band));
+  assert.equal(events.filter(({ at, sentence }) => at >= began && /^az-\d is killed/.test(sentence)).length, 5);
+  const { traffic, faults } = await askConsole("/api/history") as ClusterHistory;
+  assert.ok(faults.some(({ fault }) => fault.kind === "answers"), "the faults of the earlier drills are kept");
+  const answered = traffic.filter(({ from }) => from >= began - 1_000).reduce((sum, second) => sum + second.answered, 0);
+  assert.ok(answered > 0 && traffic[0]!.from < began - 1_000, "the traffic of this drill and of the earlier ones is kept");
 });

@@ -33,6 +33,12 @@ export interface ActedReport extends AgentReport {
   readonly changed: boolean;
 }
 
+/** A fault in an agent's history. */
+export interface EndedFault extends Omit<CurrentFault, "until"> {
+  /** The end time, in milliseconds since the epoch. */
+  readonly ended: number;
+}
+
 /** The faults that a heal request ended, and the processes that are running again. */
 export interface HealReport {
   readonly faults: readonly CurrentFault[];

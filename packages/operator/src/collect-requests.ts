@@ -3,7 +3,7 @@
 import type { FetchJson } from "./http.ts";
 import { stringAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
-import type { RecordDetail, RecordedRequests } from "./request-record.ts";
+import type { BriefRequests, RecordDetail, RecordedRequests } from "./request-record.ts";
 
 export interface RecordSources {
   readonly routers: readonly Pick<Member, "name" | "http">[];
@@ -11,14 +11,27 @@ export interface RecordSources {
 }
 
 /** The page size. A router may return fewer records, and the rest on the next call. */
-const requestsMax = 10_000;
+export const requestsMax = 10_000;
 
 /** Fetches new records. `after` holds the last known number by router name. Unreachable routers are omitted. */
-export async function collectRequests(
-  fetchJson: FetchJson, { routers, timeoutMs }: RecordSources, after: Readonly<Record<string, number>>,
+export function collectRequests(
+  fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>,
+): Promise<readonly RecordedRequests[]> {
+  return collect(fetchJson, sources, after, "");
+}
+
+/** Like `collectRequests`, in the brief form. */
+export function collectBriefRequests(
+  fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>,
+): Promise<readonly BriefRequests[]> {
+  return collect(fetchJson, sources, after, "&brief=true");
+}
+
+async function collect(
+  fetchJson: FetchJson, { routers, timeoutMs }: RecordSources, after: Readonly<Record<string, number>>, query: string,
 ): Promise<readonly RecordedRequests[]> {
   const replies = await Promise.all(routers.map(({ name, http }) =>
-    fetchJson(`http://${http}/requests?after=${after[name] ?? 0}&limit=${requestsMax}`, { timeoutMs })));
+    fetchJson(`http://${http}/requests?after=${after[name] ?? 0}&limit=${requestsMax}${query}`, { timeoutMs })));
   return replies.flatMap((reply) =>
     reply.kind === "reply" && reply.status === 200 ? [reply.body as RecordedRequests] : []);
 }

@@ -3,6 +3,7 @@
 //
 //   GET  /requests?after=17&limit=1000        → RecordedRequests: the records after number 17, in order. There may be
 //                                               more: repeat the call with the last number
+//   GET  /requests?after=17&brief=true        → BriefRequests: the same without keys and bodies, for statistics
 //   POST /requests?detail=full&forMs=60000    records whole requests and responses for that long (a minute by default,
 //                                               an hour at most), then returns to the router's configured detail
 
@@ -60,4 +61,20 @@ export interface RecordedRequests {
   /** The number of records after the given number that had already been discarded. */
   readonly missed: number;
   readonly requests: readonly RequestRecord[];
+}
+
+/** The request log in a form that is cheap enough to read continuously under full load. */
+export interface BriefRequests extends RecordedRequests {
+  /** The number of the last request covered. A router of an older version omits it, and lists all in `requests`. */
+  readonly last?: number;
+  /** The requests that succeeded at the first attempt, by user agent. `requests` has only the others. */
+  readonly successes?: readonly Successes[];
+}
+
+export interface Successes {
+  readonly userAgent: string;
+  /** The end time of each request, in whole milliseconds before `now`. */
+  readonly agesMs: readonly number[];
+  /** The duration of each request, in whole microseconds. */
+  readonly durationsUs: readonly number[];
 }

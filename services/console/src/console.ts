@@ -2,6 +2,7 @@
 //   GET  /, /health, /metrics
 //   GET  /lab/         the lab, a simulated cluster in the browser that has nothing to do with this one
 //   GET  /api/now      a ClusterNow: status, faults, traffic and events from one poll, as the page shows them
+//   GET  /api/history  a ClusterHistory: the faults, the events and the last hour of traffic
 //   GET  /api/status   a ClusterStatus
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
@@ -18,6 +19,7 @@
 //   POST /api/requests { operation, input } → DynamoDB's response to a request on a table or its items, signed here
 // Concurrent status requests share one poll of the processes.
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
@@ -42,6 +44,8 @@ export interface ConsoleDeps extends DrillManagerDeps {
   readonly pageFile: (name: string) => Uint8Array | undefined;
   /** The lab's files. Without them, /lab/ is not served. */
   readonly labFiles?: LabFiles;
+  /** Makes the console poll the cluster while no page is open, until the signal aborts. */
+  readonly background?: { readonly log: Pick<Logger, "unexpected">; readonly signal: AbortSignal };
   /** The Prometheus text of this process's metrics. */
   readonly metrics: () => Promise<string>;
 }
@@ -79,6 +83,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
   const drills = new DrillManager(deps, config, access);
 
   const watch = new ClusterWatch({ ...deps, status, drill: () => drills.view }, config);
+  if (deps.background !== undefined) watch.start(deps.background.log, deps.background.signal);
   const { agents, routers, actionTimeoutMs } = config;
   const faultSources: FaultSources = {
     agents, routers, timeoutMs: actionTimeoutMs,
@@ -116,6 +121,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
   };
   const getRoutes: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
     "/api/now": async () => ({ status: 200, body: await watch.now() }),
+    "/api/history": async () => ({ status: 200, body: await watch.history() }),
     "/api/status": async () => ({ status: 200, body: await status() }),
     "/api/capacity": async () => {
       const report = await collectCapacity(deps.fetchJson, config);

@@ -1,8 +1,9 @@
 // Describes events in the cluster, such as "node-2 is killed; 22 leaders moved in 0.9 s". It compares each status and
 // list of faults with the previous ones. Polls can be far apart, so an event uses the cluster's own timestamp if there
-// is one.
+// is one, and faults that began and ended between two polls come from the host agents' history.
 import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
+import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cluster-status.ts";
 import type { TrafficSum } from "./traffic-line.ts";
 
@@ -16,7 +17,7 @@ export interface LoggedEvent {
 }
 
 /** A fault as the timeline marks it. */
-export interface SeenFault {
+export interface SeenFault extends Pick<CurrentFault, "id" | "fault" | "processes"> {
   readonly sentence: string;
   readonly since: number;
   /** The end time, or null while the fault is active. */
@@ -26,6 +27,8 @@ export interface SeenFault {
 export interface Observation {
   readonly status: ClusterStatus;
   readonly faults: readonly CurrentFault[];
+  /** Faults that have ended. The list may repeat those of earlier observations. */
+  readonly ended?: readonly EndedFault[];
   /** Returns the traffic statistics between two timestamps. */
   readonly traffic: (from: number, to: number) => TrafficSum;
   /** The creation times of new tables, by name. */
@@ -40,8 +43,18 @@ interface Incident {
   readonly processes: readonly string[];
   /** The partitions that these processes led. */
   readonly groups: readonly number[];
-  /** The time at which all of those partitions had a new leader. */
+  readonly seen: Seen;
+  /** The time at which all of those partitions had a leader again. */
   movedAt: number | undefined;
+  /** How many of them had another leader at that time. */
+  moved: number;
+  /** Whether a poll saw the failover in progress. Otherwise `movedAt` is only an upper bound. */
+  wasWatched: boolean;
+}
+
+interface Seen {
+  fault: CurrentFault;
+  ended: number | null;
 }
 
 interface Snapshot {
@@ -49,8 +62,8 @@ interface Snapshot {
   readonly leaders: ReadonlyMap<number, string>;
 }
 
-const eventsMax = 200;
-const faultsMax = 100;
+const eventsMax = 2_000;
+const faultsMax = 1_000;
 const snapshotsMax = 40;
 /** The faults that cause a failover. */
 const failoverFaults: readonly FaultKind[] = ["kill", "pause", "stop", "cut", "failed-sync"];
@@ -68,7 +81,9 @@ const leaderlessMsMin = 3_000;
 
 export class EventLog {
   readonly #events: (LoggedEvent & { sentence: string })[] = [];
-  readonly #faults = new Map<string, { fault: CurrentFault; ended: number | null }>();
+  readonly #faults = new Map<string, Seen>();
+  /** The latest start of a fault that was dropped at the limit, so that an agent's history cannot add it again. */
+  #droppedSince = -Infinity;
   readonly #snapshots: Snapshot[] = [];
   #incidents: Incident[] = [];
   #before: ClusterStatus | undefined;
@@ -84,8 +99,9 @@ export class EventLog {
 
   /** The faults, in the order in which they began. */
   get faults(): readonly SeenFault[] {
-    return [...this.#faults.values()].map(({ fault, ended }) =>
-      ({ sentence: describeFault(fault.fault), since: fault.since, ended }));
+    return [...this.#faults.values()].map(({ fault: { id, fault, processes, since }, ended }) =>
+      ({ id, fault, processes, sentence: describeFault(fault), since, ended }))
+      .toSorted((one, other) => one.since - other.since);
   }
 
   /** Whether a failover is in progress, so that faster polling would time it more precisely. */
@@ -93,14 +109,24 @@ export class EventLog {
     return this.#incidents.some(({ movedAt }) => movedAt === undefined);
   }
 
+  /** Whether the last status showed nothing whose outcome an event is waiting for. */
+  get isSettled(): boolean {
+    return this.#incidents.length === 0 && this.#down.size === 0 && this.#leaderless === undefined;
+  }
+
   note(at: number, sentence: string, tone: LoggedEvent["tone"] = "plain"): { sentence: string } {
     const event = { id: ++this.#counted, at, sentence, tone };
     this.#events.push(event);
-    if (this.#events.length > eventsMax) this.#events.shift();
+    if (this.#events.length > eventsMax) {
+      // A test suite can create thousands of tables, which must not displace the faults.
+      const routine = this.#events.filter((each) => each.tone === "plain");
+      this.#events.splice(routine.length > eventsMax / 2 ? this.#events.indexOf(routine[0]!) : 0, 1);
+    }
     return event;
   }
 
-  observe({ status, faults, traffic, createdAt = new Map() }: Observation): void {
+  observe({ status, faults, ended = [], traffic, createdAt = new Map() }: Observation): void {
+    for (const fault of ended) this.#takeEnded(fault);
     this.#compareFaults(faults, status.at);
     this.#compareProcesses(status);
     if (this.#before !== undefined) this.#compareTables(this.#before, status, createdAt);
@@ -112,36 +138,61 @@ export class EventLog {
     if (this.#snapshots.length > snapshotsMax) this.#snapshots.shift();
   }
 
-  #compareFaults(faults: readonly CurrentFault[], now: number): void {
-    const keys = new Set(faults.map(keyOf));
-    for (const [key, seen] of this.#faults) {
-      if (seen.ended !== null || keys.has(key)) continue;
-      const { fault, since, until } = seen.fault;
-      const ended = Math.min(now, until ?? now);
-      seen.ended = ended;
-      // A process that runs again gets its own event.
-      if (["kill", "pause", "stop"].includes(fault.kind)) continue;
-      this.note(ended, `Ended after ${secondsText(ended - since)}: ${describeFault(fault)}`, "good");
-    }
-    for (const fault of faults) {
-      const key = keyOf(fault);
-      const known = this.#faults.get(key);
-      this.#faults.set(key, { fault, ended: null });
-      if (known === undefined) this.#begin(fault);
-    }
-    for (const [key, { ended }] of this.#faults) {
-      if (this.#faults.size <= faultsMax) break;
-      if (ended !== null) this.#faults.delete(key);
+  #takeEnded({ ended, ...rest }: EndedFault): void {
+    const { id, since, fault } = rest;
+    if (since <= this.#droppedSince) return;
+    // The start of a fault on several agents depends on which of them a poll has reached.
+    const known = this.#faults.get(keyOf(rest)) ?? [...this.#faults.values()]
+      .find((seen) => seen.fault.id === id && seen.fault.since >= since && seen.fault.since < ended);
+    if (known === undefined) {
+      const seen = this.#begin({ ...rest, until: ended }, ended);
+      if (fault.kind !== "restart") this.#noteEnd(seen.fault, ended);
+    } else if (known.ended === null) {
+      this.#end(known, ended);
+    } else {
+      known.ended = ended;
     }
   }
 
-  #begin({ fault, since, processes }: CurrentFault): void {
+  #compareFaults(faults: readonly CurrentFault[], now: number): void {
+    const keys = new Set(faults.map(keyOf));
+    for (const [key, seen] of this.#faults) {
+      if (seen.ended === null && !keys.has(key)) this.#end(seen, Math.min(now, seen.fault.until ?? now));
+    }
+    for (const fault of faults) {
+      const known = this.#faults.get(keyOf(fault));
+      if (known === undefined) this.#begin(fault, null);
+      else Object.assign(known, { fault, ended: null });
+    }
+    for (const [key, { fault, ended }] of this.#faults) {
+      if (this.#faults.size <= faultsMax) break;
+      if (ended === null) continue;
+      this.#faults.delete(key);
+      this.#droppedSince = Math.max(this.#droppedSince, fault.since);
+    }
+  }
+
+  #begin(current: CurrentFault, ended: number | null): Seen {
+    const { fault, since, processes } = current;
+    const seen = { fault: current, ended };
+    this.#faults.set(keyOf(current), seen);
     const begun = describeFault(fault);
     const event = this.note(since, begun, "bad");
-    const groups = failoverFaults.includes(fault.kind) ? this.#ledBefore(since, processes) : [];
-    this.#incidents.push({
-      event, begun, since, processes, groups, movedAt: groups.length === 0 ? since : undefined,
-    });
+    // Nothing is known about the failover of a fault that ended before a poll saw it.
+    const groups = ended === null && failoverFaults.includes(fault.kind) ? this.#ledBefore(since, processes) : [];
+    const movedAt = groups.length === 0 ? since : undefined;
+    this.#incidents.push({ event, begun, since, processes, groups, seen, movedAt, moved: 0, wasWatched: false });
+    return seen;
+  }
+
+  #end(seen: Seen, ended: number): void {
+    seen.ended = ended;
+    // A process that runs again gets its own event.
+    if (!["kill", "pause", "stop"].includes(seen.fault.fault.kind)) this.#noteEnd(seen.fault, ended);
+  }
+
+  #noteEnd({ fault, since }: CurrentFault, ended: number): void {
+    this.note(ended, `Ended after ${secondsText(ended - since)}: ${describeFault(fault)}`, "good");
   }
 
   /**
@@ -158,20 +209,20 @@ export class EventLog {
   #followIncidents({ at, partitions }: ClusterStatus, traffic: Observation["traffic"]): void {
     const leaderOf = new Map(partitions.map(({ group, leader }) => [group, leader]));
     this.#incidents = this.#incidents.filter((incident) => {
-      const { event, begun, since, processes, groups } = incident;
-      const waiting = groups.filter((group) => {
-        const leader = leaderOf.get(group);
-        return leader === null || (leader !== undefined && processes.includes(leader));
-      }).length;
-      if (waiting === 0) incident.movedAt ??= at;
+      const { event, begun, since, processes, groups, seen } = incident;
+      const leaders = groups.map((group) => leaderOf.get(group)).filter((leader) => leader !== undefined);
+      const moved = leaders.filter((leader) => leader !== null && !processes.includes(leader)).length;
+      // After the fault, its processes may lead again.
+      const waiting = seen.ended === null ? leaders.length - moved : leaders.filter((leader) => leader === null).length;
+      if (waiting === 0 && incident.movedAt === undefined) Object.assign(incident, { movedAt: at, moved });
       const { movedAt } = incident;
       if (movedAt === undefined) {
+        incident.wasWatched = true;
         event.sentence = `${begun}; ${countOf(waiting, "partition")} of ${groups.length} without a leader`;
         return at - since < failoverTimeoutMs;
       }
-      const moved = groups.length === 0 ? ""
-        : `; ${countOf(groups.length, "leader")} moved in ${secondsText(movedAt - since)}`;
-      event.sentence = `${begun}${moved}`;
+      const took = `${incident.wasWatched ? "" : "at most "}${secondsText(movedAt - since)}`;
+      event.sentence = incident.moved === 0 ? begun : `${begun}; ${countOf(incident.moved, "leader")} moved in ${took}`;
       if (at < movedAt + trafficAfterMs) return true;
       event.sentence += trafficText(traffic(since, movedAt + trafficAfterMs));
       return at < movedAt + trafficAfterMs + retriesMs;
@@ -180,6 +231,8 @@ export class EventLog {
 
   #compareProcesses(status: ClusterStatus): void {
     const back: string[] = [];
+    const names = new Set(processesOf(status).map(({ name }) => name));
+    for (const name of this.#down.keys()) if (!names.has(name)) this.#down.delete(name);
     for (const { name, state, problem } of processesOf(status)) {
       const down = this.#down.get(name);
       if (state === "running" && down !== undefined) back.push(name);
@@ -232,7 +285,7 @@ export class EventLog {
 }
 
 /** Returns a key that distinguishes repeated injections of the same fault. */
-function keyOf({ id, since }: CurrentFault): string {
+function keyOf({ id, since }: Pick<CurrentFault, "id" | "since">): string {
   return `${id} ${since}`;
 }
 

@@ -52,9 +52,10 @@ async function run(): Promise<void> {
     const { createPrometheusMetrics } = await import("@azimuth/foundation/metrics.ts");
     return createPrometheusMetrics({ labels: { process: "console" }, processMetrics: true });
   }, () => []);
+  const stopping = new AbortController();
   const handler = createConsole({
     clock, random: createRealRandom(), fetchJson: openFetchJson(flags), pageFile, labFiles, builtInDrills,
-    metrics: () => metrics.expose(),
+    metrics: () => metrics.expose(), background: { log, signal: stopping.signal },
   }, config);
   const server = await startHttpServer({
     listen,
@@ -68,6 +69,7 @@ async function run(): Promise<void> {
   log.info("console ready", { listen: server.address });
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
+      stopping.abort();
       // Stop a running drill first, so that it heals its faults.
       void handler({ method: "POST", path: "/api/drills/stop", headers: {}, body: {} })
         .finally(() => server.close()).finally(() => process.exit(0));

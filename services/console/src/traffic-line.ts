@@ -1,5 +1,6 @@
 // Computes per-second statistics of the application's requests for the page's timeline, from the routers' request
-// records. Requests from the console and from a drill's checker are excluded.
+// records. Requests from the console and from a drill's checker are excluded. The statistics are kept for an hour; the
+// latencies of single requests only until their second is complete.
 //
 // An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
 // few seconds. If a retry arrives, even later, the attempt counts as retried.
@@ -8,7 +9,7 @@ import { isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
 import { checkerName } from "@azimuth/drills/verdict/read-back.ts";
 import { percentileOf } from "@azimuth/drills/verdict/percentile.ts";
-import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { BriefRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 
 /** The statistics of one second, including the maximum latency. */
 export interface TrafficSecond extends TimeBucket {
@@ -29,6 +30,9 @@ const notApplications = [consoleAgent, `azimuth-drill ${checkerName}`];
 
 const secondMs = 1_000;
 export const secondsShown = 180;
+export const secondsKept = 3_600;
+/** How long the latency samples of a second are kept, for records that arrive late. */
+const samplesKeptMs = 15_000;
 /** How long a call can still be retried. */
 const callMsMax = 60_000;
 /** The wait for a retry before a call counts as failed. Nearly all SDK backoffs are shorter. */
@@ -40,9 +44,11 @@ interface Second {
   answered: number;
   failed: number;
   retries: number;
-  readonly durations: number[];
-  /** The cached statistics, cleared at every change. */
-  cached: TrafficSecond | undefined;
+  longestMs: number;
+  /** The latency samples, or undefined once they are discarded. */
+  durations: number[] | undefined;
+  /** The percentiles of the samples, cleared when one is added. */
+  percentiles: Pick<TimeBucket, "medianMs" | "p99Ms"> | undefined;
 }
 
 interface OpenCall {
@@ -63,7 +69,8 @@ export class TrafficLine {
   readonly after: Record<string, number> = {};
 
   /** Adds a router's records. `sentAt` and `receivedAt` are the local times of the poll and of its response. */
-  take({ router, run, now, requests }: RecordedRequests, receivedAt: number, sentAt: number = receivedAt): void {
+  take(records: BriefRequests, receivedAt: number, sentAt: number = receivedAt): void {
+    const { router, run, now, requests, successes = [], last = requests.at(-1)?.number } = records;
     const known = this.#runs.get(router);
     this.#runs.set(router, run);
     if (known !== undefined && known !== run) {
@@ -73,17 +80,31 @@ export class TrafficLine {
     }
     const clockOffset = estimateClockOffset(now, { sentAt, receivedAt });
     for (const request of requests) this.#count(request, clockOffset);
-    const last = requests.at(-1);
-    if (last !== undefined) this.after[router] = last.number;
+    for (const { agesMs, durationsUs } of successes.filter(({ userAgent }) => isApplication(userAgent))) {
+      agesMs.forEach((ageMs, position) => {
+        const second = this.#secondAt(Math.floor((now - clockOffset - ageMs) / secondMs));
+        second.answered++;
+        addDuration(second, (durationsUs[position] ?? 0) / 1_000);
+      });
+    }
+    if (last !== undefined) this.after[router] = last;
     this.#giveUp(receivedAt);
+    this.#forget(receivedAt);
   }
 
   /** Returns the statistics for each second of the last minutes, up to the last complete one. */
   seconds(now: number): readonly TrafficSecond[] {
     this.#giveUp(now);
-    this.#forget(now);
     const last = Math.floor(now / secondMs) - 1;
     return Array.from({ length: secondsShown }, (_, place) => this.#describe(last - secondsShown + 1 + place));
+  }
+
+  /** Returns the statistics of the complete seconds from `from` on that had requests, oldest first. */
+  history(from: number, now: number): readonly TrafficSecond[] {
+    this.#giveUp(now);
+    const [first, current] = [Math.floor(from / secondMs), Math.floor(now / secondMs)];
+    return [...this.#seconds.keys()].filter((number) => number >= first && number < current)
+      .toSorted((one, other) => one - other).map((number) => this.#describe(number));
   }
 
   /** Sums the requests that ended between two timestamps, rounded to seconds. */
@@ -100,20 +121,18 @@ export class TrafficLine {
   }
 
   #count(request: RequestRecord, clockOffset: number): void {
-    if (notApplications.some((agent) => request.client.includes(agent))) return;
+    if (!isApplication(request.client)) return;
     const [began, ended] = [request.began - clockOffset, request.ended - clockOffset];
     const second = this.#secondAt(Math.floor(ended / secondMs));
-    second.cached = undefined;
     const callId = request.invocation === null ? undefined : `${request.client}\n${request.invocation}`;
     const before = callId === undefined ? undefined : this.#open.get(callId);
     if (before !== undefined && callId !== undefined) {
       this.#open.delete(callId);
       if (before.isFailed) before.second.failed--;
       before.second.retries++;
-      before.second.cached = undefined;
     }
     const first = before?.began ?? began;
-    if (second.durations.length < durationsMax) second.durations.push(ended - first);
+    addDuration(second, ended - first);
     if (!isFailure(request)) return void second.answered++;
     // Without an invocation id, a retry cannot be distinguished from a new call.
     if (callId === undefined) second.failed++;
@@ -125,14 +144,13 @@ export class TrafficLine {
       if (call.isFailed || call.ended > now - nextAttemptMs) continue;
       call.isFailed = true;
       call.second.failed++;
-      call.second.cached = undefined;
     }
   }
 
   #secondAt(number: number): Second {
     const known = this.#seconds.get(number);
     if (known !== undefined) return known;
-    const second: Second = { answered: 0, failed: 0, retries: 0, durations: [], cached: undefined };
+    const second: Second = { answered: 0, failed: 0, retries: 0, longestMs: 0, durations: [], percentiles: undefined };
     this.#seconds.set(number, second);
     return second;
   }
@@ -143,18 +161,38 @@ export class TrafficLine {
     if (second === undefined) {
       return { from, answered: 0, failed: 0, retries: 0, medianMs: null, p99Ms: null, longestMs: null };
     }
-    const { answered, failed, retries, durations } = second;
-    const rank = (percentile: number): number | null => {
-      const value = percentileOf(durations, percentile);
-      return value === undefined ? null : Math.round(value * 10) / 10;
-    };
-    second.cached ??= { from, answered, failed, retries, medianMs: rank(50), p99Ms: rank(99), longestMs: rank(100) };
-    return second.cached;
+    const { answered, failed, retries, longestMs } = second;
+    return { from, answered, failed, retries, ...percentilesOf(second), longestMs: toTenths(longestMs) };
   }
 
   #forget(now: number): void {
-    const oldest = Math.floor(now / secondMs) - secondsShown;
-    for (const number of this.#seconds.keys()) if (number < oldest) this.#seconds.delete(number);
-    for (const [callId, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(callId);
+    const oldest = Math.floor(now / secondMs) - secondsKept;
+    for (const [number, second] of this.#seconds) {
+      if (number < oldest) this.#seconds.delete(number);
+      if (second.durations === undefined || number * secondMs > now - samplesKeptMs) continue;
+      percentilesOf(second);
+      second.durations = undefined;
+    }
+    for (const [name, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(name);
   }
+}
+
+function isApplication(client: string): boolean {
+  return !notApplications.some((agent) => client.includes(agent));
+}
+
+function addDuration(second: Second, ms: number): void {
+  second.longestMs = Math.max(second.longestMs, ms);
+  if (second.durations === undefined || second.durations.length >= durationsMax) return;
+  second.durations.push(ms);
+  second.percentiles = undefined;
+}
+
+function percentilesOf(second: Second): Pick<TimeBucket, "medianMs" | "p99Ms"> {
+  const rank = (percentile: number): number => toTenths(percentileOf(second.durations ?? [], percentile) ?? 0);
+  return (second.percentiles ??= { medianMs: rank(50), p99Ms: rank(99) });
+}
+
+function toTenths(ms: number): number {
+  return Math.round(ms * 10) / 10;
 }

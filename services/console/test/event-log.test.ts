@@ -29,6 +29,7 @@ function current(fault: Fault, since: number, processes: readonly string[]): Cur
 }
 
 const sentences = (log: EventLog): readonly string[] => log.events.map(({ sentence }) => sentence);
+const bands = (log: EventLog) => log.faults.map(({ sentence, since, ended }) => [sentence, since, ended]);
 
 test("a killed node's event is extended with the missing leaders, the failover time, and what applications saw", () => {
   const log = new EventLog();
@@ -49,7 +50,7 @@ test("a killed node's event is extended with the missing leaders, the failover t
   log.observe({ status: status(20_000, ["node-1", "node-3", "node-3"], { "node-2": "silent" }), faults: [], traffic });
   log.observe({ status: status(21_000, ["node-1", "node-3", "node-3"]), faults: [], traffic });
   assert.equal(sentences(log)[0], "node-2 is running again");
-  assert.deepEqual(log.faults, [{ sentence: "az-2 is killed", since: 10_000, ended: 20_000 }]);
+  assert.deepEqual(bands(log), [["az-2 is killed", 10_000, 20_000]]);
 });
 
 test("without a majority the log says how much has no leader, and when all have one again", () => {
@@ -91,4 +92,24 @@ test("what happened between polls has the cluster's timestamp, and is sorted by 
     [20_000, "Table Carts was created"],
     [1_000, "each write to the disk of node-1 takes 50 ms longer"],
   ]);
+});
+
+test("the agents' history adds the faults between two polls once, and gives the others their exact end", () => {
+  const log = new EventLog();
+  const [short, long] = [1_000, 4_000].map((since) => current({ kind: "kill", target: "az-2" }, since, ["node-2"]));
+  const ended = [{ ...short!, ended: 1_300 }, { ...long!, ended: 6_500 }];
+  const traffic = () => quiet;
+  log.observe({ status: status(0, ["node-2"]), faults: [], traffic });
+  log.observe({ status: status(5_000, ["node-1"]), faults: [long!], ended: ended.slice(0, 1), traffic });
+  log.observe({ status: status(9_000, ["node-1"]), faults: [], ended, traffic });
+  assert.deepEqual(bands(log), [["az-2 is killed", 1_000, 1_300], ["az-2 is killed", 4_000, 6_500]]);
+  assert.deepEqual(sentences(log),
+    ["az-2 is killed; 1 leader moved in at most 1.0 s", "Ended after 0.3 s: az-2 is killed", "az-2 is killed"]);
+});
+
+test("thousands of routine events do not displace the event of a fault", () => {
+  const log = new EventLog();
+  log.note(0, "az-2 is killed", "bad");
+  for (let at = 1; at <= 3_000; at++) log.note(at, `Table T${at} was created`);
+  assert.deepEqual([log.events.length, sentences(log).at(-1)], [2_000, "az-2 is killed"]);
 });

@@ -54,3 +54,18 @@ test("a slow response does not distort the router's clock offset", () => {
   line.take(records("a", 10_000, request(1, 9_900)), 11_000, 9_990);
   assert.equal(line.sum(9_000, 9_000).answered, 1);
 });
+
+test("the seconds with requests are kept for an hour, with their percentiles", () => {
+  const line = new TrafficLine();
+  const successes = [
+    { userAgent: "app", agesMs: [900, 800, 700], durationsUs: [1_000, 2_000, 9_000] },
+    { userAgent: consoleAgent, agesMs: [900], durationsUs: [50_000] },
+  ];
+  line.take({ ...records("a", 10_000), successes, last: 4 }, 10_000);
+  assert.equal(line.after["router-1"], 4);
+  line.take(records("a", 3_609_000), 3_609_000);
+  assert.deepEqual(line.history(0, 3_609_000),
+    [{ from: 9_000, answered: 3, failed: 0, retries: 0, medianMs: 2, p99Ms: 9, longestMs: 9 }]);
+  line.take(records("a", 3_611_000), 3_611_000);
+  assert.deepEqual(line.history(0, 3_611_000), []);
+});

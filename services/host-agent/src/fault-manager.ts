@@ -2,14 +2,15 @@
 // killed, stopped or paused then run again. Any other fault is injected by the process itself, which is notified when
 // the fault begins and ends (fault-notifier.ts). If a killed process is started by a command, its fault is removed.
 //
-// A fault replaces an active one with the same id (packages/faults, fault-names.ts).
+// A fault replaces an active one with the same id (packages/faults, fault-names.ts). Ended faults are remembered
+// for the console's timeline.
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import type { ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
+import type { EndedFault, ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
 import type { FaultRequest } from "./read-fault-request.ts";
 
 export interface FaultManagerDeps {
@@ -37,10 +38,13 @@ interface Entry {
   readonly endsAt: number | null;
   readonly end: Timer | undefined;
   readonly injections: Map<string, Injection>;
+  /** All processes that the fault affected, including those in which it has ended. */
+  readonly processes: readonly string[];
 }
 
 /** The limit on faults delivered to processes, because a new process gets them in one environment variable. */
 export const deliveredFaultsMax = 100;
+const endedFaultsMax = 1_000;
 
 /** The state in which a process fault keeps its process. */
 const stateAfter: { readonly [Kind in FaultKind]?: ProcessState } =
@@ -49,9 +53,16 @@ const stateAfter: { readonly [Kind in FaultKind]?: ProcessState } =
 export class FaultManager {
   readonly #deps: FaultManagerDeps;
   readonly #entries = new Map<string, Entry>();
+  readonly #ended: EndedFault[] = [];
+  #endedCount = 0;
 
   constructor(deps: FaultManagerDeps) {
     this.#deps = deps;
+  }
+
+  /** The number of faults that have ended, which tells a reader whether `listEnded` has changed. */
+  get endedCount(): number {
+    return this.#endedCount;
   }
 
   canAccept(fault: Fault): boolean {
@@ -66,14 +77,14 @@ export class FaultManager {
     const { clock, log, reportOf } = this.#deps;
     const id = nameOf(fault);
     const before = this.#entries.get(id);
-    before?.end?.cancel();
+    if (before !== undefined) this.#finish(id, before);
     const injections = new Map(before?.injections);
     for (const name of names) {
       const others = peers && [...new Set([...injections.get(name)?.peers ?? [], ...peers])].toSorted();
       injections.set(name, { peers: others, starts: reportOf(name).starts });
     }
     this.#entries.set(id, {
-      fault, injections,
+      fault, injections, processes: [...injections.keys()].toSorted(),
       since: clock.wallNow(),
       endsAt: forMs === null ? null : clock.now() + forMs,
       end: forMs === null ? undefined : clock.after(forMs, () => void this.end(id)),
@@ -92,6 +103,20 @@ export class FaultManager {
     }));
   }
 
+  /** Returns the most recently ended faults, in the order in which they ended. */
+  listEnded(): readonly EndedFault[] {
+    this.#forgetEnded();
+    return this.#ended;
+  }
+
+  /** Remembers a fault that ends now. A restart is never active, and appears only here. */
+  remember({ fault, processes, since }: Pick<EndedFault, "fault" | "processes" | "since">): void {
+    const ended = this.#deps.clock.wallNow();
+    this.#ended.push({ id: nameOf(fault), fault, processes, since, ended });
+    this.#endedCount++;
+    if (this.#ended.length > endedFaultsMax) this.#ended.shift();
+  }
+
   /** Returns the faults that the process itself must inject. */
   faultsOf(name: string): readonly DeliveredFault[] {
     this.#forgetEnded();
@@ -107,6 +132,7 @@ export class FaultManager {
 
   /** Returns the processes from which this one is cut off in both directions. */
   cutFrom(name: string): readonly string[] {
+    this.#forgetEnded();
     const cuts = [...this.#entries.values()].filter(({ fault }) => fault.kind === "cut" && fault.oneWay !== true);
     return [...new Set(cuts.flatMap(({ injections }) => injections.get(name)?.peers ?? []))].toSorted();
   }
@@ -143,8 +169,7 @@ export class FaultManager {
     this.#forgetEnded();
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
-    entry.end?.cancel();
-    this.#entries.delete(id);
+    this.#finish(id, entry);
     this.#deps.log.info("a fault ends", { fault: describeFault(entry.fault) });
     const names = [...entry.injections.keys()];
     if (!(entry.fault.kind in stateAfter)) return this.#notify(names);
@@ -153,13 +178,20 @@ export class FaultManager {
     await Promise.all(names.filter((name) => !isHeldDown(name)).map((name) => this.#deps.revive(name)));
   }
 
+  #finish(id: string, entry: Entry): void {
+    entry.end?.cancel();
+    this.#entries.delete(id);
+    this.remember(entry);
+  }
+
   async #notify(names: readonly string[]): Promise<void> {
     await Promise.all(names.map((name) => this.#deps.notify(name)));
   }
 
   /** Removes the faults that a command or the process itself has ended. */
   #forgetEnded(): void {
-    for (const [id, { fault, injections, end }] of this.#entries) {
+    for (const [id, entry] of this.#entries) {
+      const { fault, injections } = entry;
       for (const [name, { starts }] of injections) {
         const now = this.#deps.reportOf(name);
         const state = stateAfter[fault.kind];
@@ -167,9 +199,7 @@ export class FaultManager {
         const isOver = state === undefined ? hasFailed : now.state !== state;
         if (isOver) injections.delete(name);
       }
-      if (injections.size > 0) continue;
-      end?.cancel();
-      this.#entries.delete(id);
+      if (injections.size === 0) this.#finish(id, entry);
     }
   }
 }

@@ -11,8 +11,9 @@
 //                                                    only the network faults between it and `from`
 //                                                    { id } ends one fault
 //                                                    {} ends all, and starts all processes → HealReport
-//   GET  /faults                                     → { faults: CurrentFault[] }
-//   POST /faults                                     an AgentRequest → the same, with the new fault
+//   GET  /faults                                     → { faults: CurrentFault[], endedCount }
+//   GET  /faults/ended                               → { faults: EndedFault[] }
+//   POST /faults                                     an AgentRequest → { faults }, with the new fault
 //   POST /reload                                     reads the manifest again → { processes }: starts added processes,
 //                                                    stops removed ones, and leaves the others running
 //   POST /shutdown                                   stops everything and ends the agent
@@ -112,7 +113,12 @@ class Agent implements HostAgent {
   readonly handler: HttpHandler = async (request) => {
     const { method, path, body } = request;
     if (method === "GET" && (path === "/processes" || path === "/health")) return { status: 200, body: this.#reply() };
-    if (method === "GET" && path === "/faults") return { status: 200, body: { faults: this.#manager.list() } };
+    if (method === "GET" && path === "/faults") {
+      return { status: 200, body: { faults: this.#manager.list(), endedCount: this.#manager.endedCount } };
+    }
+    if (method === "GET" && path === "/faults/ended") {
+      return { status: 200, body: { faults: this.#manager.listEnded() } };
+    }
     if (method !== "POST") return failure(404, `There is no ${method} ${path} here.`);
     if (path === "/shutdown") {
       await this.shutdown();
@@ -169,9 +175,14 @@ class Agent implements HostAgent {
     const { names, fault: { kind } } = request;
     if (kind === "pause" && !this.#deps.processes.canPause) return cannotPause;
     if (!this.#manager.canAccept(request.fault)) return tooMany;
+    const since = this.#deps.clock.wallNow();
     if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
-    if (kind === "restart") await Promise.all(names.map((name) => this.#settled(name)));
-    else await this.#manager.begin(request);
+    if (kind === "restart") {
+      await Promise.all(names.map((name) => this.#settled(name)));
+      this.#manager.remember({ fault: request.fault, processes: names, since });
+    } else {
+      await this.#manager.begin(request);
+    }
     return undefined;
   }
 

@@ -174,3 +174,14 @@ test("operators read and configure the request log over HTTP, and get errors for
   for (const wrong of ["after=x", "limit=10001", "after=-1"]) assert.equal(ask("GET", wrong).status, 400, wrong);
   for (const wrong of ["", "detail=all", "detail=full&forMs=3600001"]) assert.equal(ask("POST", wrong).status, 400, wrong);
 });
+
+test("the brief form reduces first attempts that succeeded to their times, and lists the others without bodies", () => {
+  const { recorder, note } = startRecorder("full");
+  for (const attempt of [1, 1, 2, 1]) {
+    note("PutItem", put, { "amz-sdk-invocation-id": "c", "amz-sdk-request": `attempt=${attempt}`, "user-agent": "sdk" });
+  }
+  const { missed, last, successes, requests } = recorder.readBrief(0, 10);
+  assert.deepEqual([missed, last, successes], [1, 4, [{ userAgent: "sdk", agesMs: [3, 0], durationsUs: [1_500, 1_500] }]]);
+  assert.deepEqual(requests.map(({ number, input }) => [number, input]), [[3, undefined]]);
+  assert.deepEqual([recorder.readBrief(1, 2).last, recorder.readBrief(4, 10).last], [3, 4]);
+});

@@ -18,7 +18,8 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
         return badRequest(`Give a request number and a limit of at most ${limitMax}: GET ` +
           `/requests?after=17&limit=1000`);
       }
-      return { status: 200, json: recorder.read(after, limit) };
+      const isBrief = query.get("brief") === "true";
+      return { status: 200, json: isBrief ? recorder.readBrief(after, limit) : recorder.read(after, limit) };
     },
     "POST /requests": ({ query }) => {
       const detail = recordDetails.find((each) => each === query.get("detail"));

@@ -144,6 +144,11 @@ function readInput(input: string, encoding: OptionalText): string {
   }
 }
 
+/** Whether the request succeeded and is known not to be a retry. */
+export function isFirstSuccess({ status, invocation, attempts }: RecordedRequest): boolean {
+  return status === 200 && (attempts === undefined ? invocation === undefined : attemptIn(attempts) === 1);
+}
+
 /** The SDKs count from 1 in one header ("attempt=2; max=3") and from 0 in the others ("1/28/495"). */
 function attemptIn(text: string): number {
   const attempt = /(?:^|;)\s*attempt=(\d{1,4})/.exec(text)?.[1];

@@ -8,12 +8,12 @@ import type { KeyUse } from "@azimuth/aws-services/cloudwatch/insight-rules.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
-import type { RecordDetail, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { BriefRequests, RecordDetail, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
 import { keyText } from "./item-keys.ts";
-import { describeRequest, toRecordedRequest, type RecordedRequest } from "./recorded-request.ts";
+import { describeRequest, isFirstSuccess, toRecordedRequest, type RecordedRequest } from "./recorded-request.ts";
 import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
 
@@ -102,6 +102,30 @@ export class Recorder {
     const { router, clock } = this.#options;
     const now = this.#startedAt + clock.now();
     return { router, run: this.#run, detail: this.detail, now, missed: first - last - 1, requests };
+  }
+
+  /** Like `read`, but reduces most requests to two integers. */
+  readBrief(after: number, limit: number): BriefRequests {
+    const page = this.read(after, 0);
+    const first = Math.max(after > this.#newest ? 1 : after + 1, this.#oldest);
+    const last = Math.min(this.#newest, first + limit - 1);
+    const requests: RequestRecord[] = [];
+    const successesByAgent = new Map<string, { userAgent: string; agesMs: number[]; durationsUs: number[] }>();
+    for (let number = first; number <= last; number++) {
+      const recorded = this.#ring.get(number);
+      if (!isFirstSuccess(recorded)) {
+        requests.push(describeRequest({ ...recorded, keys: [], documents: undefined }, number, this.#startedAt));
+        continue;
+      }
+      const { userAgent = "", began, ended } = recorded;
+      let successes = successesByAgent.get(userAgent);
+      if (successes === undefined) {
+        successesByAgent.set(userAgent, (successes = { userAgent, agesMs: [], durationsUs: [] }));
+      }
+      successes.agesMs.push(Math.round(page.now - this.#startedAt - ended));
+      successes.durationsUs.push(Math.round((ended - began) * 1_000));
+    }
+    return { ...page, requests, last, successes: [...successesByAgent.values()] };
   }
 
   /** Returns the hot keys among the recorded requests. */

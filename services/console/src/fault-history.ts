@@ -1,0 +1,68 @@
+// Reads the faults that have ended from the host agents. An agent remembers them with their start and end, so a reader
+// misses none, however short it was and however rarely the reader polls.
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import { mergeFaults } from "@azimuth/faults/fault-names.ts";
+import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
+import { askAgents } from "@azimuth/operator/ask-agents.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { listAt, numberAt } from "@azimuth/operator/json-fields.ts";
+import type { FaultSources } from "@azimuth/operator/send-fault.ts";
+
+export interface FaultChanges {
+  readonly active: readonly CurrentFault[];
+  /** All ended faults that the agents remember; empty if none has ended since the previous poll. */
+  readonly ended: readonly EndedFault[];
+}
+
+export class FaultHistoryReader {
+  readonly #fetchJson: FetchJson;
+  readonly #sources: FaultSources;
+  /** The agents' counts of ended faults, as of the last complete read. */
+  #known = "";
+
+  constructor(fetchJson: FetchJson, sources: FaultSources) {
+    this.#fetchJson = fetchJson;
+    this.#sources = sources;
+  }
+
+  /** Whether a fault is active, or one has ended since the last `poll`. */
+  async hasNews(): Promise<boolean> {
+    const { active, latest } = await this.#readActive();
+    return active.length > 0 || latest !== this.#known;
+  }
+
+  async poll(): Promise<FaultChanges> {
+    const { active, latest } = await this.#readActive();
+    if (latest === this.#known) return { active, ended: [] };
+    const history = await askAgents(this.#fetchJson, this.#sources, { method: "GET", path: "/faults/ended" });
+    if (history.problems.length === 0) this.#known = latest;
+    const ended = mergeEnded(history.replies.flatMap((reply) => listAt(reply, "faults") as readonly EndedFault[]));
+    // A fault on the processes of several agents lasts until it has ended on all of them.
+    const isActive = (fault: EndedFault) => active.some(({ id, since }) => id === fault.id && since < fault.ended);
+    return { active, ended: ended.filter((fault) => !isActive(fault)) };
+  }
+
+  async #readActive(): Promise<{ readonly active: readonly CurrentFault[]; readonly latest: string }> {
+    const { replies } = await askAgents(this.#fetchJson, this.#sources, { method: "GET", path: "/faults" });
+    return {
+      active: mergeFaults(replies.map((reply) => listAt(reply, "faults") as readonly CurrentFault[])),
+      latest: replies.flatMap((reply) => numberAt(reply, "endedCount") || []).toSorted((a, b) => a - b).join(),
+    };
+  }
+}
+
+/** Merges the agents' parts of one fault, which have the same id and overlap in time. */
+function mergeEnded(parts: readonly EndedFault[]): readonly EndedFault[] {
+  const merged: EndedFault[] = [];
+  for (const part of parts.toSorted((one, other) => one.since - other.since)) {
+    const position = merged.findLastIndex(({ id }) => id === part.id);
+    const known = merged[position];
+    if (known === undefined || known.ended <= part.since) {
+      merged.push(part);
+      continue;
+    }
+    const processes = [...new Set([...known.processes, ...part.processes])].toSorted();
+    merged[position] = { ...known, processes, ended: Math.max(known.ended, part.ended) };
+  }
+  return merged;
+}

@@ -58,7 +58,7 @@ const askConsole = async (path: string) => (await fetch(new URL(path, readLocalC
 test("the console's first visitor sees the five zone kills of a drill from the command line", { timeout: 180_000 }, async () => {
   const zones = ["az-1", "az-2", "az-3", "az-1", "az-2"];
   writeFileSync(join(folder, "five.yaml"), `name: five
-load: counter
+load: { counter: 20 }
 steady: 1s
 steps: [${zones.map((zone, position) => `{ at: ${position * 1_500}ms, fault: kill, target: ${zone}, for: 300ms }`).join(", ")}]
 recovery: 1s

@@ -239,11 +239,23 @@ test("a changed manifest starts added processes and stops removed ones, even fau
     ["node-1 running 1", "router-1 running 1", "console running 1", "node-7 running 1"]);
   assert.deepEqual(processes.signals.filter(({ signal }) => signal === "SIGTERM").map(({ name }) => name), ["node-2"]);
   const { body } = await agent.handler({ method: "GET", path: "/faults", headers: {}, body: undefined });
-  assert.deepEqual(body, { faults: [] });
+  assert.deepEqual(body, { faults: [], endedCount: 1 });
   assert.equal((await post("/kill", { target: "az-2" })).status, 200);
 });
 
 test("an agent without a manifest has nothing to read again", async () => {
   const { post } = setUp();
   assert.equal((await post("/reload", {})).status, 409);
+});
+
+test("ended faults are remembered, whether they timed out, were ended by a command, or were restarts", async () => {
+  const { agent, post, clock } = setUp();
+  await agent.startAll();
+  await post("/faults", { kind: "slow-disk", target: "node-2", ms: 50, forMs: 5_000 });
+  clock.fire();
+  await post("/kill", { target: "az-1" });
+  await post("/start", { target: "az-1" });
+  await post("/restart", { target: "node-2" });
+  assert.deepEqual(faultsOf(await agent.handler({ method: "GET", path: "/faults/ended", headers: {}, body: undefined })),
+    ["slow-disk node-2: node-2", "kill az-1: node-1 node-4", "restart node-2: node-2"]);
 });

@@ -25,6 +25,7 @@ const programs = {
   "request-router": "services/request-router/src/main.ts",
   "function-thread": "packages/aws-services/src/lambda/functions/real-function-thread.ts",
   console: "services/console/src/main.ts",
+  "single-process": "packages/local-cluster/src/single-process/main.ts",
   "keep-cluster": "packages/cli/src/keep-cluster.ts",
 };
 

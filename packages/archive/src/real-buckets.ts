@@ -1,19 +1,26 @@
 // Opens the buckets that a process is configured with.
+import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import { KeyProblem, type ClusterKey } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import type { BucketSettings } from "./bucket-flags.ts";
 import { encryptStore, type ArchiveEncryption, type EncryptedStore } from "./encrypted-store.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "./object-store.ts";
 import { createRealFolderStore } from "./real-folder-store.ts";
 import { createRealS3Store } from "./real-s3-store.ts";
+import { storeWithin } from "./scoped-store.ts";
+
+export interface ProcessBuckets extends BucketSettings {
+  /** The scope of the process that uses the buckets. */
+  readonly scope?: ProcessScope;
+}
 
 /** Opens the store in which tables are archived; returns undefined if there is none. */
-export function openRealArchive(settings: BucketSettings): ObjectStore | undefined {
+export function openRealArchive(settings: ProcessBuckets): ObjectStore | undefined {
   return settings.archive === undefined ? undefined : openRealBuckets(settings).open(settings.archive);
 }
 
 /** Opens the archive, encrypting the objects of tables as soon as the cluster has a key. */
 export function openEncryptedArchive(
-  settings: BucketSettings, clusterKey: () => ClusterKey | undefined, rest: Omit<ArchiveEncryption, "keyOf">,
+  settings: ProcessBuckets, clusterKey: () => ClusterKey | undefined, rest: Omit<ArchiveEncryption, "keyOf">,
 ): EncryptedStore | undefined {
   const store = openRealArchive(settings);
   const keyOf = (): Uint8Array | undefined => {
@@ -26,12 +33,12 @@ export function openEncryptedArchive(
   return store && encryptStore(store, { ...rest, keyOf });
 }
 
-export function openRealBuckets({ folders, s3 }: BucketSettings): Buckets {
+export function openRealBuckets({ folders, s3, scope }: ProcessBuckets): Buckets {
   return {
     open(name) {
       const folder = folders.get(name);
-      if (folder !== undefined) return createRealFolderStore(folder);
-      return s3 === undefined ? undefined : createRealS3Store(s3, name);
+      const store = folder === undefined ? s3 && createRealS3Store(s3, name) : createRealFolderStore(folder);
+      return store && scope ? storeWithin(scope, store) : store;
     },
   };
 }

@@ -13,10 +13,12 @@ import type { HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { parseOptionObject } from "@azimuth/operator/options/parse-options.ts";
 import {
   killLocalCluster, startLocalCluster, stopLocalCluster, type StartedCluster,
 } from "@azimuth/local-cluster/local-cluster.ts";
+import { isSingleProcess } from "@azimuth/local-cluster/local-plan.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import type { KeptSearch, SearchRequest } from "./explore/kept-search.ts";
 import type { VerdictOptions } from "./start-cluster.ts";
@@ -27,9 +29,9 @@ const actMs = 60_000;
 const statusMs = 2_000;
 
 interface Kept {
-  readonly directory: string;
-  readonly isTemporary: boolean;
-  readonly started: Promise<StartedCluster>;
+  readonly started: Promise<StartedCluster & { readonly directory: string }>;
+  /** Stops the cluster, also one that failed to start, and deletes a temporary directory. */
+  stop(): Promise<void>;
 }
 
 let kept: Kept | undefined;
@@ -99,17 +101,36 @@ async function finishVerdict(): Promise<unknown> {
 
 async function start({ directory: given, ...values }: Readonly<Record<string, unknown>>): Promise<unknown> {
   const options = resolvePaths({ reads: "latest", ...parseOptionObject(values) }, process.cwd());
-  const isTemporary = given === undefined;
-  const directory = isTemporary ? mkdtempSync(join(tmpdir(), "azimuth-")) : resolve(String(given));
-  const started = startLocalCluster({ ...options, directory, freePorts: true });
-  kept = { directory, isTemporary, started };
-  const { cluster, credentials, alreadyRan } = await started;
+  const path = given === undefined ? undefined : resolve(String(given));
+  kept = isSingleProcess(options) ? keepInThisProcess(options, path) : keepProcesses(options, path);
+  const { cluster, credentials, alreadyRan, directory } = await kept.started;
   if (alreadyRan) {
     kept = undefined;
     throw new Error(`A cluster is already running in ${directory}.`);
   }
   const { endpoint, region, console } = cluster;
   return { endpoint, region, console, directory, credentials: credentials ?? anyKey };
+}
+
+function keepInThisProcess(options: ClusterOptions, directory: string | undefined): Kept {
+  const started = import("@azimuth/local-cluster/single-process/start-single-process.ts")
+    .then(({ startSingleProcess }) => startSingleProcess({ ...options, directory }));
+  return { started, stop: () => started.then((cluster) => cluster.stop(), () => undefined) };
+}
+
+function keepProcesses(options: ClusterOptions, given: string | undefined): Kept {
+  const isTemporary = given === undefined;
+  const directory = given ?? mkdtempSync(join(tmpdir(), "azimuth-"));
+  const started = startLocalCluster({ ...options, directory, freePorts: true }).then((one) => ({ ...one, directory }));
+  return {
+    started,
+    async stop() {
+      await started.catch(() => undefined);
+      if (isTemporary) await killLocalCluster(directory);
+      await stopLocalCluster(directory);
+      if (isTemporary) rmSync(directory, { recursive: true, force: true });
+    },
+  };
 }
 
 /** Returns the body of a successful response, and throws the error of any other. */
@@ -121,12 +142,7 @@ function done({ status, body }: HttpReply): unknown {
 function end(): Promise<void> {
   ending ??= (async () => {
     await (await search)?.stop();
-    if (kept === undefined) return;
-    const { directory, isTemporary, started } = kept;
-    await started.catch(() => undefined);
-    if (isTemporary) await killLocalCluster(directory);
-    await stopLocalCluster(directory);
-    if (isTemporary) rmSync(directory, { recursive: true, force: true });
+    await kept?.stop();
   })();
   return ending;
 }

@@ -28,6 +28,10 @@ export interface StartClusterOptions {
   readonly reads?: "latest" | "real" | "worst" | "kind";
   /** "enforce" throttles requests that exceed a table's or a partition's limits. "count", the default, only meters. */
   readonly capacity?: "count" | "enforce";
+  /** Runs the nodes, routers and console in one process, which starts faster and needs less memory. */
+  readonly singleProcess?: boolean;
+  /** Keeps all data in memory until the cluster stops, and needs no native module. It implies `singleProcess`. */
+  readonly inMemory?: boolean;
   /** Listens for other machines on the endpoint and on the console, which then requires a login. */
   readonly shared?: boolean;
   /** Requires a client certificate on all ports but the endpoint and the console. A directory remembers this. */

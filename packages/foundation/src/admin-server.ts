@@ -7,6 +7,8 @@ import type { IncomingMessage, Server } from "node:http";
 import { createServer } from "./real-http.ts";
 import type { Logger } from "./logger.ts";
 import { findForeign, isExemptFromHostRule, isOnThisMachine, operatorsPorts } from "./operators-port.ts";
+import { whenRunning, wholeProcess, type ProcessScope } from "./scope/process-scope.ts";
+import { closeAtEnd } from "./scope/real-scoped-server.ts";
 import { needsCertificate } from "./tls/plain-routes.ts";
 import { isOfAnotherUser } from "./tls/real-caller.ts";
 import { acceptMembers, isFromMember, lacksCertificate } from "./tls/real-ports.ts";
@@ -45,7 +47,7 @@ class RouteError extends Error {
   }
 }
 
-interface AdminOptions {
+export interface AdminOptions {
   readonly host: string;
   readonly port: number;
   readonly routes: AdminRoutes;
@@ -53,9 +55,11 @@ interface AdminOptions {
   readonly tls?: PortTls;
   /** The host names with dots that are served in addition to `host`. */
   readonly names?: readonly string[];
+  readonly scope?: ProcessScope;
 }
 
 export function startAdminServer(options: AdminOptions, listening: (port: number) => void): Server {
+  const { scope = wholeProcess } = options;
   const server = createServer((request, response) => {
     // new URL() would throw on targets that a client may well send, such as "//".
     const [path, search] = splitOnce(request.url ?? "/", "?");
@@ -77,7 +81,7 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
         || (isOnThisMachine(socket.remoteAddress, { host, origin }) && !(await isOfAnotherUser(socket)));
       return route({ query: new URLSearchParams(search), mayKnowSecrets, readJson: () => readJson(request) });
     };
-    respond()
+    whenRunning(scope).then(respond)
       .catch((error: unknown): AdminResponse => {
         if (error instanceof RouteError) return { status: error.status, json: { error: error.message } };
         // The client closed the connection in the middle of the body.
@@ -95,12 +99,13 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       });
   });
   acceptMembers(server, options.tls, (error) => options.log.error("TLS failed", { error: String(error) }));
+  closeAtEnd(scope, server);
   server.requestTimeout = requestTimeoutMs;
   server.headersTimeout = requestTimeoutMs;
-  server.on("error", (error) => {
+  server.on("error", (error) => scope.run(() => {
     options.log.error("the admin server cannot listen", { error: error.message });
     throw error;
-  });
+  }));
   server.listen(options.port, options.host, () => {
     const address = server.address();
     listening(typeof address === "object" && address !== null ? address.port : options.port);

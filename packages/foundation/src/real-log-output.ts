@@ -1,7 +1,7 @@
 // Writes log lines to standard output or to a file. A full disk or a closed pipe must not end the process. Lines that
 // cannot be written are therefore dropped and counted, and when writing works again, a line reports how many are
 // missing and why.
-import { fstatSync, openSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "./real-folders.ts";
 
@@ -37,10 +37,26 @@ export function createStandardOutput(): LogOutput {
   return createLogOutput((text, done) => void process.stdout.write(text, done));
 }
 
+export interface FileOutput extends LogOutput {
+  /** Closes the file. Later lines are dropped. */
+  close(): void;
+}
+
 /** Appends to the file at `path`, which is created with its folder. */
-export function createFileOutput(path: string): LogOutput {
+export function createFileOutput(path: string): FileOutput {
   makeFolders(dirname(path));
-  return createLogOutput(writerTo(openSync(path, "a")));
+  const descriptor = openSync(path, "a");
+  const output = createLogOutput(writerTo(descriptor));
+  let isOpen = true;
+  return {
+    write(lines) {
+      if (isOpen) output.write(lines);
+    },
+    close() {
+      if (isOpen) closeSync(descriptor);
+      isOpen = false;
+    },
+  };
 }
 
 /**

@@ -30,14 +30,19 @@ const heapFlags = [
   ...(isCheckout || nodeVersion === heapFlagsKnownThrough ? ["--external-memory-accounted-in-global-limit"] : []),
 ];
 
-/** Returns the arguments of `node` that start a service or `keep-cluster` from the installation in `folder`. */
+/** The sources of the programs that are not services. */
+const sourceByProgram: Readonly<Record<string, string>> = {
+  "keep-cluster": "packages/cli/src/keep-cluster.ts",
+  "single-process": "packages/local-cluster/src/single-process/main.ts",
+};
+
+/** Returns the arguments of `node` that start a service or one of those programs from the installation in `folder`. */
 export function programArguments(program: string, folder: string = root): readonly string[] {
-  const flags = program === "storage-node" || program === "request-router" ? heapFlags : [];
+  const flags = ["storage-node", "request-router", "single-process"].includes(program) ? heapFlags : [];
   if (isCheckout) {
-    const file = program === "keep-cluster" ? ["packages", "cli", "src", "keep-cluster.ts"]
-      : ["services", program, "src", "main.ts"];
+    const file = sourceByProgram[program] ?? `services/${program}/src/main.ts`;
     const finder = join(root, "scripts", "find-sources.cjs");
-    return [...flags, "--disable-warning=ExperimentalWarning", "--require", finder, join(folder, ...file)];
+    return [...flags, "--disable-warning=ExperimentalWarning", "--require", finder, join(folder, file)];
   }
   const lib = join(folder, "dist", "lib");
   const isOld = nodeVersion < polyfillsNeededBefore;
@@ -53,6 +58,4 @@ export const processEnvironment: Readonly<Record<string, string>> = {
   ...compileCache,
   // Otherwise glibc gives each thread a heap of its own, and keeps what is freed there.
   MALLOC_ARENA_MAX: "2",
-  // The search for its native binary slows each start, and message bodies contain few strings for it to decode.
-  MSGPACKR_NATIVE_ACCELERATION_DISABLED: "true",
 };

@@ -7,7 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
-import { compileCache, programArguments } from "./installation.ts";
+import { compileCache, processEnvironment, programArguments } from "./installation.ts";
 import { agentName, readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
 import { tlsFlag, type LocalCluster } from "./local-plan.ts";
 
@@ -57,12 +57,14 @@ export interface AgentProcess {
 /** Starts the agent in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
 export function spawnAgent(directory: string, cluster: LocalCluster): AgentProcess {
   const output = openSync(join(directory, "logs", `${agentName}.log`), "a");
-  const child = spawn(process.execPath, [
-    ...programArguments("host-agent"), "--name", cluster.cluster, "--listen", cluster.agents[0] ?? "",
-    "--manifest", join(directory, "cluster.json"), ...tlsFlag(cluster.tls),
-  ], {
+  const manifest = ["--manifest", join(directory, "cluster.json")];
+  const words = cluster.singleProcess === true ? [...programArguments("single-process"), ...manifest] : [
+    ...programArguments("host-agent"), "--name", cluster.cluster, "--listen", cluster.agents[0] ?? "", ...manifest,
+    ...tlsFlag(cluster.tls),
+  ];
+  const child = spawn(process.execPath, words, {
     cwd: parse(directory).root, detached: true, windowsHide: true, stdio: ["ignore", output, output],
-    env: { ...process.env, ...compileCache },
+    env: { ...process.env, ...(cluster.singleProcess === true ? processEnvironment : compileCache) },
   });
   closeSync(output);
   const agent = { ended: false };

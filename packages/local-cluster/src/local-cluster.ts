@@ -17,12 +17,13 @@ import { ensureAuthority } from "@azimuth/foundation/tls/real-certificates.ts";
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
 import { awaitService } from "./await-service.ts";
 import { lockDirectory } from "./directory-lock.ts";
-import { settleKeyOfStart } from "./local-key.ts";
+import { keyFileOf, nodeFolders, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
 import { killOrphans } from "./orphans.ts";
 import { agentReport, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
-  agentName, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster, type Credentials,
+  agentName, forgetInMemoryData, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster,
+  type Credentials,
 } from "./local-files.ts";
 import { localTopology, planLocalCluster, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
@@ -41,6 +42,13 @@ export interface StartOptions extends ClusterOptions {
   readonly notify?: (message: string) => void;
   /** The folder that contains services/, if it is not this installation. Tests put dummy services there. */
   readonly sources?: string;
+  /** Runs the agent of a plan in this process instead of a new one (single-process/start-single-process.ts). */
+  readonly embed?: (cluster: LocalCluster) => Promise<EmbeddedAgent>;
+}
+
+export interface EmbeddedAgent {
+  readonly fetchJson: FetchJson;
+  kill(): Promise<void>;
 }
 
 export interface StartedCluster {
@@ -75,12 +83,14 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
     const release = await lockDirectory(directory, (pid) =>
       options.notify?.(`Another command (process ${pid}) is using ${directory}; waiting for it.`));
     try {
+      const last = readLocalCluster(directory);
+      rejectStorageChange(options);
       settleKeyOfStart(options);
       const fetchJson = fetchJsonOf(directory);
-      const last = readLocalCluster(directory);
       rejectAccountChange(options, last);
       const report = last === undefined ? undefined : await agentReport(fetchJson, last);
       if (last === undefined || report === undefined) return await startAfresh(options, last);
+      if (options.embed !== undefined) throw new ClusterError(`A cluster is already running in ${directory}.`);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
       const repaired = nodes.every(({ state }) => state === "exited") ? undefined
         : await repairRunning(fetchJson, options, last);
@@ -95,9 +105,16 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   }
 }
 
+/** Rejects --in-memory where stored data would be hidden by an empty cluster with other credentials. */
+function rejectStorageChange({ inMemory, directory }: StartOptions): void {
+  if (inMemory !== true || (nodeFolders(directory).length === 0 && keyFileOf(directory) === undefined)) return;
+  throw new ClusterError(
+    `${directory} holds a cluster's data on disk: start it without --in-memory, or name another directory.`);
+}
+
 /** Rejects a change of account. Users, policies and keys refer to each other by ARN, so their denials would lapse. */
 function rejectAccountChange({ accountId, directory }: StartOptions, last: LocalCluster | undefined): void {
-  if (last === undefined || accountId === undefined) return;
+  if (last === undefined || last.inMemory === true || accountId === undefined) return;
   const kept = savedOptions(last).accountId ?? optionDefaults.accountId;
   if (accountId === kept) return;
   throw new ClusterError(`The cluster in ${directory} has the account ${kept}, which cannot be changed: ` +
@@ -107,8 +124,9 @@ function rejectAccountChange({ accountId, directory }: StartOptions, last: Local
 async function startAfresh(options: StartOptions, last: LocalCluster | undefined): Promise<StartedCluster> {
   const { directory } = options;
   // If RocksDB does not load, every node would exit, so report that before any is started.
-  await loadRocksDb();
+  if (options.inMemory !== true) await loadRocksDb();
   const killedOrphans = last === undefined ? [] : await killOrphans(directory, last);
+  if (last?.inMemory === true) forgetInMemoryData(directory);
   if (last !== undefined && last.tls === undefined && options.auth !== false) {
     options.notify?.("An older version generated this cluster's root key, which can be guessed. It still works; " +
       "before others can reach the cluster, run `azimuth replace-root-key`.");
@@ -162,16 +180,19 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
   const { directory } = options;
   writeLocalCluster(directory, cluster);
   ensureAuthority(tlsFolder(directory));
-  const fetchJson = fetchJsonOf(directory);
   const logs = new StartLogs(directory, [agentName, ...cluster.processes.map(({ name }) => name)]);
-  const agent = spawnAgent(directory, cluster);
+  const embedded = await options.embed?.(cluster).catch(({ message }: Error) => {
+    throw new ProcessEnded("The agent did not start", logs.path(agentName), message);
+  });
+  const agent = embedded === undefined ? spawnAgent(directory, cluster) : undefined;
+  const fetchJson = embedded?.fetchJson ?? fetchJsonOf(directory);
   return untilServed(fetchJson, cluster, options, async () => {
-    if (agent.ended) throw logs.failure(agentName, "see below");
+    if (agent?.ended === true) throw logs.failure(agentName, "see below");
     const processes = (await agentReport(fetchJson, cluster))?.processes ?? [];
     // The agent restarts a crashed process, which would fail in the same way.
     const exited = processes.find(({ state, starts }) => state === "exited" || starts > 1);
     if (exited === undefined) return;
-    await shutDown(fetchJson, cluster);
+    await (embedded?.kill() ?? shutDown(fetchJson, cluster));
     throw logs.failure(exited.name, exited.lastExit ?? "");
   });
 }

@@ -90,6 +90,13 @@ export function forgetPids(directory: string): void {
   rmSync(join(directory, "pids"), { recursive: true, force: true });
 }
 
+/** Deletes what is left on disk of the data of an in-memory cluster that has stopped. */
+export function forgetInMemoryData(directory: string): void {
+  for (const path of [join(directory, archiveFolder), credentialsFile(directory)]) {
+    rmSync(path, { recursive: true, force: true });
+  }
+}
+
 /** Returns whether the archive folder holds backups or data for point-in-time recovery. */
 export function hasArchives(directory: string): boolean {
   const folder = join(directory, archiveFolder);

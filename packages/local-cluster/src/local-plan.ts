@@ -73,6 +73,9 @@ export interface LocalCluster {
   readonly tls?: PortTls | undefined;
   readonly inherited?: Inherited | undefined;
   readonly shared?: boolean | undefined;
+  /** True if the agent runs the services inside its own process (single-process/). */
+  readonly singleProcess?: boolean | undefined;
+  readonly inMemory?: boolean | undefined;
   /** The start options that the processes received. Absent in older plans; `savedOptions` reads both kinds. */
   readonly options?: ClusterOptions;
   readonly nodesPerZone: number;
@@ -115,6 +118,8 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
     tls: input.tls,
     inherited: input.inherited,
     shared: options.shared,
+    singleProcess: isSingleProcess(options) || undefined,
+    inMemory: options.inMemory,
     options: Object.fromEntries(received.map(({ name }) => [name, deployment.options[name]])),
     nodesPerZone: nodesPerZoneOf(topology.nodes),
     endpoint: `http://${localAddress(ports.endpoint)}`,
@@ -127,6 +132,10 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
     heldPorts: allPorts(ports),
     processes: specs.map((spec) => processOf(input, spec)),
   };
+}
+
+export function isSingleProcess({ singleProcess, inMemory }: ClusterOptions): boolean {
+  return singleProcess === true || inMemory === true;
 }
 
 export function localAddress(port = 0): string {
@@ -184,11 +193,13 @@ function deploymentOf({ cluster, run, topology, options, ports, directory }: Pla
   };
 }
 
-function processOf({ node, sources, tls, directory, restart = "on-crash" }: PlanInput, spec: ServiceSpec): ProcessSpec {
+function processOf(input: PlanInput, spec: ServiceSpec): ProcessSpec {
+  const { node, sources, tls, directory, options, restart = "on-crash" } = input;
+  const program = isSingleProcess(options) ? [] : programArguments(spec.kind, sources);
   return {
     ...spec,
     command: node,
-    arguments: [...programArguments(spec.kind, sources), ...spec.arguments, ...tlsFlag(tls)],
+    arguments: [...program, ...spec.arguments, ...tlsFlag(tls)],
     environment: processEnvironment,
     logFile: join(directory, "logs", `${spec.name}.log`),
     pidFile: join(directory, "pids", `${spec.name}.pid`),

@@ -8,10 +8,11 @@ import { defaultArchiveBucket, type LocalCluster } from "./local-plan.ts";
 /** Returns all options of the last start except `keyFile`, which local-key.ts stores. */
 export function savedOptions(cluster: LocalCluster): ClusterOptions {
   const { ports, nodesPerZone, routers, region, auth, shared, tls, strictSignatures } = cluster;
+  const { singleProcess, inMemory } = cluster;
   return {
     ...(cluster.options ?? optionsInArguments(cluster)),
     port: ports.endpoint, consolePort: ports.console, nodesPerZone, routers: routers.length,
-    region, auth, shared, strictTls: tls?.isStrict, strictSignatures,
+    region, auth, shared, strictTls: tls?.isStrict, strictSignatures, singleProcess, inMemory,
   };
 }
 

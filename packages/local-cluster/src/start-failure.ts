@@ -33,21 +33,21 @@ export class StartLogs {
   constructor(directory: string, names: readonly string[]) {
     this.#directory = directory;
     for (const name of names) {
-      const path = this.#path(name);
+      const path = this.path(name);
       this.#sizes.set(name, existsSync(path) ? statSync(path).size : 0);
     }
   }
 
   /** Returns the error for an unexpected exit. `how` is the exit code or signal. */
   failure(name: string, how: string): ProcessEnded {
-    const path = this.#path(name);
+    const path = this.path(name);
     const output = existsSync(path) ? readFileSync(path).subarray(this.#sizes.get(name) ?? 0).toString("utf8") : "";
     const message = messageFor(output, this.#directory) ?? lowSpaceWarning(this.#directory) ??
       `${name} exited while starting (${how})`;
     return new ProcessEnded(message, path, output);
   }
 
-  #path(name: string): string {
+  path(name: string): string {
     return join(this.#directory, "logs", `${name}.log`);
   }
 }

@@ -4,6 +4,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { type Address, formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
+import { whenRunning, wholeProcess, type ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import { createServer } from "@azimuth/foundation/real-http.ts";
 import { needsCertificate } from "@azimuth/foundation/tls/plain-routes.ts";
 import type { Certificates } from "@azimuth/foundation/tls/real-certificates.ts";
@@ -37,9 +38,11 @@ export interface HttpServerOptions {
   /** Headers that are added to every response. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly failed: (error: unknown) => void;
+  readonly scope?: ProcessScope;
 }
 
 export function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
+  const { scope = wholeProcess } = options;
   const server = createServer({ requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 });
   if (options.certificates === undefined) acceptMembers(server, options.tls, options.failed);
   else acceptHttps(server, options.certificates, options.failed);
@@ -48,7 +51,7 @@ export function startHttpServer(options: HttpServerOptions): Promise<HttpServer>
   server.on("connection", (socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
   server.maxConnections = connectionsMax;
   server.on("request", (request, response) => {
-    handle(options, request).then(
+    whenRunning(scope).then(() => handle(options, request)).then(
       (reply) => send(options, request, response, reply),
       (error: unknown) => {
         options.failed(error);
@@ -62,6 +65,7 @@ export function startHttpServer(options: HttpServerOptions): Promise<HttpServer>
     server.once("error", reject);
     server.listen({ host, port }, () => {
       server.off("error", reject);
+      scope.onEnd(() => closeServer(server, sockets));
       resolve({ address: listeningOn(), close: () => closeServer(server, sockets) });
     });
   });

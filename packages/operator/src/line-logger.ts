@@ -1,21 +1,32 @@
-// The logger of the host agent, which writes its few lines as JSON on standard output. The agent starts
-// before everything else of a local cluster, so it does not load the logging library that the other processes
-// use; the lines have the same form.
+// A logger without a library, for the programs whose start would wait for one: the host agent, the console and the
+// single-process cluster. Its lines have the same form as those of foundation's winston-logger.ts.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { stackOf, unexpectedMessage, type LogFields, type Logger } from "@azimuth/foundation/logger.ts";
+import type { LogLevel, WinstonLoggerConfig } from "@azimuth/foundation/winston-logger.ts";
 
-export function createLineLogger(clock: Clock, write: (line: string) => void, fields: LogFields): Logger {
-  const line = (level: string) => (message: string, more: LogFields = {}): void => {
-    const timestamp = new Date(clock.wallNow()).toISOString();
-    write(`${JSON.stringify({ timestamp, level, message, ...fields, ...more })}\n`);
+const levels: readonly LogLevel[] = ["debug", "info", "warn", "error"];
+
+export function createLineLogger(
+  clock: Clock, write: (line: string) => void, fields: LogFields,
+  options: Partial<Pick<WinstonLoggerConfig, "level" | "onUnexpected">> = {},
+): Logger {
+  const { level: lowest = "debug", onUnexpected } = options;
+  const line = (level: LogLevel) => (message: string, more: LogFields = {}): void => {
+    if (levels.indexOf(level) < levels.indexOf(lowest)) return;
+    const head = { timestamp: new Date(clock.wallNow()).toISOString(), level, message };
+    // The head comes first in the line, and no field replaces a member of it.
+    write(`${JSON.stringify(Object.assign({ ...head }, fields, more, head))}\n`);
   };
   return {
-    isDebugging: true,
+    isDebugging: lowest === "debug",
     debug: line("debug"),
     info: line("info"),
     warn: line("warn"),
     error: line("error"),
-    unexpected: (source, error, more) => line("error")(unexpectedMessage, { ...more, source, error: stackOf(error) }),
-    child: (more) => createLineLogger(clock, write, { ...fields, ...more }),
+    unexpected(source, error, more) {
+      line("error")(unexpectedMessage, { ...more, source, error: stackOf(error) });
+      onUnexpected?.(source, error);
+    },
+    child: (more) => createLineLogger(clock, write, { ...fields, ...more }, options),
   };
 }

@@ -52,6 +52,14 @@ const declarations = {
     type: "choice", placeholder: "MODE", choices: enforcements, default: "count", group: "common", processes: both,
     help: "Only meter consumed capacity (count), or also throttle requests that exceed a limit (enforce)",
   },
+  singleProcess: {
+    type: "boolean", default: false, group: "common",
+    help: "Run the nodes, routers and console in one process, which starts faster and needs less memory",
+  },
+  inMemory: {
+    type: "boolean", default: false, group: "common",
+    help: "Keep all data in memory until the cluster stops, without RocksDB; implies --single-process",
+  },
 
   shared: {
     type: "boolean", default: false,

@@ -4,7 +4,8 @@
 //
 // A receiver checks that a body has the expected members, and rejects it otherwise. The contents of those members are
 // trusted, because they come from a process of the same cluster.
-import { Packr } from "msgpackr";
+// This entry point loads no native module, which would slow each start; bodies have few strings for it to decode.
+import { Packr } from "msgpackr/pack";
 import type { Plain } from "./messages.ts";
 
 const packr = new Packr({ useRecords: false, mapsAsObjects: true, int64AsType: "number", moreTypes: false });

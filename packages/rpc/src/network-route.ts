@@ -2,7 +2,7 @@
 // /network?cut=node-1,router-1 names the peers that the process can no longer exchange messages with; `cut=` reconnects
 // it to all. This file also has `networkOf`, the name by which processes recognize their cluster.
 import type { AdminResponse, AdminRequest } from "@azimuth/foundation/admin-server.ts";
-import type { GrpcTransport } from "./grpc-transport.ts";
+import type { StreamTransport } from "./stream-transport.ts";
 
 /** Parses a comma-separated list of process names. */
 export function namesIn(text: string): readonly string[] {
@@ -17,7 +17,7 @@ export function networkOf({ cluster, instance }: { readonly cluster: string; rea
   return instance === "" ? cluster : `${cluster}/${instance}`;
 }
 
-export function networkRoute(transport: Pick<GrpcTransport, "cutOffFrom">) {
+export function networkRoute(transport: Pick<StreamTransport, "cutOffFrom">) {
   return ({ query }: AdminRequest): AdminResponse => {
     const cut = query.get("cut");
     if (cut === null) return { status: 400, json: { error: "Say from whom: POST /network?cut=node-1,node-2" } };

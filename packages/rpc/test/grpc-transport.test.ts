@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { connect } from "node:net";
 import * as grpc from "@grpc/grpc-js";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import type { GrpcTransport } from "@azimuth/rpc/grpc-transport.ts";
+import type { StreamTransport } from "@azimuth/rpc/stream-transport.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import { GrpcWorld, inWorld } from "./grpc-world.ts";
 import { notice, request } from "./sample-messages.ts";
@@ -140,7 +140,7 @@ inWorld("a short partition breaks the connection before any later message is del
   const two = await world.start("node-2");
   one.transport.send("node-2", notice("before"));
   await two.until(() => two.received.length === 1);
-  const network = world.transportByName.get("node-1") as GrpcTransport;
+  const network = world.transportByName.get("node-1") as StreamTransport;
   network.cutOffFrom(["node-2", "node-1"]);
   one.transport.send("node-2", notice("lost"));
   one.transport.send("node-1", notice("to itself"));

@@ -3,14 +3,15 @@ import { test } from "node:test";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { createGrpcTransport, type GrpcTransport, type GrpcTransportConfig } from "@azimuth/rpc/grpc-transport.ts";
+import { createGrpcTransport, type GrpcTransportConfig } from "@azimuth/rpc/grpc-transport.ts";
+import type { StreamTransport } from "@azimuth/rpc/stream-transport.ts";
 import { TestProcess, type World } from "./transport-conformance.ts";
 
 const clock = createRealClock();
 
 export class GrpcWorld implements World {
   readonly endpointByName = new Map<string, string>();
-  readonly transportByName = new Map<string, GrpcTransport>();
+  readonly transportByName = new Map<string, StreamTransport>();
   readonly faultsByName = new Map<string, ActiveFaults>();
   readonly #running = new Set<TestProcess>();
 

@@ -39,7 +39,15 @@ export interface RocksDbEngineOptions {
   readonly onFatal: (error: Error) => void;
 }
 
-export function openRocksDbEngine(options: RocksDbEngineOptions, done: (engine: Engine) => void): void {
+export interface RocksDbEngine extends Engine {
+  /**
+   * Releases the database without a flush, as the end of its process would: what was not flushed is lost. It also works
+   * after an error.
+   */
+  abandon(done: () => void): void;
+}
+
+export function openRocksDbEngine(options: RocksDbEngineOptions, done: (engine: RocksDbEngine) => void): void {
   const opened = (database: RocksDB): void => {
     options.log.debug("opened RocksDB", { path: options.path });
     done(createEngine(database, options));
@@ -77,7 +85,7 @@ interface QueuedWrite {
   readonly done: () => void;
 }
 
-function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOptions): Engine {
+function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOptions): RocksDbEngine {
   const calls = createNativeCalls(onFatal);
   const reader = createRocksDbReader(database, clock, calls);
   const writer = createWriter(database, calls);
@@ -148,6 +156,11 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
       calls.closeIterators();
       return calls.whenIdle(closeNative);
     },
+    abandon(done) {
+      closing = true;
+      calls.closeIterators();
+      calls.whenIdleOrFailed(() => void database.close().then(done, done));
+    },
   };
 }
 
@@ -156,6 +169,7 @@ function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
   let inFlight = 0;
   let failed = false;
   let idleWaiter: (() => void) | undefined;
+  let failureWaiter: (() => void) | undefined;
   const openIterators = new Set<() => void>();
   const calls: NativeCalls = {
     begin() {
@@ -168,6 +182,7 @@ function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
     fail(error) {
       if (failed) return;
       failed = true;
+      failureWaiter?.();
       onFatal(error);
     },
     hasFailed: () => failed,
@@ -183,6 +198,11 @@ function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
     whenIdle(done) {
       idleWaiter = done;
       if (inFlight === 0 && !failed) done();
+    },
+    whenIdleOrFailed(done) {
+      failureWaiter = done;
+      if (failed) done();
+      else calls.whenIdle(done);
     },
     openIterators,
     closeIterators() {

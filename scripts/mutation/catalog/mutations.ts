@@ -217,17 +217,19 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "shut a node down without the log's clean-close marker",
-    file: "services/storage-node/src/main.ts",
+    file: "services/storage-node/src/process/real-node.ts",
     from: "          logStore.close();\n",
     to: "",
     outOfSight: "simulated nodes never shut down gracefully",
   },
   {
     name: "recover the log before locking the data directory",
-    file: "services/storage-node/src/main.ts",
-    from: `  openNodeData(opening, ({ database, databasePath, protect }) => {`,
-    to: `  createLogStore({ files: createRealFiles({ directory: join(data, "log"), onFatal }), log, onFatal });
-  openNodeData(opening, ({ database, databasePath, protect }) => {`,
+    file: "services/storage-node/src/process/real-node.ts",
+    from: `  host.openStorage(opening, ({ engine, files, disk }) => {`,
+    to: `  const { createRealFiles } = process.getBuiltinModule("module")
+    .createRequire(import.meta.url)("@azimuth/storage/real-files.ts");
+  createLogStore({ files: createRealFiles({ directory: data + "/log", onFatal }), log, onFatal });
+  host.openStorage(opening, ({ engine, files, disk }) => {`,
     outOfSight: "a simulated disk is opened by one process at a time",
   },
   {

@@ -30,7 +30,7 @@ export type ParsedArguments =
   | { readonly kind: "arguments"; readonly value: AgentArguments }
   | { readonly kind: "invalid"; readonly message: string };
 
-const defaultStopLimitMs = 8_000;
+export const defaultStopLimitMs = 8_000;
 
 export function parseAgentArguments(
   words: readonly string[], environment: Readonly<Record<string, string | undefined>> = {},

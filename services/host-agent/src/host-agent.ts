@@ -51,6 +51,8 @@ export interface HostAgent {
   readonly handler: HttpHandler;
   /** Stops all processes, one kind after another. */
   shutdown(): Promise<void>;
+  /** Kills all processes. */
+  killAll(): Promise<void>;
   list(): readonly AgentReport[];
 }
 
@@ -104,6 +106,10 @@ class Agent implements HostAgent {
 
   shutdown(): Promise<void> {
     return stopInOrder(this.#supervisor, this.#config.shutdownOrder);
+  }
+
+  async killAll(): Promise<void> {
+    await Promise.all(this.#supervisor.list().map(({ name }) => this.#supervisor.kill(name)));
   }
 
   list(): readonly AgentReport[] {

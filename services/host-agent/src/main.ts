@@ -5,21 +5,15 @@ import { readFileSync } from "node:fs";
 import { parseAddress } from "@azimuth/foundation/address.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
+import { wholeProcess } from "@azimuth/foundation/scope/process-scope.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createStandardOutput } from "@azimuth/foundation/real-log-output.ts";
 import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { parseAgentArguments, type AgentArguments, type Manifest } from "./agent-arguments.ts";
-import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
-import { createHostAgent } from "./host-agent.ts";
-import type { HttpHandler } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
-import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
+import { startAgent } from "./real-agent.ts";
 import { createRealProcesses } from "./real-processes.ts";
-import { holdTwins } from "./twin-ports.ts";
-
-const shutdownOrder = ["balancer", "request-router", "storage-node"];
-const restartDelayMs = 1_000;
 
 const parsed = parseAgentArguments(process.argv.slice(2), process.env);
 if (parsed.kind === "invalid") {
@@ -35,50 +29,15 @@ async function run(config: AgentArguments): Promise<void> {
   const read = (path: string): Manifest => JSON.parse(readFileSync(path, "utf8")) as Manifest;
   const manifest: Manifest = "manifest" in source ? read(source.manifest)
     : { run: randomUUID(), processes: source.processes };
-  const held = new Set<number>();
-  const holdPorts = ({ heldPorts = [] }: Manifest): void => {
-    holdTwins(clock, "127.0.0.1", heldPorts.filter((port) => !held.has(port)));
-    for (const port of heldPorts) held.add(port);
-  };
-  const readManifest = "manifest" in source ? () => {
-    const latest = read(source.manifest);
-    holdPorts(latest);
-    return latest;
-  } : undefined;
   const deps = {
-    clock, log, processes: createRealProcesses(), fetchJson: createFetchJson(config.tls),
-    ...(readManifest === undefined ? {} : { readManifest }),
+    clock, log, scope: wholeProcess, processes: createRealProcesses(), fetchJson: createFetchJson(config.tls),
+    readManifest: "manifest" in source ? () => read(source.manifest) : undefined,
   };
-  const agent = createHostAgent(deps, {
-    name: config.name,
-    run: manifest.run,
-    specs: manifest.processes,
-    stopLimitMs: config.stopLimitMs,
-    restartDelayMs,
-    shutdownOrder,
-  }, () => process.exit(0));
-  const metrics = createLazyMetrics(async () => {
-    const { createPrometheusMetrics } = await import("@azimuth/foundation/metrics.ts");
-    return createPrometheusMetrics({ labels: { process: `agent-${config.name}` }, processMetrics: true });
-  }, () => agent.list());
-  const handler: HttpHandler = async (request) => request.path === "/metrics"
-    ? { status: 200, body: await metrics.expose(), contentType: "text/plain; version=0.0.4; charset=utf-8" }
-    : agent.handler(request);
-  // Listen before starting anything: an agent that loses the port to another must not touch that agent's processes.
-  const server = await startHttpServer({
-    listen: config.listen,
-    port: "agent",
-    tls: config.tls,
-    login: chooseLogin(config, log),
-    handler,
-    failed: (error) => log.error("a command failed", { error: String(error) }),
-  }).catch((error: Error) => {
-    process.stderr.write(`host-agent: cannot listen on ${config.listen}: ${error.message}\n`);
-    process.exit(1);
-  });
-  holdPorts(manifest);
-  await agent.startAll();
-  log.info("agent ready", { listen: server.address, processes: manifest.processes.length });
+  const agent = await startAgent(deps, { ...config, manifest, login: chooseLogin(config, log) }, () => process.exit(0))
+    .catch((error: Error) => {
+      process.stderr.write(`host-agent: ${error.message}\n`);
+      process.exit(1);
+    });
   let ending = false;
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {

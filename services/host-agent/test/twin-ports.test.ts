@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { test } from "node:test";
+import { wholeProcess } from "@azimuth/foundation/scope/process-scope.ts";
 import { bindTwin, holdTwins } from "../src/twin-ports.ts";
 import { createManualClock } from "./fake-processes.ts";
 
@@ -15,7 +16,7 @@ test("a twin has one holder at a time, and a waiting process gets it when it is 
   assert.equal(await bindTwin(host, port), undefined);
 
   const clock = createManualClock();
-  holdTwins(clock, host, [port]);
+  holdTwins({ clock, scope: wholeProcess }, host, [port]);
   while (clock.waiting === 0) await new Promise((resolve) => setImmediate(resolve));
   for (let own: Socket | undefined = first; own !== undefined; own = await bindTwin(host, port)) {
     own.close();

@@ -17,10 +17,11 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
     clock: createRealClock(),
     startProgram: startRealProgram,
     startProxy: startRealProxy,
-    startCluster: () => startCluster({ auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region })
-      .catch((error: Error) => {
-        throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
-      }),
+    startCluster: () => startCluster({
+      inMemory: true, auth: false, record: false, reads: "latest", ttlSweepMs: dayMs, region,
+    }).catch((error: Error) => {
+      throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
+    }),
     readFile: (path) => withPath(path, () => (existsSync(path) ? readFileSync(path, "utf8") : undefined)),
     writeFile: (path, text) => withPath(path, () => {
       mkdirSync(dirname(path), { recursive: true });

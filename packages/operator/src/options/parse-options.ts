@@ -21,6 +21,9 @@ export function parseClusterOptions(flags: FlagInput): ClusterOptions {
     throw new FlagError(`--archive is the name of a bucket: give its folder, too, as in --bucket ${archive}=DIR`);
   }
   if (strictSignatures === true && auth === false) throw conflict("strict-signatures", "no-auth");
+  if (options.inMemory === true && options.keyFile !== undefined) {
+    throw new FlagError("--in-memory stores no data on disk for --key-file to encrypt: give only one of them");
+  }
   return options;
 }
 

@@ -1,6 +1,6 @@
 // The interface between the transport and @grpc/grpc-js. A driver runs streams of the one method in
-// proto/azimuth.proto, each on its own connection, and treats frames as opaque bytes. Listening, peer checks, batching,
-// reconnection and fault injection are above it, in grpc-transport.ts.
+// proto/azimuth.proto, each on its own connection, and treats frames as opaque bytes. Listening is in
+// grpc-transport.ts; peer checks, batching, reconnection and fault injection are in stream-transport.ts.
 import type { Socket } from "node:net";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { MutualTls } from "@azimuth/foundation/tls/real-tls.ts";

@@ -21,6 +21,8 @@ export interface NodeDataOptions extends Omit<RocksDbEngineOptions, "path"> {
   readonly directory: string;
   readonly clusterKey: ClusterKey | undefined;
   readonly random: Random;
+  /** Replaces `openRocksDbEngine`. */
+  readonly openEngine?: (options: RocksDbEngineOptions, done: (engine: Engine) => void) => void;
 }
 
 export interface NodeData {
@@ -36,17 +38,16 @@ const everything = { start: Uint8Array.of(0), end: Uint8Array.of(0xff) };
 
 /** Opens the directory. A KeyProblem is thrown before anything is modified. */
 export function openNodeData(options: NodeDataOptions, done: (data: NodeData) => void): void {
-  const { directory, clusterKey, onFatal } = options;
+  const { directory, clusterKey, onFatal, openEngine = openRocksDbEngine } = options;
   readDataKey(directory, clusterKey);
   if (clusterKey !== undefined) return void openEncrypted(options, clusterKey).then(done, onFatal);
   const path = join(directory, "rocksdb");
-  openRocksDbEngine({ ...options, path }, (database) =>
-    done({ database, databasePath: path, protect: (files) => files }));
+  openEngine({ ...options, path }, (database) => done({ database, databasePath: path, protect: (files) => files }));
 }
 
 async function openEncrypted(options: NodeDataOptions, clusterKey: ClusterKey): Promise<NodeData> {
-  const { directory, random, log, onFatal } = options;
-  const open = (path: string) => new Promise<Engine>((done) => openRocksDbEngine({ ...options, path }, done));
+  const { directory, random, log, onFatal, openEngine = openRocksDbEngine } = options;
+  const open = (path: string) => new Promise<Engine>((done) => openEngine({ ...options, path }, done));
   const plainPath = join(directory, "rocksdb");
   const [databasePath, copiedPath] = [`${plainPath}-encrypted`, `${plainPath}-copied`];
   if (lstatSync(plainPath, { throwIfNoEntry: false })?.isSymbolicLink() === true) {

@@ -3,8 +3,8 @@
 import { appendFile } from "node:fs/promises";
 import type { InvocationResult, FunctionInvoker, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import { isAddress, type FunctionSettings } from "@azimuth/consumers/functions/function-flags.ts";
-import type { Logger } from "@azimuth/foundation/logger.ts";
-import { ModuleFunction } from "./real-module-function.ts";
+import { settleWithin, wholeProcess } from "@azimuth/foundation/scope/process-scope.ts";
+import { ModuleFunction, type ModuleFunctionOptions } from "./real-module-function.ts";
 
 /** The error codes that mean that the request never reached the function. */
 const unreachedCodes: ReadonlySet<string> = new Set([
@@ -21,17 +21,19 @@ const emulatorTimeout = /^(?:\S+ ){0,2}Task timed out after [\d.]+ seconds/;
 export function createRealFunctions(
   { functions, destinations, timeoutMs }: FunctionSettings,
   /** `environment` returns the variables that modules get in addition to those of this process. */
-  { log, environment }: { readonly log: Logger; environment(): Readonly<Record<string, string>> },
+  deps: Pick<ModuleFunctionOptions, "log" | "environment" | "scope">,
 ): FunctionInvoker {
+  const { log, scope = wholeProcess } = deps;
   const modules = new Map<string, ModuleFunction>();
   for (const [name, target] of functions) {
-    if (!isAddress(target)) modules.set(name, new ModuleFunction({ name, file: target, timeoutMs, log, environment }));
+    if (!isAddress(target)) modules.set(name, new ModuleFunction({ name, file: target, timeoutMs, ...deps }));
   }
   const lastCallByUrl = new Map<string, Promise<InvocationResult>>();
+  const postWithin = (url: string, invocation: Invocation) => settleWithin(scope, post(url, invocation, timeoutMs));
   /** The emulator rejects a second call, or crashes, while it handles one. */
   const postInTurn = (url: string, invocation: Invocation): Promise<InvocationResult> => {
-    if (!emulatorPath.test(url)) return post(url, invocation, timeoutMs);
-    const call = Promise.resolve(lastCallByUrl.get(url)).then(() => post(url, invocation, timeoutMs));
+    if (!emulatorPath.test(url)) return postWithin(url, invocation);
+    const call = Promise.resolve(lastCallByUrl.get(url)).then(() => postWithin(url, invocation));
     lastCallByUrl.set(url, call);
     return call;
   };
@@ -40,13 +42,15 @@ export function createRealFunctions(
     destinations: [...destinations.keys()],
     async call(name, invocation) {
       const module = modules.get(name);
-      return module === undefined ? postInTurn(functions.get(name) ?? "", invocation) : module.call(invocation);
+      if (module === undefined) return postInTurn(functions.get(name) ?? "", invocation);
+      return settleWithin(scope, module.call(invocation));
     },
     async send(destination, message) {
       const target = destinations.get(destination) ?? "";
       try {
-        if (isAddress(target)) return (await request(target, JSON.stringify(message), sendMs)).ok;
-        await appendFile(target, `${JSON.stringify(message)}\n`);
+        const text = JSON.stringify(message);
+        if (isAddress(target)) return (await settleWithin(scope, request(target, text, sendMs))).ok;
+        await settleWithin(scope, appendFile(target, `${text}\n`));
         return true;
       } catch (error) {
         log.warn("delivery to an on-failure destination failed", { destination, error: (error as Error).message });

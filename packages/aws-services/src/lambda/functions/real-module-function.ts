@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import type { InvocationResult, Invocation } from "@azimuth/consumers/functions/function-invoker.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 
 export interface ModuleFunctionOptions {
   readonly name: string;
@@ -13,6 +14,8 @@ export interface ModuleFunctionOptions {
   readonly file: string;
   readonly timeoutMs: number;
   readonly log: Logger;
+  /** The scope of the router, with which the threads end. */
+  readonly scope?: ProcessScope;
   environment(): Readonly<Record<string, string>>;
 }
 
@@ -77,7 +80,7 @@ export class ModuleFunction {
   }
 
   #start(): Worker {
-    const { name, file, log, environment } = this.#options;
+    const { name, file, log, scope, environment } = this.#options;
     const worker = new Worker(program, {
       workerData: file,
       env: { ...withoutAccount(process.env), ...environment() }, resourceLimits: { maxOldGenerationSizeMb: memoryMb },
@@ -86,6 +89,7 @@ export class ModuleFunction {
     worker.on("message", (message: ThreadMessage) => {
       if ("printed" in message) log.info("a function prints", { function: name, text: message.printed });
     });
+    if (scope !== undefined) worker.once("exit", scope.onEnd(() => void worker.terminate()));
     // The thread must not keep the process alive.
     worker.unref();
     return worker;

@@ -1,0 +1,141 @@
+// Starts the console on a host (operator's process-host.ts): creates the real dependencies for createConsole and serves
+// until it is asked to stop. Its flags are in arguments.ts. The metrics library is loaded at the first scrape.
+import { execFile } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { promisify } from "node:util";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import { isLoopback } from "@azimuth/foundation/operators-port.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
+import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
+import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
+import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
+import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
+import { createLineLogger } from "@azimuth/operator/line-logger.ts";
+import { parseConsoleArguments, type ConsoleArguments } from "./arguments.ts";
+import { createConsole, pageHeaders, type ConsoleConfig } from "./console.ts";
+import type { DrillText } from "./drill-manager.ts";
+import { followPlan, type PlanFile } from "./planned-nodes.ts";
+
+/** On a busy machine a healthy process may take a second. */
+const statusTimeoutMs = 2_000;
+const actionTimeoutMs = 30_000;
+const labBuildLimits = { maxBuffer: 32 << 20, timeout: 120_000 };
+const pageDirectory = join(import.meta.dirname, "..", "page");
+/** In a checkout the sources are a folder deeper than in the package (packages/local-cluster/src/installation.ts). */
+const drillsDirectory = join(import.meta.dirname, "..", "..", import.meta.url.endsWith(".ts") ? ".." : "", "drills");
+
+export interface ConsoleHost extends ProcessHost {
+  /** Creates the client of the agents, nodes and routers. */
+  openClient(tls: PortTls): FetchJson;
+}
+
+export async function runConsole(host: ConsoleHost): Promise<void> {
+  try {
+    await start(host);
+  } catch (error) {
+    host.exit(2, `console: ${(error as Error).message}`);
+  }
+}
+
+async function start(host: ConsoleHost): Promise<void> {
+  const { clock, scope } = host;
+  const flags = parseConsoleArguments(host.arguments, host.environment);
+  const { listen, sources, plan, tls, certificate, endpointPort } = flags;
+  const nodes = plan === undefined ? () => sources.nodes : followPlan(planFile(plan), sources.nodes);
+  const config: ConsoleConfig = {
+    ...sources, timeoutMs: statusTimeoutMs, actionTimeoutMs, endpointPort,
+    get nodes() {
+      return nodes();
+    },
+  };
+  const log = createLineLogger(clock, host.write, { process: "console" });
+  const metrics = createLazyMetrics(async () => {
+    const { createPrometheusMetrics } = await import("@azimuth/foundation/metrics.ts");
+    return createPrometheusMetrics({ labels: { process: "console" }, processMetrics: true });
+  }, () => []);
+  const stopping = new AbortController();
+  const handler = createConsole({
+    clock, random: createRealRandom(), fetchJson: openFetchJson(host, flags), pageFile, labFiles, builtInDrills,
+    metrics: () => metrics.expose(), background: { log, signal: stopping.signal },
+  }, config);
+  const server = await startHttpServer({
+    listen,
+    port: "console",
+    login: chooseLogin(flags, log),
+    certificates: publicCertificates({ certificate, folder: tls.folder, hosts: [splitAddress(listen).host] }, log),
+    headers: pageHeaders,
+    failed: (error) => log.error("a request failed", { error: String(error) }),
+    handler,
+    scope,
+  });
+  log.info("console ready", { listen: server.address });
+  host.onStop(() => {
+    stopping.abort();
+    // Stop a running drill first, so that it heals its faults.
+    void handler({ method: "POST", path: "/api/drills/stop", headers: {}, body: {} })
+      .finally(() => server.close()).finally(() => host.exit(0));
+  });
+}
+
+/**
+ * Creates the HTTP client. Without a certificate authority, agents accept the console's login instead of a certificate.
+ */
+function openFetchJson(host: ConsoleHost, flags: ConsoleArguments): FetchJson {
+  const { tls, login: { given }, sources: { agents } } = flags;
+  const fetchJson = host.openClient(tls);
+  if (given === undefined || tls.folder !== undefined) return fetchJson;
+  const headers = { authorization: `Basic ${Buffer.from(given).toString("base64")}` };
+  return (url, options) =>
+    fetchJson(url, agents.some((agent) => url.startsWith(`http://${agent}/`)) ? { ...options, headers } : options);
+}
+
+/** Returns the required login, if any. The console has the cluster's privileges, so strict mode always needs one. */
+function chooseLogin(flags: ConsoleArguments, log: Logger): Login | undefined {
+  const { listen, tls, login: { given, isWaived }, plan } = flags;
+  if (given !== undefined) return { text: given, isAskedOnLoopback: true };
+  if (isWaived || (!tls.isStrict && isLoopback(splitAddress(listen).host))) return undefined;
+  const text = makeLogin(tls.folder);
+  // Other users may read the logs of a local cluster; its start prints the login.
+  if (plan === undefined) log.warn("the console asks for this login; --login sets another", { login: text });
+  return { text, isAskedOnLoopback: tls.isStrict };
+}
+
+function planFile(path: string): PlanFile {
+  const version = (): string => {
+    // Every change replaces the file.
+    const { ino, mtimeMs } = statSync(path);
+    return `${ino} ${mtimeMs}`;
+  };
+  return { version, read: () => readFileSync(path, "utf8") };
+}
+
+function pageFile(name: string): Uint8Array | undefined {
+  try {
+    return readFileSync(join(pageDirectory, name));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the lab's files. The npm package ships them; in a checkout a child process builds them from the sources. */
+async function labFiles(): Promise<Record<string, string>> {
+  if (import.meta.url.endsWith(".ts")) {
+    const builder = join(import.meta.dirname, "..", "..", "..", "packages", "lab", "src", "build", "main.ts");
+    // The bundler runs for a second, and would spend a quarter of it on garbage collection.
+    const options = { ...labBuildLimits, env: { ...process.env, GOGC: "off" } };
+    const { stdout } = await promisify(execFile)(process.execPath, [builder, "--json"], options);
+    return JSON.parse(stdout) as Record<string, string>;
+  }
+  const folder = join(import.meta.dirname, "..", "lab");
+  return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+}
+
+function builtInDrills(): readonly DrillText[] {
+  if (!existsSync(drillsDirectory)) return [];
+  return readdirSync(drillsDirectory).filter((file) => file.endsWith(".yaml")).sort()
+    .map((file) => ({ name: basename(file, ".yaml"), text: readFileSync(join(drillsDirectory, file), "utf8") }));
+}

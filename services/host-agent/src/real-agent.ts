@@ -1,0 +1,66 @@
+// Starts a host agent with its HTTP server and its reservations of ports, and then its processes. The agent's own
+// process (main.ts) and the single-process cluster both use it.
+import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
+import type { Login } from "@azimuth/foundation/tls/real-login.ts";
+import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
+import { createLazyMetrics } from "@azimuth/operator/agent-metrics.ts";
+import type { HttpHandler } from "@azimuth/operator/http.ts";
+import { startHttpServer } from "@azimuth/operator/http-server.ts";
+import type { Manifest } from "./agent-arguments.ts";
+import { createHostAgent, type HostAgent, type HostAgentDeps } from "./host-agent.ts";
+import { holdTwins } from "./twin-ports.ts";
+
+export interface RealAgentDeps extends Omit<HostAgentDeps, "readManifest"> {
+  readonly scope: ProcessScope;
+  /** Reads the current manifest, if the agent has one. */
+  readonly readManifest: (() => Manifest) | undefined;
+}
+
+export interface RealAgentConfig {
+  readonly name: string;
+  readonly listen: string;
+  readonly manifest: Manifest;
+  readonly stopLimitMs: number;
+  readonly tls: PortTls | undefined;
+  readonly login?: Login | undefined;
+}
+
+const shutdownOrder = ["balancer", "request-router", "storage-node"];
+const restartDelayMs = 1_000;
+
+/** Rejects if the agent cannot listen. `ended` is called after the response to POST /shutdown has been sent. */
+export async function startAgent(
+  { readManifest, ...deps }: RealAgentDeps, config: RealAgentConfig, ended: () => void,
+): Promise<HostAgent> {
+  const { log, scope } = deps;
+  const { name, listen, manifest, stopLimitMs, tls, login } = config;
+  const held = new Set<number>();
+  const holdPorts = (latest: Manifest): Manifest => {
+    const { heldPorts = [] } = latest;
+    holdTwins(deps, "127.0.0.1", heldPorts.filter((port) => !held.has(port)));
+    for (const port of heldPorts) held.add(port);
+    return latest;
+  };
+  const agent = createHostAgent(
+    { ...deps, ...(readManifest && { readManifest: () => holdPorts(readManifest()) }) },
+    { name, run: manifest.run, specs: manifest.processes, stopLimitMs, restartDelayMs, shutdownOrder }, ended,
+  );
+  const metrics = createLazyMetrics(async () => {
+    const { createPrometheusMetrics } = await import("@azimuth/foundation/metrics.ts");
+    return createPrometheusMetrics({ labels: { process: `agent-${name}` }, processMetrics: true });
+  }, () => agent.list());
+  const handler: HttpHandler = async (request) => request.path === "/metrics"
+    ? { status: 200, body: await metrics.expose(), contentType: "text/plain; version=0.0.4; charset=utf-8" }
+    : agent.handler(request);
+  // Listen before starting anything: an agent that loses the port to another must not touch that agent's processes.
+  const server = await startHttpServer({
+    listen, port: "agent", login, handler, scope, ...(tls && { tls }),
+    failed: (error) => log.error("a command failed", { error: String(error) }),
+  }).catch((error: Error) => {
+    throw new Error(`cannot listen on ${listen}: ${error.message}`, { cause: error });
+  });
+  holdPorts(manifest);
+  await agent.startAll();
+  log.info("agent ready", { listen: server.address, processes: manifest.processes.length });
+  return agent;
+}

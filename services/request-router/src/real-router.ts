@@ -1,0 +1,162 @@
+// Starts a request router on a host (operator's process-host.ts). It parses the flags, gives the router
+// (request-router.ts) its clock, network and random numbers, puts the HTTP server in front of it, and stops both on
+// request. A second HTTP port serves health, status and metrics to operators.
+import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import { faultsRoute } from "@azimuth/faults/faults-route.ts";
+import { openEncryptedArchive, openRealArchive, openRealBuckets } from "@azimuth/archive/real-buckets.ts";
+import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
+import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { publicCertificates, publicNames } from "@azimuth/foundation/tls/real-certificates.ts";
+import { endpointVariables } from "@azimuth/operator/endpoint-variables.ts";
+import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
+import { networkRoute } from "@azimuth/rpc/network-route.ts";
+import { seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
+import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
+import { ownHostsOf } from "@azimuth/access/authentication/strict-signatures.ts";
+import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
+import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
+import { createHttpServer, type HttpServer } from "./http-server.ts";
+import { recordRoutes } from "./record/record-routes.ts";
+import { createRequestRouter, type RequestRouter } from "./request-router.ts";
+import { routerRequest, withoutUrl } from "@azimuth/aws-protocol/router-request.ts";
+
+export interface RouterHost extends MemberHost {
+  onUnhandledRejection(listener: (error: unknown) => void): void;
+}
+
+export function runRouter(host: RouterHost): void {
+  try {
+    start(host);
+  } catch (error) {
+    host.exit(64, `request-router: ${(error as Error).message}`);
+  }
+}
+
+function start(host: RouterHost): void {
+  const { scope } = host;
+  const args = parseRouterArguments(host.arguments, host.environment);
+  const { config, network: clusterId, listen, http, tls, logLevel: level, logFile: file } = args;
+  const { name, zone, region } = config;
+  const { log, metrics } = host.openTelemetry({ name, zone, level, file });
+  handleEscapedErrors(host, log, name);
+  const clusterKey = clusterKeyOf(args.key);
+  // Report an unreadable key file now, and not at the first export.
+  clusterKey();
+  const faults = new ActiveFaults(host.clock);
+  const clock = createFaultyClock(host.clock, faults);
+  const random = createRealRandom();
+  const transport = host.openTransport({ self: name, clusterId, tls, listen: undefined, clock, log, faults });
+  transport.cutOffFrom(args.cutFrom);
+  faults.set(args.faults);
+  if (!config.authentication) log.warn("AUTHENTICATION IS OFF: every request is accepted, whatever its signature");
+  const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, args);
+  const functions = createRealFunctions(args.functions, { log, environment, scope });
+  const hosts = [listen.host, new URL(args.endpoint).hostname.replace(/^\[|\]$/g, "")];
+  const ownHosts = args.hasStrictSignatures ? ownHostsOf({ ...args, ...listen, names: publicNames(hosts) }) : undefined;
+  const buckets = { ...args.buckets, scope };
+  const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
+  const router: RequestRouter = createRequestRouter(
+    {
+      clock, random, log, metrics, transport, faults, functions,
+      buckets: openRealBuckets(buckets),
+      archive: openEncryptedArchive(buckets, clusterKey, { random, isComplete }),
+      history: openRealArchive(buckets), envelopes: { seal, unseal },
+    },
+    { ...config, ownHosts },
+  );
+  router.start();
+  const certificates = publicCertificates({ certificate: args.certificate, folder: tls.folder, hosts }, log);
+  const serve = (port: number, vpcEndpoint?: string): HttpServer => createHttpServer({
+    host: listen.host,
+    port,
+    region,
+    clock,
+    random: random.split(`request-ids/${port}`),
+    log,
+    scope,
+    certificates,
+    isHealthy: () => router.isReady(),
+    unanswered: (requestId) => router.recorder.unanswered(requestId),
+    isRestPath: (path) => router.isRestPath(path),
+    handleOther(request, respond, fail) {
+      const response = router.handleOther({ ...withoutUrl(request), vpcEndpoint });
+      void response?.then(respond, fail);
+      return response !== undefined;
+    },
+    handle: (request, respond, fail) => void router.handle(routerRequest(request, vpcEndpoint)).then(respond, fail),
+  });
+  const servers = [serve(listen.port), ...Array.from(args.vpcEndpoints, ([id, port]) => serve(+port, id))];
+  host.onStop(createShutdown(router, servers, () => host.exit(0)));
+  const status = (): unknown => ({ ...routerStatus(router, args), peers: transport.peers() });
+  const routes = {
+    ...adminRoutes(router, metrics, status),
+    ...recordRoutes(router.recorder),
+    "POST /network": networkRoute(transport),
+    "POST /faults": faultsRoute(faults),
+  };
+  host.serveAdmin({ ...http, log, routes, tls, names: [...hosts, ...args.httpNames] }, (port) => {
+    log.info("request router started", { listen: args.endpoint, http: port });
+  });
+}
+
+/**
+ * Installs the handlers of last resort. A router's promises belong to requests and background jobs, so an unhandled
+ * rejection is only reported. An exception from a callback may have left the map or a connection inconsistent, so it
+ * ends the process.
+ */
+function handleEscapedErrors(host: RouterHost, log: Logger, name: string): void {
+  host.onUnhandledRejection((error) => log.unexpected("background job", error));
+  host.onUncaught((error) => {
+    log.error("uncaught exception; this router stops", { error: error.stack ?? error.message });
+    host.exit(70, `${name}: ${error.stack ?? error.message}`);
+  });
+}
+
+function createShutdown(router: RequestRouter, servers: readonly HttpServer[], exit: () => void): () => void {
+  let stopping = false;
+  return () => {
+    if (stopping) return;
+    stopping = true;
+    const drained = servers.map((server) => new Promise<void>((done) => server.drain(done)));
+    void Promise.all(drained).then(() => router.stop(exit));
+  };
+}
+
+function adminRoutes(router: RequestRouter, metrics: PrometheusMetrics, status: () => unknown) {
+  return {
+    "GET /health": () => ({ status: router.isReady() ? 200 : 503, json: { ready: router.isReady() } }),
+    "GET /status": () => ({ status: 200, json: status() }),
+    "GET /capacity": () => ({ status: 200, json: { tables: router.usage(), keys: router.recorder.hotKeys() } }),
+    "GET /metrics": async () => ({
+      status: 200,
+      text: await metrics.expose(),
+      contentType: metrics.contentType,
+    }),
+    "GET /bootstrap-credentials": async ({ mayKnowSecrets }: AdminRequest) => {
+      const error = "the root access key is available only to the cluster's own local user, or with a certificate";
+      if (!(await mayKnowSecrets())) return { status: 403, json: { error } };
+      const [root] = router.map().credentials;
+      if (root === undefined) return { status: 503, json: { error: "the cluster is being set up" } };
+      const { accessKeyId, secretAccessKey } = root;
+      return { status: 200, json: { accessKeyId, secretAccessKey } };
+    },
+  };
+}
+
+/** Returns the variables that point the AWS SDK in a function at this cluster, as Lambda does for its region. */
+function functionEnvironment(router: RequestRouter, { endpoint, config }: RouterArguments) {
+  const [root] = router.map().credentials;
+  return {
+    ...endpointVariables(endpoint), AWS_REGION: config.region, AWS_DEFAULT_REGION: config.region,
+    AWS_ACCESS_KEY_ID: root?.accessKeyId ?? "any", AWS_SECRET_ACCESS_KEY: root?.secretAccessKey ?? "any",
+  };
+}
+
+function routerStatus(router: RequestRouter, { config, endpoint }: RouterArguments) {
+  const { revision, clusterId, nodes, tables, partitions } = router.map();
+  const { name, zone, region } = config;
+  return { name, zone, region, endpoint, clusterId, revision, nodes, tables, partitions };
+}

@@ -1,0 +1,150 @@
+// Starts one storage node on a host (operator's process-host.ts): reads the flags, opens storage and transport, serves
+// the HTTP port for operators, and shuts down on request. A failed write or sync, or any broken invariant, ends the
+// process with one clear line: what was acknowledged is on the disks of a majority, and a restart recovers from the
+// log.
+import type { EncryptedStore } from "@azimuth/archive/encrypted-store.ts";
+import { StoreProblem } from "@azimuth/archive/object-store.ts";
+import { openEncryptedArchive } from "@azimuth/archive/real-buckets.ts";
+import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import { faultsRoute } from "@azimuth/faults/faults-route.ts";
+import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
+import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
+import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
+import { networkRoute } from "@azimuth/rpc/network-route.ts";
+import type { StreamTransport } from "@azimuth/rpc/stream-transport.ts";
+import { createLogStore } from "@azimuth/storage/create-log-store.ts";
+import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
+import { explainFailure } from "@azimuth/storage/explain-failure.ts";
+import { withDiskFaults } from "@azimuth/storage/faulty-disk.ts";
+import { parseNodeArguments } from "../arguments.ts";
+import { nodeRequestIn, unreadableNodeAction, type NodeResponse } from "../node-request.ts";
+import { splitRequestIn, unreadableSplit, type SplitResponse } from "../split-request.ts";
+import { createNodeMetrics } from "../node-metrics.ts";
+import type { NodeStorage, StorageOptions } from "./real-storage.ts";
+import { createStorageNode, type StorageNode } from "../storage-node.ts";
+
+const drainLimitMs = 5000;
+
+export interface NodeHost extends MemberHost {
+  openStorage(options: StorageOptions, done: (storage: NodeStorage) => void): void;
+}
+
+export function runStorageNode(host: NodeHost): void {
+  try {
+    start(host);
+  } catch (error) {
+    host.exit(64, `storage-node: ${(error as Error).message}`);
+  }
+}
+
+function start(host: NodeHost): void {
+  const { scope } = host;
+  const args = parseNodeArguments(host.arguments, host.environment);
+  const { config, data, listen, http, tls, logLevel: level, logFile: file } = args;
+  const { name, zone } = config;
+  const { log, metrics } = host.openTelemetry({ name, zone, level, file });
+  const onFatal = (error: Error): void => {
+    const reason = explainFailure(error, data);
+    log.error("the storage failed; this node stops so that nothing unsynced is acknowledged", { error: reason });
+    host.exit(70, `${name}: storage failed: ${reason}`);
+  };
+  host.onUncaught((error) => {
+    log.error("a broken invariant; this node stops", { error: error.stack ?? error.message });
+    host.exit(70, `${name}: ${error.stack ?? error.message}`);
+  });
+  const faults = new ActiveFaults(host.clock);
+  const clock = createFaultyClock(host.clock, faults);
+  const random = createRealRandom();
+  const clusterKey = clusterKeyOf(args.key);
+  const opening = { directory: data, clusterKey: clusterKey(), clock, random, log, faults, onFatal };
+  host.openStorage(opening, ({ engine, files, disk }) => {
+    const logStore = createLogStore({ files, log, onFatal });
+    const transport = host.openTransport({ self: name, clusterId: args.network, tls, listen, clock, log, faults });
+    transport.cutOffFrom(args.cutFrom);
+    faults.set(args.faults);
+    const isComplete = (): boolean => node.isArchiveEncrypted();
+    const archive = openEncryptedArchive({ ...args.buckets, scope }, clusterKey, { random, isComplete });
+    const node = createStorageNode(
+      {
+        clock, random, log, metrics, engine, files, logStore, transport, faults, archive,
+        disk: withDiskFaults(disk, faults),
+      },
+      { ...config, isEncrypted: clusterKey() !== undefined },
+    );
+    node.start();
+    let stopping = false;
+    const shutDown = (): void => {
+      if (stopping) return;
+      stopping = true;
+      log.info("draining");
+      let finishing = false;
+      const finish = (): void => {
+        if (finishing) return;
+        finishing = true;
+        limit.cancel();
+        node.stop(() => {
+          logStore.close();
+          engine.close(() => host.exit(0));
+        });
+      };
+      const limit = clock.after(drainLimitMs, finish);
+      node.drain(finish);
+    };
+    host.onStop(shutDown);
+    const routes = {
+      ...adminRoutes(node, transport, metrics),
+      "POST /faults": faultsRoute(faults),
+      "POST /encrypt-archive": ({ query }: AdminRequest) => encryptArchive(archive, node, query.has("again")),
+    };
+    host.serveAdmin({ ...http, log, routes, tls, names: args.httpNames }, (port) => {
+      log.info("storage node started", { listen, http: port });
+    });
+  });
+}
+
+function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: PrometheusMetrics) {
+  const measure = createNodeMetrics(metrics);
+  return {
+    "GET /health": () => ({ status: node.isReady() ? 200 : 503, json: { ready: node.isReady() } }),
+    "GET /status": () => ({ status: 200, json: { ...node.status(), peers: transport.peers() } }),
+    "GET /heat": ({ query }: AdminRequest) => ({ status: 200, json: node.heat(query.get("table") ?? undefined) }),
+    "POST /network": networkRoute(transport),
+    "GET /metrics": async () => {
+      measure(node.status());
+      return { status: 200, text: await metrics.expose(), contentType: metrics.contentType };
+    },
+    "POST /drain": () =>
+      new Promise<{ status: number; json: unknown }>((resolve) => {
+        node.drain(() => resolve({ status: 200, json: { drained: true } }));
+      }),
+    "GET /nodes": () => ({ status: 200, json: { nodes: node.copies() } }),
+    "POST /nodes": ({ query }: AdminRequest) =>
+      new Promise<NodeResponse>((resolve) => {
+        const request = nodeRequestIn(query);
+        if (request === undefined) resolve(unreadableNodeAction);
+        else node.action(request, resolve);
+      }),
+    "POST /split": ({ query }: AdminRequest) =>
+      new Promise<SplitResponse>((resolve) => {
+        const request = splitRequestIn(query);
+        if (request === undefined) resolve(unreadableSplit);
+        else node.split(request, resolve);
+      }),
+  };
+}
+
+/** After a complete conversion an unsealed object is suspect, so it is sealed only if the operator says `again`. */
+async function encryptArchive(archive: EncryptedStore | undefined, node: StorageNode, again: boolean) {
+  if (archive === undefined || (node.isArchiveEncrypted() && !again)) return { status: 200, json: { objects: 0 } };
+  try {
+    const objects = await archive.encryptArchive(node.status().clusterId);
+    const failure = await new Promise<string | undefined>((done) => node.noteArchiveEncrypted(done));
+    if (failure === undefined) return { status: 200, json: { objects } };
+    return { status: 503, json: { error: `the control plane does not respond: ${failure}` } };
+  } catch (problem) {
+    if (!(problem instanceof StoreProblem)) throw problem;
+    return { status: 503, json: { error: problem.message } };
+  }
+}

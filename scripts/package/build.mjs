@@ -117,7 +117,7 @@ function writeTypes() {
   const words = [
     "--ignoreConfig", "--declaration", "--emitDeclarationOnly", "--noCheck", "--allowImportingTsExtensions",
     "--target", "es2022", "--lib", "es2022,esnext.disposable", "--module", "nodenext",
-    "--rootDir", root, "--outDir", scratch, ...declared.map((file) => join(root, file)),
+    "--rootDir", root, "--outDir", scratch, ...[...declared, ...unexported].map((file) => join(root, file)),
   ];
   const compiler = join(root, "node_modules", "typescript", "bin", "tsc");
   execFileSync(process.execPath, [compiler, ...words], { stdio: "inherit" });

@@ -9,7 +9,7 @@ import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
-import type { DrillDeps, Injected } from "./drill-deps.ts";
+import type { AdminDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "./sleep.ts";
 
@@ -40,18 +40,22 @@ interface ClusterApi {
 
 /** Returns dependencies that connect directly to the cluster's agents, nodes and routers. */
 export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, service: Service): DrillDeps {
+  return { ...adminDepsOfCluster(outside, cluster), service };
+}
+
+export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableCluster): AdminDeps {
   const { fetchJson, clock } = outside;
   const status = () => collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, clock.wallNow());
   const faultDeps = { fetchJson, status };
   const faultSources = { ...cluster, timeoutMs: actMs };
   const recordSources = { ...cluster, timeoutMs: readMs };
-  return depsBy(outside, service, {
+  return depsBy(outside, {
     status,
     fault: (spec) => sendFault(faultDeps, faultSources, spec),
     faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusMs }),
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
-    readRequests: (after) => collectRequests(fetchJson, recordSources, after),
+    readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
   });
 }
 
@@ -62,7 +66,7 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actMs });
     return reply.kind === "reply" ? reply : failure(502, `The console does not respond: ${reply.reason}.`);
   };
-  return depsBy(outside, service, {
+  const admin = depsBy(outside, {
     status: async () => (await ask("status")).body as ClusterStatus,
     fault: (spec) => ask("faults", spec),
     faults: () => ask("faults"),
@@ -70,13 +74,14 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     keepRequests: async (forMs) => injectedIn(await ask("record", { forMs })).problems,
     readRequests: async (after) => listAt((await ask("record", { after })).body, "records") as RecordedRequests[],
   });
+  return { ...admin, service };
 }
 
-function depsBy(outside: OutsideDeps, service: Service, api: ClusterApi): DrillDeps {
+function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
   const { clock } = outside;
   const { keepRequests, readRequests } = api;
   return {
-    ...outside, service, keepRequests, readRequests,
+    ...outside, keepRequests, readRequests,
     async inject(spec) {
       const { faults, problems } = injectedIn(await api.fault(spec));
       const hasBegun = faults.length > 0 || problems.length === 0;

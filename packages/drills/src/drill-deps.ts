@@ -28,13 +28,16 @@ export interface DrillDeps extends ServiceDeps {
   listFaults(): Promise<readonly CurrentFault[]>;
   /** Makes the routers record request and response bodies for this long. Returns a message for each failure. */
   keepRequests(forMs: number): Promise<readonly string[]>;
-  /** Returns the requests that each router recorded after the given request number. */
-  readRequests(after: Readonly<Record<string, number>>): Promise<readonly RecordedRequests[]>;
+  /** Returns the requests that each router recorded after the given request number; `limit` is a hint. */
+  readRequests(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedRequests[]>;
   /** Starts a command with the AWS variables of the cluster; absent where no commands are run. */
   readonly startApplication?: StartApplication | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
 }
+
+/** The dependencies that need no endpoint and no credentials. */
+export type AdminDeps = Omit<DrillDeps, "service">;
 
 export interface CommandResult {
   readonly exitCode: number;

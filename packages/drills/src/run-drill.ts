@@ -41,13 +41,15 @@ export interface DrillOptions {
 /** The margin added to the time for which routers record bodies. */
 const recordingReserveMs = 120_000;
 /** The longest time for which a router records bodies. */
-const recordingMsMax = 3_600_000;
+export const recordingMsMax = 3_600_000;
 /** The delay between the end of the last fault and the final heal. */
 const healAfterMs = 250;
+/** A fault's effect may outlast its planned end by this much. */
+const faultSlackMs = 250;
 const progressEveryMs = 1_000;
 const firstRequestMsMax = 120_000;
 /** A random seed has at most six digits, so that it is easy to type. */
-const randomSeeds = 1_000_000;
+export const randomSeeds = 1_000_000;
 const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
 /** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */
@@ -223,7 +225,7 @@ class DrillRun {
     await sleep(clock, forMs - (clock.wallNow() - began), this.ending);
     const ended = clock.wallNow();
     // A sync fails at the next write, whenever that comes.
-    const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended;
+    const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
     this.#faults.add({ fault: words, spec: fault, processes, began, ended, until });
   }
 

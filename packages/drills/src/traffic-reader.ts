@@ -1,7 +1,7 @@
 // Collects the application's requests from the routers' request logs during a drill. It polls continuously, because a
 // router drops its oldest records. Above a memory limit it drops the bodies of further requests.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { PendingRequest, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { DrillDeps } from "./drill-deps.ts";
 import { sleep, type Ending } from "./sleep.ts";
 import { estimateClockOffset, type Reading } from "./traffic/router-clock.ts";
@@ -46,6 +46,8 @@ export class TrafficReader {
   #restarts = 0;
   /** The routers that responded earlier, but not to the last poll. */
   silent: readonly string[] = [];
+  /** The requests that were in progress at the last poll. */
+  pending: readonly PendingRequest[] = [];
 
   readonly #restarted: () => void;
 
@@ -63,6 +65,19 @@ export class TrafficReader {
     this.gaps.length = 0;
     this.requests.length = 0;
     this.missed = 0;
+  }
+
+  /** Starts after the newest record of each router, like `begin`, without reading the earlier ones. */
+  async beginAtNewest(): Promise<void> {
+    const sentAt = this.#clock.wallNow();
+    const replies = await this.#deps.readRequests({}, 0);
+    const receivedAt = this.#clock.wallNow();
+    for (const reply of replies) {
+      this.#take({ ...reply, missed: 0, requests: [] }, { sentAt, receivedAt });
+      this.#after[reply.router] = reply.newest ?? 0;
+    }
+    if (replies.length > 0) this.#receivedAt = receivedAt;
+    this.pending = replies.flatMap(({ pending = [] }) => pending);
   }
 
   async follow(ending: Ending): Promise<void> {
@@ -90,7 +105,10 @@ export class TrafficReader {
         this.#silences.push({ began: this.#receivedAt, ended: sentAt });
       }
       if (replies.length > 0) this.#receivedAt = receivedAt;
-      if (replies.some(({ requests }) => requests.length > 0)) continue;
+      const hasMore = ({ router, requests, newest = Infinity }: RecordedRequests): boolean =>
+        requests.length > 0 && (this.#after[router] ?? 0) < newest;
+      if (replies.some(hasMore)) continue;
+      this.pending = replies.flatMap(({ pending = [] }) => pending);
       const responded = new Set(replies.map(({ router }) => router));
       this.silent = [...this.#runs.keys()].filter((router) => !responded.has(router));
       return;

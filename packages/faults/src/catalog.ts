@@ -216,6 +216,11 @@ export const faultCatalog = {
       ms: { ...duration, label: "Delay if late (ms)", help: "The delay of a late response.", suggested: 500 },
       operation: { ...filter, label: "Operation", help: "Match only this operation, such as PutItem." },
       table: { ...filter, label: "Table", help: "Match only requests for this table." },
+      key: {
+        ...filter, label: "Partition key",
+        help: "Match only this partition key value: a string, a number in digits, or binary in base64.",
+      },
+      sortKey: { ...filter, label: "Sort key", help: "Match only this sort key value." },
       keyPrefix: { ...filter, label: "Key prefix", help: "Match only partition keys with this prefix." },
       nth: {
         ...count, label: "Nth call",
@@ -233,8 +238,10 @@ export const faultCatalog = {
     },
     example: { effect: "lost", operation: "UpdateItem", percent: 20 },
     describe: (fault) => describeResponseFault(fault.disturbance, fault),
-    identify: ({ disturbance: effect, operation, table, keyPrefix, nth }) =>
-      [effect, operation, table, keyPrefix, nth === undefined ? undefined : `nth ${nth}`],
+    identify: ({ disturbance: effect, operation, table, key, sortKey, keyPrefix, nth }) => [
+      effect, operation, table, key && `key ${key}`, sortKey && `sort key ${sortKey}`, keyPrefix,
+      nth === undefined ? undefined : `nth ${nth}`,
+    ],
     check: ({ disturbance: effect, ms }) =>
       (effect === "late" && ms === undefined ? 'Late responses need "ms", the delay.' : undefined),
   }),

@@ -1,21 +1,22 @@
 // Builds the one-line description of a `responses` fault, such as "the response to the 3rd UpdateItem is lost".
+import type { KeyFilter } from "./key-filter.ts";
 
 /** The parameters that decide which requests the fault affects, and by how much. */
-interface Selection {
+interface Selection extends KeyFilter {
   readonly percent?: number;
   readonly ms?: number;
   readonly operation?: string;
   readonly table?: string;
-  readonly keyPrefix?: string;
   readonly nth?: number;
   readonly times?: number;
   readonly attempts?: number;
 }
 
 export function describeResponseFault(effect: string, fault: Selection): string {
-  const { ms = 0, table, keyPrefix } = fault;
+  const { ms = 0, table, key, sortKey, keyPrefix } = fault;
   const requests = [
     describeSelection(fault), table === undefined ? "" : ` on ${table}`,
+    key === undefined ? "" : ` for the key ${key}`, sortKey === undefined ? "" : ` with the sort key ${sortKey}`,
     keyPrefix === undefined ? "" : ` for keys with ${keyPrefix}…`,
   ].join("");
   const isOne = (fault.times ?? (fault.nth === undefined ? Infinity : 1)) === 1 && (fault.attempts ?? 1) === 1;

@@ -59,7 +59,7 @@ export type AgentRequest = FaultSpec & {
   readonly peers?: readonly string[];
 };
 
-const processActions = ["start", "stop", "kill", "restart", "pause", "resume"] as const;
+export const processActions = ["start", "stop", "kill", "restart", "pause", "resume"] as const;
 export type ProcessAction = (typeof processActions)[number];
 
 /** The response to a command without a target. */

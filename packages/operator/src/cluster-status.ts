@@ -67,6 +67,8 @@ export interface PartitionView {
   /** The leader's item count and size. Without a leader, the largest that any replica reports. */
   readonly items: number;
   readonly bytes: number;
+  /** The number of changes that wait for delivery to global indexes. */
+  readonly indexBacklog?: number;
   /** A split in progress: the group of the second half, and its first token. */
   readonly splitting: { readonly child: number; readonly at: string } | null;
   /** Whether a majority of its voters respond and can reach each other. */

@@ -15,23 +15,23 @@ export const requestsMax = 10_000;
 
 /** Fetches new records. `after` holds the last known number by router name. Unreachable routers are omitted. */
 export function collectRequests(
-  fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>,
+  fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>, limit = requestsMax,
 ): Promise<readonly RecordedRequests[]> {
-  return collect(fetchJson, sources, after, "");
+  return collect(fetchJson, sources, after, `limit=${limit}`);
 }
 
 /** Like `collectRequests`, in the brief form. */
 export function collectBriefRequests(
   fetchJson: FetchJson, sources: RecordSources, after: Readonly<Record<string, number>>,
 ): Promise<readonly BriefRequests[]> {
-  return collect(fetchJson, sources, after, "&brief=true");
+  return collect(fetchJson, sources, after, `limit=${requestsMax}&brief=true`);
 }
 
 async function collect(
   fetchJson: FetchJson, { routers, timeoutMs }: RecordSources, after: Readonly<Record<string, number>>, query: string,
 ): Promise<readonly RecordedRequests[]> {
   const replies = await Promise.all(routers.map(({ name, http }) =>
-    fetchJson(`http://${http}/requests?after=${after[name] ?? 0}&limit=${requestsMax}${query}`, { timeoutMs })));
+    fetchJson(`http://${http}/requests?after=${after[name] ?? 0}&${query}`, { timeoutMs })));
   return replies.flatMap((reply) =>
     reply.kind === "reply" && reply.status === 200 ? [reply.body as RecordedRequests] : []);
 }

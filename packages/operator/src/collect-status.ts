@@ -240,6 +240,7 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
     commit: Math.max(...reports.map((report) => numberAt(report.group, "commit") ?? 0)),
     items: figure("items"),
     bytes: figure("bytes"),
+    indexBacklog: numberAt(source?.group, "indexBacklog") ?? 0,
     splitting: splittingOf(reports),
     quorum,
     voters: voters.length,

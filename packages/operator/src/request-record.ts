@@ -11,6 +11,9 @@
 export const recordDetails = ["off", "outline", "full"] as const;
 export type RecordDetail = (typeof recordDetails)[number];
 
+/** The user agent with which the control API resets, saves and restores data. Response faults never select it. */
+export const controlAgent = "azimuth-control";
+
 export interface RequestRecord {
   /** The sequence number since the router's start, in order of completion. */
   readonly number: number;
@@ -61,6 +64,16 @@ export interface RecordedRequests {
   /** The number of records after the given number that had already been discarded. */
   readonly missed: number;
   readonly requests: readonly RequestRecord[];
+  /** The number of the newest record. This and `pending` are absent if the router is of an earlier version. */
+  readonly newest?: number;
+  /** The oldest requests in progress, which are recorded when they end. */
+  readonly pending?: readonly PendingRequest[];
+}
+
+export interface PendingRequest {
+  readonly requestId: string;
+  /** Whether the request has been executed, and a fault holds back its response. */
+  readonly isDelayed: boolean;
 }
 
 /** The request log in a form that is cheap enough to read continuously under full load. */

@@ -6,10 +6,6 @@
 //   GET  /api/status   a ClusterStatus
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
-//   POST /api/kill|restart|pause|resume|start|stop { target },  /api/cut|heal { target, from? }
-//   GET  /api/fault-kinds  the fault catalog, { kinds: CatalogEntry[] }
-//   GET  /api/faults   the active faults, { faults: CurrentFault[], problems }
-//   POST /api/faults   a FaultInput → the injected fault;  POST /api/heal {} ends all, { id } one of them
 //   POST /api/split    { partition, at? }
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
 //   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
@@ -17,24 +13,24 @@
 //   POST /api/record   { after: { router: number } } → { records: RecordedRequests[] }, the routers' newer records;
 //                      { forMs } makes them record full requests for that long → { problems }
 //   POST /api/requests { operation, input } → DynamoDB's response to a request on a table or its items, signed here
+// control/control-api.ts has the routes for test suites, and docs/reference/control-api.yaml describes the public ones.
 // Concurrent status requests share one poll of the processes.
-import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azimuth/operator/http.ts";
-import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
-import { endFaults, listFaults, sendFault, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
   listCopies, requestNodeAction, type NodeSources, type NodeActionBody,
 } from "@azimuth/operator/node-actions.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
+import { createControlApi } from "./control/control-api.ts";
 import { DrillManager, type DrillManagerDeps } from "./drill-manager.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
@@ -73,7 +69,10 @@ export const pageHeaders = {
   "referrer-policy": "no-referrer",
 };
 
-export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHandler {
+/** The console's handler, with the routes that it serves besides the files of the pages, such as "GET /api/status". */
+export type ConsoleHandler = HttpHandler & { readonly routes: readonly string[] };
+
+export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): ConsoleHandler {
   let collecting: Promise<ClusterStatus> | undefined;
   const status = (): Promise<ClusterStatus> => {
     collecting ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow()).finally(() => (collecting = undefined));
@@ -92,10 +91,11 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
     },
   };
 
+  const control = createControlApi({ ...deps, access, drills }, config, faultSources);
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });
   const actions: Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>> = {
-    "/api/faults": (body) => sendFault({ fetchJson: deps.fetchJson, status }, faultSources, body),
+    ...control.post,
     "/api/split": (body) => {
       const { partition, at } = (body ?? {}) as { readonly partition?: unknown; readonly at?: unknown };
       const { timeoutMs: healthTimeoutMs, actionTimeoutMs: timeoutMs } = config;
@@ -111,15 +111,8 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
     "/api/drills/judge": () => drills.check(),
     "/api/drills/stop": () => drills.stop(),
   };
-  const act = (path: string, body: unknown): Promise<HttpReply> => {
-    const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
-    if (path === "/api/heal" && target === undefined) return endFaults(deps, faultSources, id);
-    return actOnProcesses(deps.fetchJson, {
-      agents, members: [...config.nodes, ...routers], action: path.slice("/api/".length), target, from,
-      timeoutMs: config.actionTimeoutMs,
-    });
-  };
   const getRoutes: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
+    ...control.get,
     "/api/now": async () => ({ status: 200, body: await watch.now() }),
     "/api/history": async () => ({ status: 200, body: await watch.history() }),
     "/api/status": async () => ({ status: 200, body: await status() }),
@@ -127,8 +120,6 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
       const report = await collectCapacity(deps.fetchJson, config);
       return { status: 200, body: { ...report, sentences: capacityMessages(report) } };
     },
-    "/api/fault-kinds": () => ({ status: 200, body: { kinds: catalogEntries } }),
-    "/api/faults": () => listFaults(deps, faultSources),
     "/api/nodes": () => listCopies(deps.fetchJson, nodeSources()),
     "/api/drills": () => drills.list(),
     "/api/drills/report": () => drills.report(),
@@ -139,15 +130,21 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): HttpHan
 
   const lab = deps.labFiles && createLabRoute(deps.labFiles, contentTypes);
 
-  return async (request) => {
+  const handler: HttpHandler = async (request) => {
     const { method, path, body } = request;
-    if (method === "POST" && path.startsWith("/api/")) return ownOf(actions, path)?.(body) ?? act(path, body);
+    if (method === "POST" && path.startsWith("/api/")) {
+      return ownOf(actions, path)?.(body) ?? failure(404, `There is no action ${path.slice("/api/".length)}.`);
+    }
     if (method !== "GET" && method !== "HEAD") return failure(405, `${method} is not served here.`);
     if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
     // Visitors reach the lab from the console's page, so build it now. Scripts and health checks do not ask for HTML.
     if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();
     return ownOf(getRoutes, path)?.() ?? pageReply(deps, path === "/" ? "index.html" : path.slice(1));
   };
+  const routes = [
+    ...Object.keys(getRoutes).map((path) => `GET ${path}`), ...Object.keys(actions).map((path) => `POST ${path}`),
+  ];
+  return Object.assign(handler, { routes });
 }
 
 async function serveHeat(

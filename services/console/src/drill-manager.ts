@@ -13,6 +13,7 @@ import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { readDrillDocument } from "./control/drill-document.ts";
 import type { ServiceAccess } from "./service-access.ts";
 import { findingsOf, type Finding } from "./verdict-findings.ts";
 
@@ -100,23 +101,27 @@ export class DrillManager {
   }
 
   /**
-   * Starts a built-in drill (`{ name }`) or a manual one (`{ load, perSecond? }`). Without a load, it watches the
-   * user's application.
+   * Starts a built-in drill (`{ name }`), a drill file (`{ document }`) or a manual drill (`{ load, perSecond? }`).
+   * Without a load, it watches the user's application.
    */
   async start(body: unknown): Promise<HttpReply> {
-    const { name, load, seed, perSecond = perSecondDefault } = (body ?? {}) as Readonly<Record<string, unknown>>;
+    const { name, document, load, seed, perSecond = perSecondDefault } = (body ?? {}) as Record<string, unknown>;
+    if (document !== undefined && (name ?? load) !== undefined) {
+      return failure(400, 'A drill with "document" has neither "name" nor "load" beside it.');
+    }
     if (this.#isRunning()) return failure(409, "A drill is already running: stop it first.");
     if (seed !== undefined && !isSeed(seed)) return failure(400, `"seed" must be an integer from 0 to ${seedMax}.`);
     this.#isStarting = true;
     try {
-      const drill = name === undefined ? manualDrill(load, perSecond) : await this.#find(name);
+      const isByHand = name === undefined && document === undefined;
+      const drill = isByHand ? manualDrill(load, perSecond)
+        : await (document === undefined ? this.#find(name) : readDrillDocument(document));
       if (typeof drill === "string") return failure(400, drill);
       const service = await this.#access.open();
       if (typeof service === "string") return failure(503, service);
       const { startDrill } = await import("@azimuth/drills/run-drill.ts");
       const deps = depsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster, service);
       const { promise: untilChecked, resolve: checkNow } = Promise.withResolvers<void>();
-      const isByHand = name === undefined;
       const watch = ({ event }: TimedEvent): void => this.#watch(event);
       const seeded = isSeed(seed) ? { ...drill, seed } : drill;
       const running = startDrill(deps, seeded, isByHand ? { watch, meanwhile: () => untilChecked } : { watch });
@@ -146,6 +151,11 @@ export class DrillManager {
     if (this.#run === undefined || !this.#isRunning()) return nothingRuns;
     await this.#run.running.stop();
     return { status: 200, body: this.view };
+  }
+
+  /** Resolves when the running drill has ended, with its verdict or that of the last one; undefined if none ran. */
+  verdict(): Promise<DrillVerdict> | undefined {
+    return this.#run?.running.verdict;
   }
 
   async report(): Promise<HttpReply> {

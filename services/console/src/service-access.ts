@@ -35,8 +35,8 @@ export class ServiceAccess {
   }
 
   /** Returns the endpoint and credentials of a running router, or an error message if there is none. */
-  async open(): Promise<Service | string> {
-    const status = await this.#deps.status();
+  async open(known?: ClusterStatus): Promise<Service | string> {
+    const status = known ?? await this.#deps.status();
     this.follow(status);
     if (this.#endpoint === "") return "No router is running.";
     const credentials = await this.#readCredentials(status);

@@ -9,7 +9,7 @@ import { isFailure } from "@azimuth/drills/verdict/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/verdict/time-buckets.ts";
 import { checkerName } from "@azimuth/drills/verdict/read-back.ts";
 import { percentileOf } from "@azimuth/drills/verdict/percentile.ts";
-import type { BriefRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
+import { controlAgent, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
 
 /** The statistics of one second, including the maximum latency. */
 export interface TrafficSecond extends TimeBucket {
@@ -26,7 +26,7 @@ export interface TrafficSum {
 
 /** The user agent of the console's own requests. */
 export const consoleAgent = "azimuth-console";
-const notApplications = [consoleAgent, `azimuth-drill ${checkerName}`];
+const notApplications = [consoleAgent, controlAgent, `azimuth-drill ${checkerName}`];
 
 const secondMs = 1_000;
 export const secondsShown = 180;

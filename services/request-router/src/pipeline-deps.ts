@@ -25,7 +25,7 @@ export interface PipelineDeps {
   readonly log: Logger;
   readonly metrics: RouterMetrics;
   /** Absent: requests are not recorded. */
-  readonly recorder?: Pick<Recorder, "record">;
+  readonly recorder?: Pick<Recorder, "begin" | "record">;
   /** Absent: no response faults are injected. */
   readonly responseFaults?: ResponseFaultInjector;
   readonly authenticate: Authenticate;

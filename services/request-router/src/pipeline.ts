@@ -47,6 +47,7 @@ assert(2 * attemptsPerPlan <= attemptsPerClientAttempt, "two plans fit into one 
 export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => Promise<HttpResponse> {
   return async (request) => {
     const requestState = createRequestState(deps.stopwatch.now());
+    deps.recorder?.begin(request, requestState);
     const operationName = request.target.operation;
     const answeredBy: RespondingReplica[] = [];
     const recorded = (response: HttpResponse, ended: number): HttpResponse => {

@@ -6,14 +6,16 @@
 import { partitionExceeded } from "@azimuth/capacity/throttling.ts";
 import type { ActiveFaults, DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { FaultSelector } from "@azimuth/faults/fault-selector.ts";
+import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import type { BatchPlan, PartResult, Plan } from "@azimuth/operations/plan.ts";
+import { controlAgent } from "@azimuth/operator/request-record.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
-import { keysOf, partitionKeyText, type RecordedKey } from "./record/item-keys.ts";
+import { keysOf, keyValueTexts, type RecordedKey } from "./record/item-keys.ts";
 import { tablesOf, type RequestState } from "./record/request-state.ts";
 import { type RouterRequest, invocationOf } from "@azimuth/aws-protocol/router-request.ts";
 
@@ -54,7 +56,7 @@ export function createResponseFaultInjector(
   faults.onChange(update);
   return {
     inject({ target: { operation }, headers }, plan, requestState) {
-      if (!faults.anyActive) return plan;
+      if (!faults.anyActive || headers["user-agent"] === controlAgent) return plan;
       // Every fault counts the request, even if an earlier fault selects it. A second plan is not counted again.
       const selected = requestState.isCounted ? [] : active.filter((each) =>
         concerns(each.fault, operation, plan, requestState) && each.selector.selects(invocationOf(headers)));
@@ -69,8 +71,10 @@ export function createResponseFaultInjector(
       if (createError !== undefined) throw createError();
       return effect === "partly" ? leaveUnprocessed(plan as BatchPlan, fault, requestState.planned) : plan;
     },
-    delay({ fault }) {
+    delay(requestState) {
+      const { fault } = requestState;
       if (fault?.disturbance !== "late") return Promise.resolve();
+      requestState.isDelayed = true;
       return new Promise((resolve) => void clock.after(fault.ms ?? 0, resolve));
     },
   };
@@ -87,15 +91,14 @@ function concerns(fault: ResponseFault, operation: string, plan: Plan, requestSt
   if (fault.disturbance === "partly") {
     return plan.kind === "batch" && plan.parts.length > 1 && partsOf(plan, fault, requestState.planned).length > 0;
   }
-  return fault.keyPrefix === undefined || keysOf(plan).some((key) => isTargeted(key, fault, requestState.planned));
+  return !namesKeys(fault) || keysOf(plan).some((key) => isTargeted(key, fault, requestState.planned));
 }
 
-function isTargeted(
-  key: RecordedKey, { table, keyPrefix = "" }: ResponseFault, tables: readonly TableDefinition[],
-): boolean {
+function isTargeted(key: RecordedKey, fault: ResponseFault, tables: readonly TableDefinition[]): boolean {
+  const { table } = fault;
   const definition = tables.find(({ tableId }) => tableId === key.tableId);
   if (definition === undefined || (table !== undefined && table !== definition.name)) return false;
-  return keyPrefix === "" || partitionKeyText(key, definition).startsWith(keyPrefix);
+  return !namesKeys(fault) || matchesKey(fault, keyValueTexts(key, definition));
 }
 
 /** Returns the positions of the batch parts that the fault targets. */

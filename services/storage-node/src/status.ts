@@ -19,6 +19,8 @@ export interface NodeGroupStatus extends Omit<GroupStatus, "config"> {
   readonly splitting?: { readonly child: number; readonly at: string } | undefined;
   readonly items: number;
   readonly bytes: number;
+  /** The number of changes that wait for delivery to global indexes. */
+  readonly indexBacklog: number;
   /** Capacity units that this replica has served since it was opened, and requests over capacity. */
   readonly metered?: Metered;
 }
@@ -76,6 +78,7 @@ export function nodeStatus(parts: {
         splitting: follower.group(group)?.splitting,
         items: partition?.statistics.items ?? 0,
         bytes: partition?.statistics.bytes ?? 0,
+        indexBacklog: partition?.statistics.queued ?? 0,
         ...(partition === undefined ? {} : { metered: partition.metered }),
       },
     ];

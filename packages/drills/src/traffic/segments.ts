@@ -17,3 +17,11 @@ export function segmentsOf(
   segments.push(requests.filter((request) => request.began >= since));
   return segments.filter((segment) => segment.length > 0);
 }
+
+/** Returns the deletions of tables that were created again. They end a segment too, because the items are gone. */
+export function tableReplacements(requests: readonly RequestRecord[]): readonly Silence[] {
+  const succeeded = (name: string) => requests.filter(({ operation, error }) => operation === name && error === null);
+  const creations = succeeded("CreateTable");
+  return succeeded("DeleteTable").filter(({ tables: [table], began }) =>
+    creations.some((creation) => creation.tables[0] === table && creation.ended > began));
+}

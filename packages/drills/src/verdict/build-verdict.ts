@@ -12,13 +12,13 @@ import { detectFindings } from "../findings/detect-findings.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
 import { injectedEffect } from "../legacy-names.ts";
-import { segmentsOf } from "../traffic/segments.ts";
+import { segmentsOf, tableReplacements } from "../traffic/segments.ts";
 import { readTraffic, type Traffic } from "../traffic/traffic.ts";
 import type { TrafficReader } from "../traffic-reader.ts";
 import { callsOf, type Call } from "./calls.ts";
 import { checkAssertion, resultOf, checkExit, type Evidence, type AssertionResult } from "./assertions.ts";
 import { countTouched } from "./fault-effects.ts";
-import { describeTables, checkerName, readWrittenItems } from "./read-back.ts";
+import { describeTables, checkerName, isOfApplication, readWrittenItems } from "./read-back.ts";
 import { computeTimeline } from "./time-buckets.ts";
 import { durationText } from "../file/duration.ts";
 import { describeOverload } from "./overload.ts";
@@ -56,7 +56,8 @@ export async function buildVerdict(deps: DrillDeps, run: DrillRecord): Promise<D
   // When the drill stops the application, a call in flight loses its client. That is not a failure.
   const isCutOff = ({ began, attempts }: Call): boolean => application?.exitedAt === null &&
     began > times.ended - cutOffMs && attempts.every((each) => each.status === 0 && injectedEffect(each) === null);
-  const calls = callsOf(records).filter((call) => call.began >= times.began && !isCutOff(call));
+  const calls = callsOf(records.filter(isOfApplication))
+    .filter((call) => call.began >= times.began && !isCutOff(call));
   const hasFinished = application?.code === 0 && application.exitedAt !== null &&
     (drill.mayExit === true || application.exitedAt < faultsBegan);
   const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
@@ -93,17 +94,21 @@ async function examine(
   const client = new ServiceClient(deps, deps.service, checkerName);
   const until = deps.clock.now() + readBackMsMax;
   const { found: tables, gaps: undescribed } = await describeTables(client, records, until);
-  const watched = segmentsOf(records, traffic.gaps).map((segment) => readTraffic(segment, tables, seen.times.ended));
+  const replaced = tableReplacements(records);
+  const watched = segmentsOf(records, [...traffic.gaps, ...replaced])
+    .map((segment) => readTraffic(segment, tables, seen.times.ended));
   const all = detectFindings(...watched);
   const kept = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
   const { gaps: unread } = await readWrittenItems(client, records, tables, until);
   await traffic.read();
-  const segments = segmentsOf(traffic.requests, traffic.gaps).map((segment) => readTraffic(segment, tables));
+  const segments = segmentsOf(traffic.requests, [...traffic.gaps, ...replaced])
+    .map((segment) => readTraffic(segment, tables));
   const evidence: Evidence = {
     ...seen, hasFaults: faults.length > 0,
     findings: kept.filter(({ level }) => level === "error"),
     warnings: kept.filter(({ level }) => level === "warning"),
     analysed: watched.flatMap(({ requests }) => requests)
+      .filter(({ request }) => isOfApplication(request))
       .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
@@ -117,7 +122,7 @@ async function examine(
   return {
     findings: evidence.findings, warnings: evidence.warnings, assertions,
     guarantees: checkGuarantees(segments, traffic.clockErrorMs),
-    touched: faults.map((fault) => countTouched(fault, { requests: records, tables })),
+    touched: faults.map((fault) => countTouched(fault, { requests: records.filter(isOfApplication), tables })),
     notes: [
       ...undescribed, ...unread, ...describeUntracked(segments),
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),

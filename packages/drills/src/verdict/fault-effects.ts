@@ -1,5 +1,6 @@
 // Counts the requests that each fault of a drill affected. A fault that affected none has tested nothing.
 import type { Fault } from "@azimuth/faults/fault.ts";
+import { matchesKey, namesKeys, type KeyFilter } from "@azimuth/faults/key-filter.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { LoggedFault } from "../fault-log.ts";
@@ -11,8 +12,6 @@ export interface EffectEvidence {
   readonly tables: ReadonlyMap<string, TableDefinition>;
 }
 
-/** A fault's effect may outlast its logged end by this much. */
-const slackMs = 250;
 /** A router that is down records nothing, so the traffic of this time before the fault stands in for its own. */
 const beforeRouterMs = 2_000;
 const reading = /^(GetItem|BatchGetItem|Query|Scan|ExecuteStatement|BatchExecuteStatement)$/;
@@ -22,7 +21,7 @@ export function countTouched({ spec, processes, began, until }: LoggedFault, evi
     processes.some((name) => name.startsWith("router"));
   const from = stopsRouter ? began - beforeRouterMs : began;
   return evidence.requests.filter((request) =>
-    request.ended >= from && request.began <= until + slackMs && touches(spec, request, evidence)).length;
+    request.ended >= from && request.began <= until && touches(spec, request, evidence)).length;
 }
 
 function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidence): boolean {
@@ -30,7 +29,8 @@ function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidenc
   switch (fault.kind) {
     case "answers":
       return injectedEffect(request) === injectedEffect(fault) && (fault.operation ?? operation) === operation &&
-        (fault.table === undefined || request.tables.includes(fault.table));
+        (fault.table === undefined || request.tables.includes(fault.table)) &&
+        (!namesKeys(fault) || hasKey(fault, request, tables));
     case "stale-reads":
       return reading.test(operation) && !/"ConsistentRead":\s*true/.test(input);
     case "index-lag":
@@ -41,4 +41,16 @@ function touches(fault: Fault, request: RequestRecord, { tables }: EffectEvidenc
     default:
       return true;
   }
+}
+
+/** A request on a table whose definition is unknown may match. */
+function hasKey(filter: KeyFilter, request: RequestRecord, tables: EffectEvidence["tables"]): boolean {
+  return request.tables.some((name) => {
+    const schema = tables.get(name)?.key;
+    return schema === undefined || request.keys.some((text) => {
+      const key = JSON.parse(text) as Readonly<Record<string, Readonly<Record<string, string>>>>;
+      const [partition, sort] = [schema.partition, schema.sort].map((part) => part && key[part.name]?.[part.type]);
+      return partition !== undefined && matchesKey(filter, { partition, sort });
+    });
+  });
 }

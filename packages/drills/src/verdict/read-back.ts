@@ -4,12 +4,17 @@
 // verdict notes those that never succeed.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ServiceClient } from "../load/service-client.ts";
 import { defineTables, type TableDescription } from "../traffic/table-definitions.ts";
 
 /** The name in the user agent of these requests. */
 export const checkerName = "judge";
+
+/** Returns false for the requests of a verdict's checks, and of a reset or a snapshot. */
+export function isOfApplication({ client }: RequestRecord): boolean {
+  return !client.endsWith(`azimuth-drill ${checkerName}`) && !client.endsWith(controlAgent);
+}
 
 const itemsMax = 2_000;
 const readConcurrency = 16;
@@ -27,18 +32,32 @@ export async function describeTables(
   const descriptions: TableDescription[] = [];
   const gaps: string[] = [];
   for (const TableName of new Set(records.flatMap(({ tables }) => tables))) {
-    const table = await client.callWithRetries("DescribeTable", { TableName }, until);
-    const expiry = await client.callWithRetries("DescribeTimeToLive", { TableName }, until);
+    const [table, expiry] = await Promise.all([
+      client.callWithRetries("DescribeTable", { TableName }, until),
+      client.callWithRetries("DescribeTimeToLive", { TableName }, until),
+    ]);
     const failed = [table, expiry].find(({ kind }) => kind === "failed");
     if (failed?.kind === "failed") {
       gaps.push(`The table ${TableName} could not be described (${failed.reason}), so its requests were not checked.`);
     }
-    // A table that was deleted meanwhile cannot be checked.
-    if (table.kind !== "ok" || expiry.kind !== "ok") continue;
+    // A table that is being deleted has no key schema.
+    if (table.kind !== "ok" || expiry.kind !== "ok" || !("KeySchema" in (table.body["Table"] as object))) {
+      if (failed === undefined) descriptions.push(...describeDeleted(TableName, records));
+      continue;
+    }
     const { AttributeName } = expiry.body["TimeToLiveDescription"] as { readonly AttributeName?: string };
     descriptions.push({ ...(table.body["Table"] as TableDescription), timeToLive: AttributeName });
   }
   return { found: defineTables(descriptions), gaps };
+}
+
+/** Describes a deleted table from the recorded requests. If they lack its creation, the table cannot be checked. */
+function describeDeleted(name: string, records: readonly RequestRecord[]): readonly TableDescription[] {
+  const lastResponse = (operation: string): Readonly<Record<string, unknown>> => JSON.parse(records.findLast((record) =>
+    record.operation === operation && record.tables[0] === name && record.status === 200)?.output ?? "{}");
+  const created = lastResponse("CreateTable")["TableDescription"] as TableDescription | undefined;
+  const expiry = lastResponse("UpdateTimeToLive")["TimeToLiveSpecification"] as { AttributeName: string } | undefined;
+  return created === undefined ? [] : [{ ...created, timeToLive: expiry?.AttributeName }];
 }
 
 /** Reads each of the most recently written items once, and returns how many reads succeeded. */

@@ -1,6 +1,6 @@
 // Computes the shape of a call: what stays the same when the same line of a program runs again with other values. It
 // has the operation, the tables, the words of the expressions and the attribute names of a put.
-import { digest, isJson } from "../data/item.ts";
+import { digest, isJson } from "@azimuth/operator/data/item.ts";
 import { statementTable, type RequestPart } from "./request-parts.ts";
 
 const shapeLength = 6;

@@ -1,6 +1,6 @@
 // A call of the program under test: one SDK invocation with all its attempts, as the proxy saw it.
-import type { Table } from "../data/database.ts";
-import { canonical, type Item, type Json } from "../data/item.ts";
+import type { Table } from "@azimuth/operator/data/database.ts";
+import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
 
 /** "definition" creates, alters or deletes a table. "other" neither reads nor writes items. */
 export type Access = "read" | "write" | "definition" | "other";

@@ -1,5 +1,7 @@
 // Describes a call for a report: its keys and expressions, with the placeholders replaced by names and values.
-import { isJson, itemText, shortened, valueText, type Item, type Json, type Value } from "../data/item.ts";
+import {
+  isJson, itemText, shortened, valueText, type Item, type Json, type Value,
+} from "@azimuth/operator/data/item.ts";
 import type { ExploreCall } from "../explore-types.ts";
 import type { Call } from "./call.ts";
 import { itemOf, objectsIn, partsOf, type RequestPart } from "./request-parts.ts";

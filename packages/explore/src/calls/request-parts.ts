@@ -1,6 +1,6 @@
 // Splits a DynamoDB request into its actions, one for each item or statement, so that single requests, batches,
 // transactions and PartiQL can be treated alike. The request may be invalid: nothing here throws for a wrong type.
-import { isJson, type Item, type Json } from "../data/item.ts";
+import { isJson, type Item, type Json } from "@azimuth/operator/data/item.ts";
 import type { Access } from "./call.ts";
 
 export interface RequestPart {

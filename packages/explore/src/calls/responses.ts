@@ -1,5 +1,5 @@
 // Reads and builds HTTP responses in DynamoDB's form, for the faults that the proxy injects.
-import { isJson, type Json } from "../data/item.ts";
+import { isJson, type Json } from "@azimuth/operator/data/item.ts";
 import type { HttpResponse } from "../explore-deps.ts";
 import { objectsIn } from "./request-parts.ts";
 

@@ -1,8 +1,8 @@
 // Tracks what the runs since the last reset wrote, so that a snapshot and a reset cost as much as those writes and not
 // as much as the whole data set. The outcome of a run is its list of changes against the data after the setup.
 import type { Call } from "../calls/call.ts";
-import { writesBetween, type Database, type Items, type Table } from "./database.ts";
-import { canonical, type Item } from "./item.ts";
+import { writesBetween, type Database, type Items, type Table } from "@azimuth/operator/data/database.ts";
+import { canonical, type Item } from "@azimuth/operator/data/item.ts";
 
 export interface Change {
   readonly table: Table;

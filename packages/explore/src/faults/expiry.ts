@@ -3,8 +3,8 @@
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { objectsIn, partsOf } from "../calls/request-parts.ts";
 import { resultOf } from "../calls/responses.ts";
-import { expiryOf, type Table } from "../data/database.ts";
-import { canonical, isJson, keyOf, type Item, type Json } from "../data/item.ts";
+import { expiryOf, type Table } from "@azimuth/operator/data/database.ts";
+import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/operator/data/item.ts";
 import { agedItem } from "../data/timestamps.ts";
 import type { Interceptor } from "../sandbox/session.ts";
 import type { FaultContext, FaultDefinition } from "./fault.ts";

@@ -4,7 +4,7 @@ import { withoutLiterals } from "../calls/call-shape.ts";
 import type { Call } from "../calls/call.ts";
 import { objectsIn } from "../calls/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
-import { canonical, type Item, type Json } from "../data/item.ts";
+import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
 import type { Next } from "../sandbox/session.ts";
 import type { FaultDefinition } from "./fault.ts";
 

@@ -5,7 +5,7 @@ import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import type { Call } from "../calls/call.ts";
 import { objectsIn, partsOf } from "../calls/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
-import { isJson, type Json } from "../data/item.ts";
+import { isJson, type Json } from "@azimuth/operator/data/item.ts";
 import type { Reply } from "../explore-deps.ts";
 import type { Interceptor, Next } from "../sandbox/session.ts";
 import type { FaultContext, FaultDefinition } from "./fault.ts";

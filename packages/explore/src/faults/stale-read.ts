@@ -5,8 +5,8 @@
 import { mayShareItem, type Call } from "../calls/call.ts";
 import { partsOf, statementTable } from "../calls/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
-import { writesBetween, type Database, type Items, type Table } from "../data/database.ts";
-import { canonical, type Item, type Json } from "../data/item.ts";
+import { writesBetween, type Database, type Items, type Table } from "@azimuth/operator/data/database.ts";
+import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
 import type { Next } from "../sandbox/session.ts";
 import type { FaultDefinition } from "./fault.ts";
 

@@ -3,8 +3,8 @@
 import type { Call, CallName } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
 import { accessOf, itemOf, partsOf } from "../calls/request-parts.ts";
-import type { Database, Table } from "../data/database.ts";
-import { keyOf, type Json } from "../data/item.ts";
+import type { Database, Table } from "@azimuth/operator/data/database.ts";
+import { keyOf, type Json } from "@azimuth/operator/data/item.ts";
 
 /** A program that polls without a pause makes more calls than this. They are served, but not kept. */
 export const callsMax = 20_000;

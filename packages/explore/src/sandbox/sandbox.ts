@@ -7,7 +7,8 @@ import {
 } from "@azimuth/operator/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { ChangeTracker, type Change } from "../data/change-tracker.ts";
-import { Database } from "../data/database.ts";
+import type { Database } from "@azimuth/operator/data/database.ts";
+import { openDatabase } from "../data/open-database.ts";
 import type { ExploreDeps, Proxy, TemporaryCluster } from "../explore-deps.ts";
 import { ExploreError, SearchStopped } from "../explore-error.ts";
 import { readInitialData, restore, type SetupResult } from "./reset.ts";
@@ -76,7 +77,7 @@ export class Sandbox {
     this.#settings = settings;
     this.#proxy = proxy;
     this.cluster = cluster;
-    this.database = new Database(proxy.send);
+    this.database = openDatabase(proxy.send);
     this.tracker = new ChangeTracker(this.database, new Map());
   }
 

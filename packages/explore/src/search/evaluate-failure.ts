@@ -4,7 +4,7 @@ import { exitText } from "@azimuth/operator/programs/program.ts";
 import type { Call } from "../calls/call.ts";
 import { findPartialWork } from "../compare/partial-work.ts";
 import type { Change } from "../data/change-tracker.ts";
-import { canonical, type Item } from "../data/item.ts";
+import { canonical, type Item } from "@azimuth/operator/data/item.ts";
 import { agedItem, timestampsIn } from "../data/timestamps.ts";
 import { faultCatalog, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";

@@ -2,7 +2,7 @@
 import { lastLines } from "@azimuth/operator/programs/program.ts";
 import { isItemCall, type TableNaming } from "../calls/call.ts";
 import { describeCall } from "../calls/describe-call.ts";
-import { digest } from "../data/item.ts";
+import { digest } from "@azimuth/operator/data/item.ts";
 import type { ExploreFaultKind, ExploreFinding } from "../explore-types.ts";
 import { faultCatalog, planId, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Injection } from "./inject.ts";

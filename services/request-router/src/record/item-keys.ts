@@ -1,5 +1,6 @@
 // Extracts the item keys of a request for the request log (recorder.ts). Keys are stored as compact Latin-1 strings,
 // and converted to JSON only when the log is read.
+import type { KeyTexts } from "@azimuth/faults/key-filter.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import type { PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -59,9 +60,13 @@ export function keyText(
   return `{${members.sort().join(",")}}`;
 }
 
-/** Returns the partition key's value as text: a string as it is, a number in digits, binary in base64. */
-export function partitionKeyText({ bytes }: RecordedKey, { key: { partition } }: TableDefinition): string {
-  return valueText(decodeKeyAttribute(partition.type, Buffer.from(bytes, "latin1"), tokenBytes, "delimited").value);
+/** Returns a key's values as text: a string as it is, a number in digits, binary in base64. */
+export function keyValueTexts({ bytes, isRange }: RecordedKey, table: TableDefinition): KeyTexts {
+  const key = Buffer.from(bytes, "latin1");
+  const { partition, sort } = table.key;
+  const first = decodeKeyAttribute(partition.type, key, tokenBytes, "delimited");
+  const second = sort === undefined || isRange ? undefined : decodeKeyAttribute(sort.type, key, first.end, "final");
+  return { partition: valueText(first.value), sort: second && valueText(second.value) };
 }
 
 function valueText(value: string | Uint8Array): string {

@@ -35,11 +35,15 @@ export interface RecordLimits {
 const defaultLimits: RecordLimits = { requestsMax: 20_000, bytesMax: 64 << 20, readBytesMax: 8 << 20 };
 /** How far the wall clock may drift from the monotonic clock before the offset is corrected. */
 const clockErrorMsMax = 500;
+/** The number of requests in progress that `read` reports. */
+const pendingMax = 200;
 
 export class Recorder {
   readonly #options: RecorderOptions;
   readonly #limits: RecordLimits;
   readonly #ring: RequestRing;
+  /** The IDs of the requests in progress, oldest first. */
+  readonly #pending = new Map<RequestState, string>();
   #newest = 0;
   #oldest = 1;
   #bytes = 0;
@@ -65,8 +69,14 @@ export class Recorder {
     this.#asked = { detail, until: this.#options.clock.now() + forMs };
   }
 
+  /** Notes a request in progress, until `record` is called for it. */
+  begin({ id }: RouterRequest, requestState: RequestState): void {
+    this.#pending.set(requestState, id);
+  }
+
   /** Records a completed request. `ended` is by the monotonic clock. */
   record(request: RouterRequest, requestState: RequestState, response: HttpResponse, ended: number): void {
+    this.#pending.delete(requestState);
     const { detail } = this;
     if (detail === "off") return;
     const recorded = toRecordedRequest(request, requestState, response, ended, detail === "full");
@@ -101,7 +111,10 @@ export class Recorder {
     }
     const { router, clock } = this.#options;
     const now = this.#startedAt + clock.now();
-    return { router, run: this.#run, detail: this.detail, now, missed: first - last - 1, requests };
+    const pending = [...this.#pending].slice(0, pendingMax)
+      .map(([{ isDelayed }, requestId]) => ({ requestId, isDelayed }));
+    const missed = first - last - 1;
+    return { router, run: this.#run, detail: this.detail, now, missed, requests, newest: this.#newest, pending };
   }
 
   /** Like `read`, but reduces most requests to two integers. */

@@ -27,12 +27,15 @@ export interface RequestState {
   fault: DeliveredFault<"answers">["fault"] | undefined;
   /** Whether the active faults have counted this request. */
   isCounted: boolean;
+  /** Whether the request has been executed, and a fault holds back its response. */
+  isDelayed: boolean;
 }
 
 export function createRequestState(began: number): RequestState {
   return {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
+    isDelayed: false,
   };
 }
 

@@ -1,7 +1,5 @@
-// The client with which fault search itself reads and writes the temporary cluster, past the proxy. The cluster needs
-// no signatures.
-import { ExploreError } from "../explore-error.ts";
-import type { SendRequest } from "../explore-deps.ts";
+// A client that reads and writes whole tables. Fault search restores its temporary cluster with it, and the control API
+// resets, saves and restores a cluster's data. The caller supplies the transport, with its signatures and retries.
 import { canonical, digest, keyOf, type Item, type Json } from "./item.ts";
 
 export interface Table {
@@ -39,30 +37,17 @@ interface TableDescription extends Pick<IndexDescription, "KeySchema"> {
 
 const writesPerBatch = 25;
 const keysPerBatch = 100;
-/** The cluster repeats a request for five seconds itself, so a few attempts outlast any failover. */
-const attemptsMax = 4;
+const concurrentBatchesMax = 8;
+
+/** Sends a request. It returns undefined if the table does not exist, and throws for any other error. */
+export type CallOperation = (operation: string, input: object) => Promise<Json | undefined>;
 
 export class Database {
-  readonly #send: SendRequest;
+  readonly call: CallOperation;
   readonly #tableByName = new Map<string, Promise<Table | undefined>>();
 
-  constructor(send: SendRequest) {
-    this.#send = send;
-  }
-
-  /** Returns undefined if the table does not exist, and throws for any other error. */
-  async call(operation: string, input: object): Promise<Json | undefined> {
-    const headers = { "content-type": "application/x-amz-json-1.0", "x-amz-target": `DynamoDB_20120810.${operation}` };
-    const request = { method: "POST", path: "/", headers, body: Buffer.from(JSON.stringify(input)) };
-    for (let attempt = 1; ; attempt++) {
-      const { status, body } = await this.#send(request);
-      const text = body.toString();
-      if (status === 200) return JSON.parse(text) as Json;
-      if (text.includes("ResourceNotFoundException")) return undefined;
-      if (status < 500 || attempt === attemptsMax) {
-        throw new ExploreError(`${operation} failed on the temporary cluster: ${text}`);
-      }
-    }
+  constructor(call: CallOperation) {
+    this.call = call;
   }
 
   /** The result is cached until `forget`. */
@@ -96,15 +81,22 @@ export class Database {
     this.forget(name);
   }
 
-  async scan({ name, keyNames }: Table): Promise<Items> {
+  async scan({ name, keyNames }: Pick<Table, "name" | "keyNames">): Promise<Items> {
     const items: Items = new Map();
+    for await (const page of this.pages(name)) {
+      for (const item of page) items.set(canonical(keyOf(item, keyNames)), item);
+    }
+    return items;
+  }
+
+  /** Yields the pages of a strongly consistent scan. */
+  async *pages(name: string): AsyncIterable<readonly Item[]> {
     let page: Json | undefined;
     do {
       const ExclusiveStartKey = page?.["LastEvaluatedKey"];
       page = await this.call("Scan", { TableName: name, ConsistentRead: true, ExclusiveStartKey });
-      for (const item of (page?.["Items"] ?? []) as Item[]) items.set(canonical(keyOf(item, keyNames)), item);
+      yield (page?.["Items"] ?? []) as Item[];
     } while (page?.["LastEvaluatedKey"] !== undefined);
-    return items;
   }
 
   /** `keys` must be distinct. */
@@ -126,11 +118,13 @@ export class Database {
   async write(name: string, writes: readonly ItemWrite[]): Promise<void> {
     const waiting: unknown[] = writes.map(({ key, item }) =>
       (item === undefined ? { DeleteRequest: { Key: key } } : { PutRequest: { Item: item } }));
-    while (waiting.length > 0) {
-      const RequestItems = { [name]: waiting.splice(0, writesPerBatch) };
-      const response = await this.call("BatchWriteItem", { RequestItems });
-      waiting.push(...(response?.["UnprocessedItems"] as Record<string, unknown[]> | undefined)?.[name] ?? []);
-    }
+    await Promise.all(Array.from({ length: concurrentBatchesMax }, async () => {
+      while (waiting.length > 0) {
+        const RequestItems = { [name]: waiting.splice(0, writesPerBatch) };
+        const response = await this.call("BatchWriteItem", { RequestItems });
+        waiting.push(...(response?.["UnprocessedItems"] as Record<string, unknown[]> | undefined)?.[name] ?? []);
+      }
+    }));
   }
 
   /** Deletes an item unless another write has changed the given attribute meanwhile. */

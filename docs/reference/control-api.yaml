@@ -1,0 +1,806 @@
+openapi: 3.1.0
+info:
+  title: Azimuth control API
+  version: "1"
+  description: >-
+    Injects faults into an Azimuth cluster, resets its data between tests, and gives verdicts on an application's
+    traffic. The console serves it. Every POST request needs the header `content-type: application/json` and a body of
+    at most 64 KB. Times are milliseconds since 1970. Later versions may add members to any response.
+  license: { name: Apache-2.0, identifier: Apache-2.0 }
+servers:
+  - url: http://127.0.0.1:8080
+security: [{}, { login: [] }]
+
+# These routes serve the console's page and the command line. They may change in any version.
+x-internal-routes:
+  - GET /metrics
+  - GET /api/now
+  - GET /api/history
+  - GET /api/capacity
+  - GET /api/nodes
+  - POST /api/nodes
+  - POST /api/heat
+  - POST /api/split
+  - POST /api/record
+  - POST /api/requests
+  - POST /api/drills/judge
+
+paths:
+  /health:
+    get:
+      operationId: getHealth
+      tags: [Cluster]
+      summary: Check that the console runs
+      responses:
+        "200":
+          description: The console runs.
+          content:
+            application/json:
+              schema: { type: object, required: [status], properties: { status: { const: ok } } }
+  /api/status:
+    get:
+      operationId: getStatus
+      tags: [Cluster]
+      summary: List the zones, processes, tables and partitions
+      responses:
+        "200":
+          description: The status. A process that does not respond is part of it.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Status" } } }
+
+  /api/fault-kinds:
+    get:
+      operationId: listFaultKinds
+      tags: [Faults]
+      summary: List the kinds of faults with their parameters
+      responses:
+        "200":
+          description: The fault catalog.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [kinds]
+                properties:
+                  kinds:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, title, description, parameters]
+                      properties:
+                        name: { type: string }
+                        title: { type: string }
+                        description: { type: string }
+                        parameters: { type: object }
+  /api/faults:
+    get:
+      operationId: listFaults
+      tags: [Faults]
+      summary: List the active faults
+      responses:
+        "200": { $ref: "#/components/responses/Faults" }
+    post:
+      operationId: injectFault
+      tags: [Faults]
+      summary: Inject a fault
+      description: The fault is in effect when the response arrives. It replaces an active fault with the same `id`.
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/Fault" } } }
+      responses:
+        "200": { $ref: "#/components/responses/Faults" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/heal:
+    post:
+      operationId: heal
+      tags: [Faults]
+      summary: End faults
+      description: >-
+        An empty object ends all faults and starts every process that is down. `id` ends one fault. `target` ends the
+        faults of a process or a zone, but leaves a killed process down; with `from` it ends only the network faults
+        between the two.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: { id: { type: string }, target: { type: string }, from: { type: string } }
+      responses:
+        "200":
+          description: The faults have ended.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [processes, problems]
+                properties:
+                  faults:
+                    description: The faults that ended; absent if the request had a `target`.
+                    type: array
+                    items: { $ref: "#/components/schemas/ActiveFault" }
+                  processes: { type: array, items: { $ref: "#/components/schemas/ProcessReport" } }
+                  problems: { $ref: "#/components/schemas/Strings" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/kill:
+    post:
+      operationId: kill
+      tags: [Processes]
+      summary: Kill a process or a zone, as in a power failure
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/stop:
+    post:
+      operationId: stop
+      tags: [Processes]
+      summary: Shut a process or a zone down gracefully
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/start:
+    post:
+      operationId: start
+      tags: [Processes]
+      summary: Start a process or a zone that is down
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/restart:
+    post:
+      operationId: restart
+      tags: [Processes]
+      summary: Restart a process or a zone
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/pause:
+    post:
+      operationId: pause
+      tags: [Processes]
+      summary: Freeze a process or a zone
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/resume:
+    post:
+      operationId: resume
+      tags: [Processes]
+      summary: Resume a paused process or zone
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+  /api/cut:
+    post:
+      operationId: cut
+      tags: [Processes]
+      summary: Inject a network partition between the target and all others, or those of `from`
+      requestBody: { $ref: "#/components/requestBodies/Target" }
+      responses:
+        "200": { $ref: "#/components/responses/Processes" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+
+  /api/reset:
+    post:
+      operationId: reset
+      tags: [Data]
+      summary: End all faults, and empty or drop all tables
+      description: >-
+        Stops a running drill, ends all faults, starts every process that is down, and waits until the cluster serves
+        requests. Then it empties or drops the tables. Snapshots and open observations remain.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                tables:
+                  description: >-
+                    `empty` deletes all items and keeps the tables with their settings and streams. `drop` deletes the
+                    tables, even those with deletion protection. `keep` leaves the data as it is.
+                  enum: [empty, drop, keep]
+                  default: empty
+      responses:
+        "200":
+          description: The cluster serves requests, and no replica or index has a deleted item.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tables, items, faults]
+                properties:
+                  tables: { $ref: "#/components/schemas/Strings", description: The emptied or dropped tables. }
+                  items: { type: integer, description: The number of items deleted from emptied tables. }
+                  faults: { $ref: "#/components/schemas/Strings", description: The IDs of the ended faults. }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "502": { $ref: "#/components/responses/AgentFailed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/snapshots:
+    get:
+      operationId: listSnapshots
+      tags: [Data]
+      summary: List the snapshots
+      responses:
+        "200":
+          description: The snapshots.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [snapshots]
+                properties: { snapshots: { type: array, items: { $ref: "#/components/schemas/Snapshot" } } }
+    post:
+      operationId: takeSnapshot
+      tags: [Data]
+      summary: Save the definitions and items of all tables
+      description: >-
+        The snapshot is kept in the console's memory, and replaces one of the same name. At most 100 snapshots with
+        64 MB of items in total, counted as JSON, can exist.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties: { name: { type: string, description: "The default is snapshot-1, snapshot-2 and so on." } }
+      responses:
+        "200": { $ref: "#/components/responses/Snapshot" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "413":
+          description: The items exceed the limit. No snapshot was saved.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/snapshots/restore:
+    post:
+      operationId: restoreSnapshot
+      tags: [Data]
+      summary: Return all tables to a snapshot
+      description: >-
+        Deletes the tables that the snapshot lacks, recreates those whose definition differs, and writes the items that
+        differ. Active faults stay active.
+      requestBody: { $ref: "#/components/requestBodies/SnapshotName" }
+      responses:
+        "200": { $ref: "#/components/responses/Snapshot" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/snapshots/delete:
+    post:
+      operationId: deleteSnapshot
+      tags: [Data]
+      summary: Delete a snapshot
+      requestBody: { $ref: "#/components/requestBodies/SnapshotName" }
+      responses:
+        "200": { $ref: "#/components/responses/Snapshot" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+
+  /api/observations:
+    post:
+      operationId: openObservation
+      tags: [Verdicts]
+      summary: Start recording the traffic and the faults
+      description: An observation ends with its verdict, after an hour, or when 8 newer ones are open.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                name: { type: string, default: Test, description: The name in the report. }
+                seed: { $ref: "#/components/schemas/Seed" }
+      responses:
+        "200": { $ref: "#/components/responses/Observation" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/observations/verdict:
+    post:
+      operationId: getObservationVerdict
+      tags: [Verdicts]
+      summary: End an observation and all faults, and check the recorded traffic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [id]
+              properties:
+                id: { type: string }
+                expect:
+                  description: >-
+                    Further assertions, as one object or as a list. Any finding fails the verdict unless `findings`
+                    gives a limit.
+                  anyOf:
+                    - $ref: "#/components/schemas/Assertions"
+                    - { type: array, items: { $ref: "#/components/schemas/Assertions" } }
+                ignore:
+                  description: Omits the findings that match all members of one of these rules.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type: { $ref: "#/components/schemas/FindingType" }
+                      table: { type: string }
+                      attribute: { type: string }
+      responses:
+        "200": { $ref: "#/components/responses/Verdict" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/observations/delete:
+    post:
+      operationId: deleteObservation
+      tags: [Verdicts]
+      summary: End an observation without a verdict
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, additionalProperties: false, required: [id], properties: { id: { type: string } } }
+      responses:
+        "200": { $ref: "#/components/responses/Observation" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+  /api/request-log:
+    post:
+      operationId: readRequestLog
+      tags: [Verdicts]
+      summary: List the requests that the routers served
+      description: >-
+        With `observation` it lists the requests of that open observation, with their bodies. Otherwise it lists what
+        the routers still hold, which is at most the last 20,000 requests of each, usually without bodies.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                observation: { type: string }
+                table: { type: string }
+                operation: { type: string, examples: [UpdateItem] }
+                limit: { type: integer, minimum: 1, maximum: 20000, default: 1000 }
+      responses:
+        "200":
+          description: The newest `limit` matching requests, in the order of their start.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [requests, total, missed]
+                properties:
+                  requests: { type: array, items: { $ref: "#/components/schemas/Request" } }
+                  total: { type: integer, description: The number of matching requests. }
+                  missed: { type: integer, description: The number of requests that the routers no longer hold. }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
+  /api/drills:
+    get:
+      operationId: listDrills
+      tags: [Drills]
+      summary: List the built-in drills and loads
+      responses:
+        "200":
+          description: The built-in drills and loads.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [drills, loads]
+                properties:
+                  drills:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, description]
+                      properties: { name: { type: string }, description: { type: string } }
+                  loads: { $ref: "#/components/schemas/Strings" }
+    post:
+      operationId: startDrill
+      tags: [Drills]
+      summary: Start a drill
+      description: >-
+        Starts the built-in drill `name`, or the drill in `document`. With neither it starts a manual drill, in which
+        the caller injects the faults and ends them with /api/drills/check. One drill runs at a time.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                name: { type: string }
+                document:
+                  description: >-
+                    A drill file as YAML text or as an object. It may not have `setup`, `run` or a `command` assertion.
+                  type: [string, object]
+                load: { type: [string, "null"], description: The built-in load of a manual drill. }
+                perSecond: { type: number, exclusiveMinimum: 0, maximum: 500, default: 20 }
+                seed: { $ref: "#/components/schemas/Seed" }
+      responses:
+        "200": { $ref: "#/components/responses/Drill" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/drills/verdict:
+    post:
+      operationId: getDrillVerdict
+      tags: [Drills]
+      summary: Wait until the drill has ended, and return its verdict
+      responses:
+        "200": { $ref: "#/components/responses/Verdict" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
+  /api/drills/check:
+    post:
+      operationId: checkDrill
+      tags: [Drills]
+      summary: End the faults of a manual drill, and begin its recovery phase
+      responses:
+        "200": { $ref: "#/components/responses/Drill" }
+        "409": { $ref: "#/components/responses/Conflict" }
+  /api/drills/stop:
+    post:
+      operationId: stopDrill
+      tags: [Drills]
+      summary: Stop the drill early, and end all faults
+      responses:
+        "200": { $ref: "#/components/responses/Drill" }
+        "409": { $ref: "#/components/responses/Conflict" }
+  /api/drills/report:
+    get:
+      operationId: getDrillReport
+      tags: [Drills]
+      summary: Return the last drill's report as a page
+      responses:
+        "200":
+          description: A self-contained HTML page.
+          content: { text/html: { schema: { type: string } } }
+        "404": { $ref: "#/components/responses/NotFound" }
+
+components:
+  securitySchemes:
+    login:
+      type: http
+      scheme: basic
+      description: The console's login. It is needed if the console was given one, or listens beyond loopback.
+
+  requestBodies:
+    Target:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [target]
+            properties:
+              target: { type: string, examples: [az-2, node-1, router-1] }
+              from: { type: string, description: The other side of a network partition. }
+    SnapshotName:
+      required: true
+      content:
+        application/json:
+          schema: { type: object, additionalProperties: false, required: [name], properties: { name: { type: string } } }
+
+  responses:
+    Faults:
+      description: The active faults, or the injected one. A restart has no duration, and is not listed.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [faults, problems]
+            properties:
+              faults: { type: array, items: { $ref: "#/components/schemas/ActiveFault" } }
+              problems: { $ref: "#/components/schemas/Strings" }
+    Processes:
+      description: The state of the target's processes.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [target, processes, problems]
+            properties:
+              target: { type: string }
+              processes: { type: array, items: { $ref: "#/components/schemas/ProcessReport" } }
+              problems: { $ref: "#/components/schemas/Strings" }
+    Snapshot:
+      description: The snapshot.
+      content: { application/json: { schema: { $ref: "#/components/schemas/Snapshot" } } }
+    Observation:
+      description: The observation.
+      content: { application/json: { schema: { type: object, required: [id], properties: { id: { type: string } } } } }
+    Drill:
+      description: The state of the drill.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [name, phase, began, until, outcome]
+            properties:
+              name: { type: string }
+              phase: { enum: [preparing, steady, faults, recovery, judging, done] }
+              began: { type: number }
+              until: { type: [number, "null"], description: The planned end; null for a manual drill. }
+              outcome: { enum: [passed, failed, none, null] }
+    Verdict:
+      description: The verdict.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [result, text, verdict]
+            properties:
+              result:
+                description: >-
+                  `failed` means a failed assertion or a violated guarantee. `inconclusive` means that evidence is
+                  missing: no request arrived, a fault affected none, or the drill was stopped.
+                enum: [passed, failed, inconclusive]
+              text: { type: string, description: "The report, as `azimuth drill run` prints it." }
+              verdict: { $ref: "#/components/schemas/Verdict" }
+    Invalid:
+      description: The request is invalid.
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+    NotFound:
+      description: The target, fault, snapshot, observation or drill does not exist.
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+    Conflict:
+      description: The state of the cluster does not allow the request.
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+    Unavailable:
+      description: The cluster does not serve requests.
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+    AgentFailed:
+      description: A host agent did not respond, or rejected the request.
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/Error"
+              - { type: object, required: [problems], properties: { problems: { $ref: "#/components/schemas/Strings" } } }
+
+  schemas:
+    Error:
+      type: object
+      required: [error]
+      properties: { error: { type: string, description: A message that names the cause. } }
+    Strings: { type: array, items: { type: string } }
+    Seed:
+      description: Repeats the choices of faults that select a percentage of the requests. The default is random.
+      type: integer
+      minimum: 0
+      maximum: 4294967295
+    Fault:
+      description: A fault. faults.md and /api/fault-kinds give the parameters of each kind.
+      type: object
+      required: [kind]
+      properties:
+        kind:
+          enum: [kill, pause, stop, restart, cut, delay, loss, slow-disk, full-disk, failed-sync, clock-jump,
+            clock-drift, responses, stale-reads, index-lag]
+        target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
+        forMs: { type: number, description: The time after which the fault ends by itself. }
+        from: { type: string, description: The other side of a network fault. }
+        oneWay: { type: boolean }
+        ms: { type: number, description: "The delay, offset or lag." }
+        jitterMs: { type: number }
+        percent: { type: number }
+        effect:
+          description: What happens to a request that a `responses` fault selects. The members below select requests.
+          enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, partial, lost]
+        operation: { type: string }
+        table: { type: string }
+        key: { type: string, description: "The partition key's value: a string, a number in digits, or base64." }
+        sortKey: { type: string }
+        keyPrefix: { type: string, description: A prefix of the partition key's value. }
+        nth: { type: integer, minimum: 1, description: "Selects only the nth matching call from now; 1 is the next." }
+        times: { type: integer, minimum: 1, description: "Selects this many calls, from the first or the nth." }
+        attempts: { type: integer, minimum: 1, description: Affects this many attempts of each selected call. }
+        seed: { $ref: "#/components/schemas/Seed" }
+      examples:
+        - { kind: kill, target: az-2 }
+        - { kind: responses, effect: lost, operation: UpdateItem, table: Orders, key: order-17, nth: 1 }
+    ActiveFault:
+      type: object
+      required: [id, fault, processes, since, until]
+      properties:
+        id: { type: string, description: The value for /api/heal. }
+        fault:
+          description: The fault. A `responses` fault appears with the earlier names of its kind and members (faults.md).
+          type: object
+          required: [kind]
+          properties: { kind: { type: string } }
+        processes: { $ref: "#/components/schemas/Strings" }
+        since: { type: number }
+        until: { type: [number, "null"], description: Null if it lasts until it is healed. }
+    ProcessReport:
+      type: object
+      required: [name, zone, kind, state, changed]
+      properties:
+        name: { type: string }
+        zone: { type: [string, "null"] }
+        kind: { type: string }
+        state: { enum: [running, paused, stopped, killed, exited] }
+        changed: { type: boolean, description: False if the process was already in that state. }
+    Status:
+      type: object
+      required: [endpoint, zones, nodes, routers, tables, partitions, problems]
+      properties:
+        endpoint: { type: [string, "null"] }
+        zones:
+          type: array
+          items:
+            type: object
+            required: [name, state, nodes]
+            properties:
+              name: { type: string }
+              state: { enum: [up, degraded, cut off, down] }
+              nodes: { $ref: "#/components/schemas/Strings" }
+        nodes: { type: array, items: { $ref: "#/components/schemas/Process" } }
+        routers: { type: array, items: { $ref: "#/components/schemas/Process" } }
+        tables: { $ref: "#/components/schemas/Strings" }
+        partitions:
+          type: array
+          items:
+            type: object
+            required: [group, table, leader, quorum, items]
+            properties:
+              group: { type: integer, description: Group 0 is the control plane. }
+              table: { type: [string, "null"] }
+              leader: { type: [string, "null"] }
+              quorum: { type: boolean }
+              items: { type: integer }
+        problems: { $ref: "#/components/schemas/Strings" }
+    Process:
+      type: object
+      required: [name, zone, state]
+      properties:
+        name: { type: string }
+        zone: { type: [string, "null"] }
+        state: { enum: [running, paused, stopped, killed, exited, silent, unreachable] }
+    Snapshot:
+      type: object
+      required: [name, createdAt, tables, items, bytes]
+      properties:
+        name: { type: string }
+        createdAt: { type: number }
+        tables: { $ref: "#/components/schemas/Strings" }
+        items: { type: integer }
+        bytes: { type: integer, description: The size of the items as JSON. }
+    Assertions:
+      description: The assertions of a drill file, except `command`.
+      type: object
+      additionalProperties: false
+      properties:
+        findings: { type: number, description: The most findings. }
+        warnings: { type: number, description: The most warnings. }
+        errors: { type: [string, number], description: The most calls that fail after retries., examples: [0.5%] }
+        latency: { type: string, examples: [p99 2s] }
+        outage: { type: string, examples: [3s] }
+        recovery: { type: string, examples: [5s] }
+        query: { type: string, description: A PartiQL statement that must return `rows`. }
+        rows: { type: array }
+    FindingType:
+      enum: [applied twice, retry failed its own condition, stale read, lost update, left unprocessed, no back-off,
+        ignored page]
+    Finding:
+      type: object
+      required: [type, level, table, key, attributes, message, fix, requests]
+      properties:
+        type: { $ref: "#/components/schemas/FindingType" }
+        level: { enum: [error, warning] }
+        table: { type: string }
+        key: { type: string, description: The item's key as JSON; empty if the finding is not about one item. }
+        attributes: { $ref: "#/components/schemas/Strings" }
+        message: { type: string }
+        fix: { type: string }
+        requests:
+          description: The evidence.
+          type: array
+          items:
+            type: object
+            required: [requestId, what, end]
+            properties: { requestId: { type: string }, what: { type: string }, end: { type: string } }
+    Verdict:
+      description: The JSON report of a drill.
+      type: object
+      required: [outcome, why, seed, stats, faults, findings, warnings, guarantees, assertions, notes]
+      properties:
+        outcome: { enum: [passed, failed, none] }
+        why: { type: [string, "null"], description: The reason for the outcome `none`. }
+        seed: { type: integer }
+        stats:
+          type: object
+          required: [calls, failed, retried, outages]
+          properties:
+            calls: { type: integer, description: All attempts of an SDK count as one call. }
+            failed: { type: integer, description: The calls that failed after retries. }
+            retried: { type: integer }
+            outages:
+              type: array
+              items:
+                type: object
+                required: [table, ms]
+                properties: { table: { type: string }, ms: { type: number } }
+        faults:
+          type: array
+          items:
+            type: object
+            required: [fault, processes, began, ended, touched]
+            properties:
+              fault: { type: string, examples: [az-2 is killed] }
+              processes: { $ref: "#/components/schemas/Strings" }
+              began: { type: number }
+              ended: { type: number }
+              touched: { type: [integer, "null"], description: The number of requests that the fault affected. }
+        findings: { type: array, items: { $ref: "#/components/schemas/Finding" } }
+        warnings: { type: array, items: { $ref: "#/components/schemas/Finding" } }
+        guarantees:
+          type: array
+          items:
+            type: object
+            required: [name, result, message]
+            properties:
+              name: { type: string }
+              result: { enum: [held, violated, unknown] }
+              message: { type: string }
+        assertions:
+          type: array
+          items:
+            type: object
+            required: [name, result, actual]
+            properties:
+              name: { type: string }
+              result: { enum: [passed, failed, untested] }
+              actual: { type: string }
+        notes: { $ref: "#/components/schemas/Strings" }
+    Request:
+      description: One attempt of a call.
+      type: object
+      required: [requestId, invocation, attempt, client, operation, tables, keys, began, ended, status, error, fault,
+        input, output]
+      properties:
+        requestId: { type: string }
+        invocation: { type: [string, "null"], description: The SDK's ID that all attempts of a call share. }
+        attempt: { type: integer, minimum: 1 }
+        client: { type: string, description: "The access key, the address and the user agent." }
+        operation: { type: string }
+        tables: { $ref: "#/components/schemas/Strings" }
+        keys: { type: array, items: { type: object }, description: The items' keys in DynamoDB's JSON. }
+        began: { type: number }
+        ended: { type: number }
+        status: { type: integer, description: The HTTP status; 0 if the client received no response. }
+        error: { type: [string, "null"], examples: [ConditionalCheckFailedException] }
+        fault: { type: [string, "null"], description: The effect of the `responses` fault that selected it. }
+        input: { description: The request's body; null if it was not recorded. }
+        output: { description: The response's body; null if it was not recorded or not sent. }

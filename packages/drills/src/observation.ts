@@ -1,0 +1,154 @@
+// An observation records an application's traffic and the injected faults between two points in time, and then gives
+// the same verdict as a drill. A test opens one, runs its application, injects faults itself, and asks for the verdict.
+//
+// It has no steady state and no recovery phase, so it never waits for a fixed time. It waits only for the requests that
+// are still in progress at its end: a write that is missing from the log would make later reads look wrong.
+import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
+import { describeFault } from "@azimuth/faults/fault-names.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { Service } from "@azimuth/operator/signed-client.ts";
+import type { Drill } from "./drill.ts";
+import type { AdminDeps } from "./drill-deps.ts";
+import type { TimedEvent } from "./drill-events.ts";
+import type { DrillVerdict } from "./drill-verdict.ts";
+import { FaultLog } from "./fault-log.ts";
+import { randomSeeds, recordingMsMax, withSeed } from "./run-drill.ts";
+import { Ending, sleep } from "./sleep.ts";
+import { TrafficReader } from "./traffic-reader.ts";
+import { buildVerdict } from "./verdict/build-verdict.ts";
+
+export interface ObservationOptions {
+  readonly name: string;
+  /** The seed for faults that select a percentage of the requests; random by default. */
+  readonly seed: number | undefined;
+}
+
+export type Expectations = Pick<Drill, "assertions" | "ignore">;
+
+const followEveryMs = 500;
+const pendingPollMs = 10;
+const pendingMsMax = 30_000;
+
+export class Observation {
+  readonly #deps: AdminDeps;
+  readonly #name: string;
+  readonly #seed: number;
+  readonly #began: number;
+  readonly #traffic: TrafficReader;
+  readonly #faults: FaultLog;
+  readonly #events: TimedEvent[] = [];
+  readonly #ending = new Ending();
+  /** The IDs of the requests that were in progress at the start. They belong to whatever ran before. */
+  #earlier: ReadonlySet<string> = new Set();
+  #seededFaults = 0;
+  /** The last poll of each log. Concurrent polls of one log would record things twice or out of order. */
+  readonly #polls = { traffic: Promise.resolve(), faults: Promise.resolve() };
+
+  constructor(deps: AdminDeps, { name, seed }: ObservationOptions) {
+    const { clock, random } = deps;
+    this.#deps = deps;
+    this.#name = name;
+    this.#seed = seed ?? random.integer(randomSeeds);
+    this.#began = clock.wallNow();
+    this.#traffic = new TrafficReader(deps, clock, () => void deps.keepRequests(recordingMsMax));
+    this.#faults = new FaultLog(deps, clock, (message) =>
+      this.#events.push({ at: clock.wallNow(), event: { kind: "note", message } }));
+  }
+
+  /** Starts recording. Returns a message for each router that cannot record; then the observation has not begun. */
+  async begin(): Promise<readonly string[]> {
+    const [problems] = await Promise.all([this.#deps.keepRequests(recordingMsMax), this.pollFaults()]);
+    if (problems.length > 0) return problems;
+    await this.#traffic.beginAtNewest();
+    this.#earlier = new Set(this.#traffic.pending.map(({ requestId }) => requestId));
+    void this.#follow();
+    return [];
+  }
+
+  /** Whether the routers have stopped recording for this observation, after an hour. */
+  get isExpired(): boolean {
+    return this.#deps.clock.wallNow() - this.#began >= recordingMsMax;
+  }
+
+  /** Adds the observation's seed to a fault that selects requests randomly. */
+  seeded(fault: FaultSpec): FaultSpec {
+    return withSeed(fault, this.#seed, this.#seededFaults++);
+  }
+
+  /** Notes the active faults. Call it before and after a change of faults, so that even a short one is known. */
+  pollFaults(): Promise<void> {
+    return (this.#polls.faults = this.#polls.faults.then(() => this.#faults.poll()));
+  }
+
+  /** Notes a restart that has just ended. Host agents do not list it as an active fault. */
+  noteRestart(spec: Fault, processes: readonly string[], began: number): void {
+    const ended = this.#deps.clock.wallNow();
+    this.#faults.add({ fault: describeFault(spec), spec, processes, began, ended, until: ended });
+  }
+
+  /** Returns the requests so far, and the number of those that were dropped before they could be read. */
+  async requests(): Promise<{ readonly requests: readonly RequestRecord[]; readonly missed: number }> {
+    await this.#pollTraffic();
+    return { requests: this.#traffic.requests, missed: this.#traffic.missed };
+  }
+
+  close(): void {
+    this.#ending.end();
+  }
+
+  /** Ends the observation and all faults. `open` returns the endpoint of the healed cluster, or an error message. */
+  async verdict(expectations: Expectations, open: () => Promise<Service | string>): Promise<DrillVerdict | string> {
+    const { clock } = this.#deps;
+    this.close();
+    await Promise.all([this.pollFaults(), this.#pollTraffic()]);
+    const faultsEnded = clock.wallNow();
+    const notes = await this.#deps.heal();
+    const [service, unfinished] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
+    if (typeof service === "string") return service;
+    // The routers' clocks may differ slightly from this one, and the observation must contain all its requests.
+    const own = this.#traffic.requests.filter(({ requestId }) => !this.#earlier.has(requestId));
+    const began = own.reduce((earliest, request) => Math.min(earliest, request.began), this.#began);
+    const ended = own.reduce((latest, request) => Math.max(latest, request.ended), clock.wallNow());
+    const { faults } = this.#faults;
+    const drill: Drill = {
+      name: this.#name, description: "A test injected faults while its application ran.", load: undefined,
+      steadyMs: 0, steps: [], recoveryMs: 0, ...expectations,
+    };
+    const lastEnd = faults.reduce((latest, { until }) => Math.max(latest, until), began);
+    return buildVerdict({ ...this.#deps, service }, {
+      drill, faults, notes, traffic: this.#traffic, seed: this.#seed, events: this.#events,
+      application: null, audit: undefined, isOpenEnded: true,
+      why: unfinished === 0 ? undefined : `${unfinished} requests were still in progress when the observation ended.`,
+      times: {
+        began, ended, faultsBegan: ended, faultsEnded: faults.length === 0 ? ended : Math.min(faultsEnded, lastEnd),
+      },
+    });
+  }
+
+  /** Polls continuously, because routers drop their oldest records and commands inject faults past the console. */
+  async #follow(): Promise<void> {
+    for (;;) {
+      await sleep(this.#deps.clock, followEveryMs, this.#ending);
+      if (this.#ending.isOver || this.isExpired) return;
+      await Promise.all([this.#pollTraffic(), this.pollFaults()]);
+    }
+  }
+
+  #pollTraffic(): Promise<void> {
+    return (this.#polls.traffic = this.#polls.traffic.then(() => this.#traffic.read()));
+  }
+
+  /** Waits for the requests that were in progress at the last poll. Returns how many are left at the timeout. */
+  async #awaitPending(): Promise<number> {
+    const { clock } = this.#deps;
+    const until = clock.now() + pendingMsMax;
+    const awaited = new Set(this.#traffic.pending.map(({ requestId }) => requestId)
+      .filter((id) => !this.#earlier.has(id)));
+    for (;;) {
+      const left = this.#traffic.pending.filter(({ requestId }) => awaited.has(requestId)).length;
+      if (left === 0 || clock.now() >= until) return left;
+      await sleep(clock, pendingPollMs);
+      await this.#pollTraffic();
+    }
+  }
+}

@@ -1,0 +1,25 @@
+// The client with which fault search itself reads and writes the temporary cluster, past the proxy. The cluster needs
+// no signatures.
+import { Database } from "@azimuth/operator/data/database.ts";
+import type { Json } from "@azimuth/operator/data/item.ts";
+import type { SendRequest } from "../explore-deps.ts";
+import { ExploreError } from "../explore-error.ts";
+
+/** The cluster repeats a request for five seconds itself, so a few attempts outlast any failover. */
+const attemptsMax = 4;
+
+export function openDatabase(send: SendRequest): Database {
+  return new Database(async (operation, input) => {
+    const headers = { "content-type": "application/x-amz-json-1.0", "x-amz-target": `DynamoDB_20120810.${operation}` };
+    const request = { method: "POST", path: "/", headers, body: Buffer.from(JSON.stringify(input)) };
+    for (let attempt = 1; ; attempt++) {
+      const { status, body } = await send(request);
+      const text = body.toString();
+      if (status === 200) return JSON.parse(text) as Json;
+      if (text.includes("ResourceNotFoundException")) return undefined;
+      if (status < 500 || attempt === attemptsMax) {
+        throw new ExploreError(`${operation} failed on the temporary cluster: ${text}`);
+      }
+    }
+  });
+}

@@ -1,0 +1,87 @@
+// The waits of a reset and a restore. The next test must find a cluster that serves requests, and none of its reads,
+// not even an eventually consistent one or one of a global index, may see the previous test's items.
+import { sleep } from "@azimuth/drills/sleep.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { collectRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { ControlError } from "./control-error.ts";
+
+export interface AwaitDeps {
+  readonly clock: Clock;
+  readonly fetchJson: FetchJson;
+  readonly status: () => Promise<ClusterStatus>;
+}
+
+const serviceMsMax = 60_000;
+/** A router gives up on a request after five seconds. */
+const requestsMsMax = 6_000;
+/** A replica that is cut off never catches up, and neither does an index while an application keeps writing. */
+const replicasMsMax = 3_000;
+const pauseMsMax = 25;
+
+/** Waits until every process runs and every partition has a leader. Throws if that takes a minute. */
+export async function awaitService(deps: AwaitDeps, { routers, timeoutMs }: RecordSources): Promise<ClusterStatus> {
+  let waitingFor: string | undefined;
+  const served = await poll(deps.clock, serviceMsMax, async () => {
+    const [status, ...healths] = await Promise.all([
+      deps.status(), ...routers.map(({ http }) => deps.fetchJson(`http://${http}/health`, { timeoutMs })),
+    ]);
+    const isHealthy = healths.every((health) => health.kind === "reply" && health.status === 200);
+    waitingFor = problemIn(status) ?? (isHealthy ? undefined : "a router does not reach two zones");
+    return waitingFor === undefined ? status : undefined;
+  });
+  if (served !== undefined) return served;
+  throw new ControlError(503, `The cluster does not serve requests after ${serviceMsMax / 1000} s: ${waitingFor}.`);
+}
+
+function problemIn({ nodes, routers, partitions }: ClusterStatus): string | undefined {
+  const down = [...nodes, ...routers].find(({ state }) => state !== "running");
+  if (down !== undefined) return `${down.name} is ${down.state}`;
+  const cutOff = [...nodes, ...routers].find(({ cutOffFrom }) => cutOffFrom.length > 0);
+  if (cutOff !== undefined) return `${cutOff.name} does not reach ${cutOff.cutOffFrom.join(", ")}`;
+  // The replicas of a deleted table have no table, and disappear one after another.
+  const leaderless = partitions.find(({ group, table, leader }) => leader === null && (group === 0 || table !== null));
+  return leaderless && `partition ${leaderless.group} has no leader`;
+}
+
+/** Waits for the requests that the routers are executing, because a write could be applied after the reset. */
+export async function awaitRequests({ clock, fetchJson }: AwaitDeps, sources: RecordSources): Promise<void> {
+  let awaited: ReadonlySet<string> | undefined;
+  await poll(clock, requestsMsMax, async () => {
+    const pending = (await collectRequests(fetchJson, sources, {}, 0)).flatMap((reply) => reply.pending ?? []);
+    const executing = pending.filter(({ isDelayed }) => !isDelayed).map(({ requestId }) => requestId);
+    awaited = new Set(executing.filter((id) => awaited?.has(id) ?? true));
+    return awaited.size === 0 || undefined;
+  });
+}
+
+/** Waits until the global indexes and then all replicas that respond have applied the writes so far. */
+export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void> {
+  let isDelivered = false;
+  let commitByGroup: ReadonlyMap<number, number> | undefined;
+  await poll(clock, replicasMsMax, async () => {
+    const partitions = (await status()).partitions.filter(({ table }) => table !== null && !table.startsWith("$"));
+    // Nodes respond at different times, so only the next status is sure to have the last commit of each index.
+    const hasIndexes = partitions.some(({ table }) => table?.includes("/"));
+    if (hasIndexes && !isDelivered) {
+      isDelivered = partitions.every(({ indexBacklog = 0 }) => indexBacklog === 0);
+      return undefined;
+    }
+    const goals = (commitByGroup ??= new Map(partitions.map(({ group, commit }) => [group, commit])));
+    return partitions.every(({ group, replicas }) =>
+      replicas.every(({ applied }) => applied >= (goals.get(group) ?? 0))) || undefined;
+  });
+}
+
+/** Calls `attempt` until it returns a value or the time is over. The pauses start at zero and grow. */
+async function poll<Value>(
+  clock: Clock, msMax: number, attempt: () => Promise<Value | undefined>,
+): Promise<Value | undefined> {
+  const until = clock.now() + msMax;
+  for (let attempts = 0; ; attempts++) {
+    const value = await attempt();
+    if (value !== undefined || clock.now() >= until) return value;
+    if (attempts > 1) await sleep(clock, Math.min(pauseMsMax, attempts));
+  }
+}

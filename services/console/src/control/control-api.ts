@@ -1,0 +1,70 @@
+// The routes with which a test suite in any language controls a cluster: faults, reset, snapshots, observations with
+// their verdicts, and the request log. docs/reference/control-api.yaml describes them, and
+// test/cluster/control-api.test.ts compares that file with this server.
+import { catalogEntries } from "@azimuth/faults/catalog.ts";
+import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
+import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import type { DrillManager, DrillManagerDeps } from "../drill-manager.ts";
+import type { ServiceAccess } from "../service-access.ts";
+import { ControlError } from "./control-error.ts";
+import { DataManager } from "./data-manager.ts";
+import { faultRoutes } from "./fault-routes.ts";
+import { Observations } from "./observations.ts";
+import { readMembers } from "./read-members.ts";
+import { serveRequestLog } from "./request-log.ts";
+import { verdictResponse } from "./verdict-response.ts";
+
+export interface ControlApiDeps extends DrillManagerDeps {
+  readonly access: ServiceAccess;
+  readonly drills: DrillManager;
+}
+
+export interface ControlApi {
+  readonly get: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>>;
+  readonly post: Readonly<Record<string, (body: unknown) => Promise<HttpReply>>>;
+}
+
+/** `cluster` has the timeout for a status, and `actions` the longer one for a change. */
+export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions: FaultSources): ControlApi {
+  // A poll that the page has already begun could show the state before a change, so these polls are not shared.
+  const status = () => collectStatus(deps.fetchJson, cluster, deps.clock.wallNow());
+  const observations = new Observations({ ...deps, status }, cluster);
+  const faults = faultRoutes({ ...deps, status, observations }, actions);
+  const data = new DataManager({ ...deps, status, observations }, actions);
+  return {
+    get: {
+      "/api/fault-kinds": () => ({ status: 200, body: { kinds: catalogEntries } }),
+      "/api/faults": () => listFaults(deps, actions),
+      "/api/snapshots": () => ({ status: 200, body: { snapshots: data.listSnapshots() } }),
+    },
+    post: {
+      ...faults,
+      "/api/reset": route((body) => data.reset(body)),
+      "/api/snapshots": route((body) => data.takeSnapshot(body)),
+      "/api/snapshots/restore": route((body) => data.restoreSnapshot(body)),
+      "/api/snapshots/delete": route((body) => data.deleteSnapshot(body)),
+      "/api/observations": route((body) => observations.open(body)),
+      "/api/observations/verdict": route(async (body) => verdictResponse(await observations.verdict(body))),
+      "/api/observations/delete": route((body) => observations.delete(body)),
+      "/api/request-log": route((body) => serveRequestLog({ ...deps, observations }, actions, body)),
+      "/api/drills/verdict": route(async (body) => {
+        readMembers(body, []);
+        const verdict = await deps.drills.verdict();
+        if (verdict === undefined) throw new ControlError(404, "No drill has been started.");
+        return verdictResponse(verdict);
+      }),
+    },
+  };
+}
+
+function route(serve: (body: unknown) => unknown): (body: unknown) => Promise<HttpReply> {
+  return async (body) => {
+    try {
+      return { status: 200, body: await serve(body) };
+    } catch (error) {
+      if (!(error instanceof ControlError)) throw error;
+      return failure(error.status, error.message);
+    }
+  };
+}

@@ -1,0 +1,145 @@
+// Serves reset and the snapshots, one request at a time. Snapshots are kept in this process's memory.
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import type { Database } from "@azimuth/operator/data/database.ts";
+import { endFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";
+import type { DrillManager } from "../drill-manager.ts";
+import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
+import { ControlError } from "./control-error.ts";
+import type { Observations, ObservationsDeps } from "./observations.ts";
+import { openDatabase } from "./open-database.ts";
+import { readMembers, readOptionalText, readText } from "./read-members.ts";
+import { dropTables, emptyTables, restoreTables, saveTables, snapshotBytesMax, type SavedTable } from "./table-data.ts";
+
+export interface DataManagerDeps extends ObservationsDeps {
+  readonly drills: DrillManager;
+  readonly observations: Observations;
+}
+
+export interface ResetResult {
+  /** The tables that were emptied or dropped. */
+  readonly tables: readonly string[];
+  /** The number of items that were deleted from emptied tables. */
+  readonly items: number;
+  /** The IDs of the faults that were ended. */
+  readonly faults: readonly string[];
+}
+
+export interface SnapshotSummary {
+  readonly name: string;
+  /** Milliseconds since 1970. */
+  readonly createdAt: number;
+  readonly tables: readonly string[];
+  readonly items: number;
+  readonly bytes: number;
+}
+
+interface Snapshot {
+  readonly summary: SnapshotSummary;
+  readonly tables: readonly SavedTable[];
+}
+
+const snapshotsMax = 100;
+
+export class DataManager {
+  readonly #deps: DataManagerDeps;
+  readonly #sources: FaultSources;
+  readonly #snapshotByName = new Map<string, Snapshot>();
+  #unnamed = 0;
+  #lastTask: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: DataManagerDeps, sources: FaultSources) {
+    this.#deps = deps;
+    this.#sources = sources;
+  }
+
+  reset(body: unknown): Promise<ResetResult> {
+    const { tables: action = "empty" } = readMembers(body, ["tables"]);
+    if (action !== "empty" && action !== "drop" && action !== "keep") {
+      throw new ControlError(400, '"tables" must be one of empty, drop, keep.');
+    }
+    return this.#enqueue(async () => {
+      const [deps, sources] = [this.#deps, this.#sources];
+      await deps.drills.stop();
+      const healed = (await deps.observations.around(() => endFaults(deps, sources))).body as HealedReply;
+      if (healed.problems.length > 0) throw new ControlError(502, healed.problems.join(" "));
+      const faults = healed.faults.map(({ id }) => id);
+      const [status] = await Promise.all([awaitService(deps, sources), awaitRequests(deps, sources)]);
+      const database = await this.#open(status);
+      // The control plane serves this only after its leader has confirmed a quorum.
+      const tables = await database.listTables();
+      if (action === "drop") await dropTables(database, tables);
+      const items = action === "empty" ? await emptyTables(database, tables) : 0;
+      if (action !== "drop" && tables.length > 0) await awaitReplicas(deps);
+      return { tables: action === "keep" ? [] : tables, items, faults };
+    });
+  }
+
+  listSnapshots(): readonly SnapshotSummary[] {
+    return [...this.#snapshotByName.values()].map(({ summary }) => summary);
+  }
+
+  /** Replaces a snapshot of the same name. */
+  takeSnapshot(body: unknown): Promise<SnapshotSummary> {
+    const given = readOptionalText("name", readMembers(body, ["name"]).name);
+    return this.#enqueue(async () => {
+      const name = given ?? this.#freeName();
+      const others = this.listSnapshots().filter((other) => other.name !== name);
+      if (others.length >= snapshotsMax) {
+        throw new ControlError(409, `There are ${snapshotsMax} snapshots already: delete one first.`);
+      }
+      const tables = await saveTables(await this.#open(), snapshotBytesMax - sum(others.map(({ bytes }) => bytes)));
+      const summary = {
+        name, createdAt: this.#deps.clock.wallNow(), tables: tables.map(({ settings }) => settings.name),
+        items: sum(tables.map(({ items }) => items.size)), bytes: sum(tables.map(({ bytes }) => bytes)),
+      };
+      this.#snapshotByName.set(name, { summary, tables });
+      return summary;
+    });
+  }
+
+  restoreSnapshot(body: unknown): Promise<SnapshotSummary> {
+    return this.#enqueue(async () => {
+      const { summary, tables } = this.#find(body);
+      const [database] = await Promise.all([this.#open(), awaitRequests(this.#deps, this.#sources)]);
+      await restoreTables(database, tables);
+      await awaitReplicas(this.#deps);
+      return summary;
+    });
+  }
+
+  deleteSnapshot(body: unknown): SnapshotSummary {
+    const { summary } = this.#find(body);
+    this.#snapshotByName.delete(summary.name);
+    return summary;
+  }
+
+  #find(body: unknown): Snapshot {
+    const name = readText("name", readMembers(body, ["name"]).name);
+    const snapshot = this.#snapshotByName.get(name);
+    if (snapshot === undefined) throw new ControlError(404, `There is no snapshot ${JSON.stringify(name)}.`);
+    return snapshot;
+  }
+
+  #freeName(): string {
+    for (;;) {
+      const name = `snapshot-${++this.#unnamed}`;
+      if (!this.#snapshotByName.has(name)) return name;
+    }
+  }
+
+  async #open(status?: ClusterStatus): Promise<Database> {
+    const service = await this.#deps.access.open(status);
+    if (typeof service === "string") throw new ControlError(503, service);
+    return openDatabase(this.#deps, service);
+  }
+
+  #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#lastTask.then(task);
+    this.#lastTask = result.catch(() => undefined);
+    return result;
+  }
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}

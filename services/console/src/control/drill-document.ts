@@ -1,0 +1,45 @@
+// Reads drills and assertions that arrive over HTTP, in the format of a drill file. The console never runs a command
+// for a caller, so it rejects the fields that would need one.
+import type { Drill } from "@azimuth/drills/drill.ts";
+import type { Expectations } from "@azimuth/drills/observation.ts";
+import { isJson } from "@azimuth/operator/data/item.ts";
+import { ControlError } from "./control-error.ts";
+
+const noFindings = { kind: "findings", max: 0 } as const;
+
+/** Parses a drill given as YAML text or as an object. Returns an error message if it is invalid. */
+export async function readDrillDocument(document: unknown): Promise<Drill | string> {
+  if (typeof document !== "string" && !isJson(document)) return '"document" must be YAML text or an object.';
+  const { readDrillFile } = await import("@azimuth/drills/file/drill-file.ts");
+  const read = readDrillFile(typeof document === "string" ? document : JSON.stringify(document));
+  if (read.kind === "error") {
+    const { line, message } = read;
+    return typeof document === "string" ? `Line ${line}: ${message}.` : `${message.replace(/^./, capitalize)}.`;
+  }
+  const { setup, run, assertions } = read.drill;
+  if ((setup ?? run) === undefined && assertions.every(({ kind }) => kind !== "command")) return read.drill;
+  return 'The control API runs no commands: "setup", "run" and "command" work only in `azimuth drill run`.';
+}
+
+/**
+ * Parses the `expect` and `ignore` of a verdict. `expect` is a list of a drill's assertions, or one object that has
+ * several. Findings fail the verdict unless `expect` gives their limit.
+ */
+export async function readExpectations(expect: unknown, ignore: unknown): Promise<Expectations> {
+  if (expect === undefined && ignore === undefined) return { assertions: [noFindings] };
+  const listed = isJson(expect) ? splitAssertions(expect) : expect ?? [];
+  if (!Array.isArray(listed)) throw new ControlError(400, '"expect" must be an object or a list of assertions.');
+  const drill = await readDrillDocument({ name: "expectations", assertions: listed, ignore: [ignore ?? []].flat() });
+  if (typeof drill === "string") throw new ControlError(400, drill);
+  const hasLimit = drill.assertions.some(({ kind }) => kind === "findings");
+  return { assertions: hasLimit ? drill.assertions : [noFindings, ...drill.assertions], ignore: drill.ignore };
+}
+
+function splitAssertions({ query, rows, ...others }: Readonly<Record<string, unknown>>): readonly unknown[] {
+  const single = Object.entries(others).map(([name, value]) => ({ [name]: value }));
+  return (query ?? rows) === undefined ? single : [...single, { query, rows }];
+}
+
+function capitalize(letter: string): string {
+  return letter.toUpperCase();
+}

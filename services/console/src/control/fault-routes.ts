@@ -1,0 +1,45 @@
+// The routes that inject and heal faults. Each tells the open observations, so that a verdict knows even a fault that
+// lasted for a millisecond.
+import { parseFault } from "@azimuth/faults/parse-fault.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
+import { processActions } from "@azimuth/operator/agent-commands.ts";
+import type { HttpReply } from "@azimuth/operator/http.ts";
+import { endFaults, sendFault, type FaultDeps, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import type { Observations } from "./observations.ts";
+
+export interface FaultRouteDeps extends FaultDeps {
+  readonly clock: Clock;
+  readonly observations: Observations;
+}
+
+type Route = (body: unknown) => Promise<HttpReply>;
+
+export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readonly<Record<string, Route>> {
+  const { clock, fetchJson, observations } = deps;
+  const members = () => [...sources.nodes, ...sources.routers];
+  const observed = (restarted: unknown, change: () => Promise<HttpReply>) => observations.around(async () => {
+    const began = clock.wallNow();
+    const reply = await change();
+    if (reply.status !== 200 || typeof restarted !== "string") return reply;
+    const names = members().filter(({ name, zone }) => [name, zone].includes(restarted)).map(({ name }) => name);
+    for (const each of observations.all) each.noteRestart({ kind: "restart", target: restarted }, names, began);
+    return reply;
+  });
+  const inject: Route = (body) => {
+    const parsed = parseFault(body);
+    if (parsed.kind === "invalid") return sendFault(deps, sources, body);
+    const spec = observations.all.at(-1)?.seeded(parsed.spec) ?? parsed.spec;
+    return observed(spec.kind === "restart" ? spec.target : undefined, () => sendFault(deps, sources, spec));
+  };
+  const act = (action: string): Route => (body) => {
+    const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
+    return observed(action === "restart" ? target : undefined, () => (action === "heal" && target === undefined
+      ? endFaults(deps, sources, id)
+      : actOnProcesses(fetchJson, { ...sources, members: members(), action, target, from })));
+  };
+  return {
+    "/api/faults": inject,
+    ...Object.fromEntries([...processActions, "cut", "heal"].map((action) => [`/api/${action}`, act(action)])),
+  };
+}

@@ -1,0 +1,95 @@
+// The open observations of the control API (packages/drills, observation.ts), by their IDs. A test that crashes never
+// asks for its verdict, so the oldest observation is closed when there are too many.
+import { adminDepsOfCluster, type ReachableCluster } from "@azimuth/drills/cluster-deps.ts";
+import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import type { Observation } from "@azimuth/drills/observation.ts";
+import { seedMax } from "@azimuth/faults/catalog.ts";
+import { isSeed } from "@azimuth/faults/parse-fault.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import type { DrillManagerDeps } from "../drill-manager.ts";
+import type { ServiceAccess } from "../service-access.ts";
+import { ControlError } from "./control-error.ts";
+import { readExpectations } from "./drill-document.ts";
+import { readMembers, readOptionalText, readText } from "./read-members.ts";
+
+export interface ObservationsDeps extends DrillManagerDeps {
+  readonly access: ServiceAccess;
+  readonly status: () => Promise<ClusterStatus>;
+}
+
+const openMax = 8;
+
+export class Observations {
+  readonly #deps: ObservationsDeps;
+  readonly #cluster: ReachableCluster;
+  readonly #openById = new Map<string, Observation>();
+
+  constructor(deps: ObservationsDeps, cluster: ReachableCluster) {
+    this.#deps = deps;
+    this.#cluster = cluster;
+  }
+
+  /** The open observations, oldest first. */
+  get all(): readonly Observation[] {
+    for (const [id, observation] of this.#openById) if (observation.isExpired) this.#close(id);
+    return [...this.#openById.values()];
+  }
+
+  async open(body: unknown): Promise<{ readonly id: string }> {
+    const { name, seed } = readMembers(body, ["name", "seed"]);
+    if (seed !== undefined && !isSeed(seed)) {
+      throw new ControlError(400, `"seed" must be an integer from 0 to ${seedMax}.`);
+    }
+    const options = { name: readOptionalText("name", name) ?? "Test", seed };
+    const { Observation } = await import("@azimuth/drills/observation.ts");
+    const deps = adminDepsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster);
+    const observation = new Observation(deps, options);
+    const problems = await observation.begin();
+    if (problems.length > 0) throw new ControlError(503, `The observation cannot begin. ${problems.join(" ")}`);
+    const id = Buffer.from(this.#deps.random.bytes(8)).toString("hex");
+    this.#openById.set(id, observation);
+    const [oldest = ""] = this.#openById.keys();
+    if (this.#openById.size > openMax) this.#close(oldest);
+    return { id };
+  }
+
+  find(id: string): Observation {
+    const observation = this.#openById.get(id);
+    if (observation !== undefined && !observation.isExpired) return observation;
+    throw new ControlError(404, `There is no open observation ${JSON.stringify(id)}. An observation ends with its ` +
+      `verdict, after an hour, or when ${openMax} newer ones are open.`);
+  }
+
+  async verdict(body: unknown): Promise<DrillVerdict> {
+    const members = readMembers(body, ["id", "expect", "ignore"]);
+    const id = readText("id", members.id);
+    const expectations = await readExpectations(members.expect, members.ignore);
+    const observation = this.find(id);
+    this.#close(id);
+    const { access, status } = this.#deps;
+    const verdict = await this.around(() => observation.verdict(expectations, async () => access.open(await status())));
+    if (typeof verdict === "string") throw new ControlError(503, verdict);
+    return verdict;
+  }
+
+  delete(body: unknown): { readonly id: string } {
+    const id = readText("id", readMembers(body, ["id"]).id);
+    this.find(id);
+    this.#close(id);
+    return { id };
+  }
+
+  /** Runs a change of faults, and lets every open observation note the active faults before and after it. */
+  async around<Result>(change: () => Promise<Result>): Promise<Result> {
+    const poll = () => Promise.all(this.all.map((observation) => observation.pollFaults()));
+    await poll();
+    const result = await change();
+    await poll();
+    return result;
+  }
+
+  #close(id: string): void {
+    this.#openById.get(id)?.close();
+    this.#openById.delete(id);
+  }
+}

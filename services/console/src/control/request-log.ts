@@ -1,0 +1,63 @@
+// Serves the routers' request logs to tests: filtered, merged in the order of their start, and with keys and bodies as
+// JSON values instead of text. Requests of the verdict's checks, of a reset and of a snapshot are left out.
+import { injectedEffect } from "@azimuth/drills/legacy-names.ts";
+import { TrafficReader } from "@azimuth/drills/traffic-reader.ts";
+import { isOfApplication } from "@azimuth/drills/verdict/read-back.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { collectRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { ControlError } from "./control-error.ts";
+import type { Observations } from "./observations.ts";
+import { readMembers, readOptionalText } from "./read-members.ts";
+
+export interface RequestLogDeps {
+  readonly clock: Clock;
+  readonly fetchJson: FetchJson;
+  readonly observations: Observations;
+}
+
+const limitDefault = 1_000;
+const limitMax = 20_000;
+
+export async function serveRequestLog(deps: RequestLogDeps, sources: RecordSources, body: unknown) {
+  const { limit = limitDefault, ...filter } = readMembers(body, ["observation", "table", "operation", "limit"]);
+  if (typeof limit !== "number" || !Number.isInteger(limit) || limit < 1 || limit > limitMax) {
+    throw new ControlError(400, `"limit" must be an integer from 1 to ${limitMax}.`);
+  }
+  const [id, table, operation] = (["observation", "table", "operation"] as const)
+    .map((name) => readOptionalText(name, filter[name]));
+  const observation = id === undefined ? undefined : deps.observations.find(id);
+  const { requests, missed } = await (observation?.requests() ?? readAll(deps, sources));
+  const matching = requests.filter((request) => isOfApplication(request) &&
+    (table === undefined || request.tables.includes(table)) && (operation ?? request.operation) === request.operation);
+  const newest = matching.toSorted((one, other) => one.began - other.began).slice(-limit);
+  return { requests: newest.map(describeRequest), total: matching.length, missed };
+}
+
+async function readAll({ clock, fetchJson }: RequestLogDeps, sources: RecordSources): Promise<TrafficReader> {
+  const reader = new TrafficReader({ readRequests: (after) => collectRequests(fetchJson, sources, after) }, clock);
+  await reader.read();
+  if (!reader.hasResponded) throw new ControlError(503, "No router returned its request log.");
+  return reader;
+}
+
+function describeRequest(record: RequestRecord) {
+  const { requestId, invocation, attempt, client, operation, tables, keys, began, ended, status, error } = record;
+  const effect = injectedEffect(record);
+  return {
+    requestId, invocation, attempt, client, operation, tables, began, ended, status, error,
+    keys: keys.map(parseBody),
+    fault: effect === "partly" ? "partial" : effect,
+    input: parseBody(record.input), output: parseBody(record.output),
+  };
+}
+
+/** Returns null for a body that was not recorded or is not JSON. */
+function parseBody(text: string | undefined): unknown {
+  try {
+    return JSON.parse(text ?? "null");
+  } catch {
+    return null;
+  }
+}

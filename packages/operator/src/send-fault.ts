@@ -71,6 +71,12 @@ export async function endFaults(
   return { status: problems.length > 0 ? 502 : 200, body: reply };
 }
 
+/** Returns the tables that the fault names in a target of the form "leader of TABLE". */
+export function tablesLedIn(spec: FaultSpec): readonly string[] {
+  const places = [spec.target, "from" in spec ? spec.from : undefined];
+  return places.flatMap((place) => leaderPattern.exec(place ?? "")?.[1] ?? []);
+}
+
 function faultsIn(reply: unknown): readonly CurrentFault[] {
   return listAt(reply, "faults") as readonly CurrentFault[];
 }
@@ -85,7 +91,7 @@ async function resolveTargets(
   ];
   const { target } = spec;
   const from = "from" in spec ? spec.from : undefined;
-  const namesLeader = [target, from].some((place) => place !== undefined && leaderPattern.test(place));
+  const namesLeader = tablesLedIn(spec).length > 0;
   const known = namesLeader ? await status() : undefined;
   const within = (place: string | undefined): readonly Place[] => {
     if (place === undefined) return places;

@@ -18,6 +18,8 @@ const serviceMsMax = 60_000;
 const requestsMsMax = 6_000;
 /** A replica that is cut off never catches up, and neither does an index while an application keeps writing. */
 const replicasMsMax = 3_000;
+/** An election takes about a second, if a quorum runs. */
+const electionMsMax = 3_000;
 const pauseMsMax = 25;
 
 /** Waits until every process runs and every partition has a leader. Throws if that takes a minute. */
@@ -71,6 +73,15 @@ export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void>
     const goals = (commitByGroup ??= new Map(partitions.map(({ group, commit }) => [group, commit])));
     return partitions.every(({ group, replicas }) =>
       replicas.every(({ applied }) => applied >= (goals.get(group) ?? 0))) || undefined;
+  });
+}
+
+/** Waits briefly until these tables have leaders, which they lack just after CreateTable and during a failover. */
+export async function awaitLeaders(deps: AwaitDeps, names: readonly string[]): Promise<void> {
+  await poll(deps.clock, electionMsMax, async () => {
+    const { tables, partitions } = await deps.status();
+    const isLed = (name: string): boolean => partitions.some(({ table, leader }) => table === name && leader !== null);
+    return names.every((name) => isLed(name) || !tables.includes(name)) || undefined;
   });
 }
 

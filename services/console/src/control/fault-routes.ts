@@ -5,7 +5,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
-import { endFaults, sendFault, type FaultDeps, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import { endFaults, sendFault, tablesLedIn, type FaultDeps, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import { awaitLeaders } from "./await-cluster.ts";
 import type { Observations } from "./observations.ts";
 
 export interface FaultRouteDeps extends FaultDeps {
@@ -26,10 +27,12 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     for (const each of observations.all) each.noteRestart({ kind: "restart", target: restarted }, names, began);
     return reply;
   });
-  const inject: Route = (body) => {
+  const inject: Route = async (body) => {
     const parsed = parseFault(body);
     if (parsed.kind === "invalid") return sendFault(deps, sources, body);
     const spec = observations.all.at(-1)?.seeded(parsed.spec) ?? parsed.spec;
+    const tables = tablesLedIn(spec);
+    if (tables.length > 0) await awaitLeaders(deps, tables);
     return observed(spec.kind === "restart" ? spec.target : undefined, () => sendFault(deps, sources, spec));
   };
   const act = (action: string): Route => (body) => {

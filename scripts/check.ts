@@ -1,9 +1,10 @@
 // npm run check: runs the type checks, the linter, the layer check and tidy.ts concurrently, and reports the duration
 // of each. Types are also checked against Node 18's library for the npm package, and against a browser's for the two
-// pages. Findings are printed first, and the last line is the result.
-import { spawn } from "node:child_process";
+// pages. Python is checked by ruff and mypy if they are installed. Findings are printed first, and the last line is the
+// result.
+import { spawn, spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { root } from "./source-files.ts";
+import { root, sourceFiles } from "./source-files.ts";
 
 interface Step {
   readonly name: string;
@@ -21,6 +22,17 @@ const types = (name: string, folder: string): Step => {
   return { name, command: bin("tsc"), words: ["--noEmit", "--incremental", "--tsBuildInfoFile", cache, "-p", folder] };
 };
 
+const pythonFiles = sourceFiles().map(({ path }) => path).filter((path) => path.endsWith(".py"));
+/** mypy needs pytest's types, so it runs in the interpreter that has them. */
+const pythonSteps = [
+  { name: "ruff", command: "ruff", words: ["check", "--quiet", ...pythonFiles], probe: ["--version"], needs: "ruff" },
+  {
+    name: "mypy", command: "python3", words: ["-m", "mypy", ...pythonFiles], probe: ["-c", "import mypy, pytest"],
+    needs: "python3 with mypy and pytest",
+  },
+];
+const skipped = pythonSteps.filter(({ command, probe }) => spawnSync(command, probe, { stdio: "ignore" }).status !== 0);
+
 const steps: readonly Step[] = [
   types("types", root),
   types("node 18", join(root, "scripts", "package")),
@@ -29,6 +41,7 @@ const steps: readonly Step[] = [
   { name: "lint", command: bin("oxlint"), words: ["--deny-warnings", "--quiet"] },
   { ...script("check-layers.ts"), name: "layers" },
   { ...script("tidy.ts"), name: "tidy" },
+  ...pythonSteps.filter((step) => !skipped.includes(step)),
 ];
 
 const outcomes = await Promise.all(steps.map(run));
@@ -37,6 +50,7 @@ for (const { output } of failed) process.stdout.write(`${output.trimEnd()}\n\n`)
 for (const { name, ok, seconds } of outcomes) {
   process.stdout.write(`${ok ? "ok    " : "FAILED"} ${name.padEnd(8)} ${seconds.toFixed(1)} s\n`);
 }
+for (const { name, needs } of skipped) process.stdout.write(`skip   ${name.padEnd(8)} it needs ${needs}\n`);
 process.stdout.write(`check: ${outcomes.length - failed.length} passed, ${failed.length} failed\n`);
 process.exitCode = failed.length === 0 ? 0 : 1;
 

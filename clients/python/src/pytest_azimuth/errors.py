@@ -1,0 +1,11 @@
+"""The plugin's exception."""
+
+from __future__ import annotations
+
+
+class AzimuthError(Exception):
+    """The cluster could not be started or reached, or it rejected a request. `status` is the HTTP status, if any."""
+
+    def __init__(self, message: str, status: int | None = None) -> None:
+        super().__init__(message)
+        self.status = status

@@ -1,0 +1,73 @@
+"""Keeps tests independent: a table lasts as long as the test or fixture that created it.
+
+A test ends with a restore of the snapshot from its start. A fixture of a wider scope cannot, because fixtures of
+different scopes do not end in the reverse order of their starts, so it deletes the tables that its setup created.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+from .address import Address
+from .cluster import Cluster
+from .errors import AzimuthError
+from .request_log import RequestLog
+from .snapshots import Snapshot, Snapshots
+from .tables import drop_tables, list_tables
+
+
+class Isolation:
+    def __init__(self, address: Address, cluster: Cluster, log: RequestLog, snapshots: Snapshots) -> None:
+        self._address = address
+        self._cluster = cluster
+        self._log = log
+        self._snapshots = snapshots
+        self._fixture_tables: set[str] = set()
+        self._before_test: Snapshot | None = None
+
+    @contextmanager
+    def test(self) -> Iterator[None]:
+        """Undoes the faults and the writes of its block. Fault search has no snapshots, so only tables are deleted."""
+        if self._address.control_url is None:
+            before = list_tables(self._address)
+            yield
+            drop_tables(self._address, list_tables(self._address) - before - self._fixture_tables)
+            return
+        with self._snapshots.temporary():
+            self._before_test = self._snapshots.take()
+            try:
+                with self._log.recording():
+                    yield
+                self._cluster.reset("keep")
+                self._snapshots.restore(self._before_test)
+            finally:
+                self._before_test = None
+
+    @contextmanager
+    def fixture_setup(self, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:
+        """Deletes the tables that its block creates, after the fixture's own teardown."""
+        created: set[str] = set()
+
+        def drop_created() -> None:
+            self._fixture_tables -= created
+            drop_tables(self._address, created)
+
+        add_finalizer(drop_created)
+        before = self._tables_if_reachable()
+        yield
+        after = self._tables_if_reachable()
+        if before is None or after is None:
+            return
+        created |= after - before - self._fixture_tables
+        self._fixture_tables |= created
+        # A test that requests the fixture with getfixturevalue() must not take its tables from later tests.
+        if created and self._before_test is not None:
+            self._before_test = self._snapshots.take()
+
+    def _tables_if_reachable(self) -> set[str] | None:
+        """Returns None during a fault that stops all requests, which must not fail an unrelated fixture."""
+        try:
+            return list_tables(self._address)
+        except AzimuthError:
+            return None

@@ -1,0 +1,86 @@
+"""Each parametrized test runs twice, so its second run sees whatever the first one has left."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from helpers import create_table, ids, table_names
+from pytest_azimuth import Cluster
+
+twice = pytest.mark.parametrize("_run", [1, 2])
+
+
+@pytest.fixture(scope="module")
+def accounts(azimuth_cluster: Cluster) -> Any:
+    table = create_table("Accounts")
+    table.put_item(Item={"id": "seed"})
+    return table
+
+
+@pytest.fixture
+def unrelated_order() -> Any:
+    """This fixture does not request the cluster, and tests list it first."""
+    return create_table("OfFunction")
+
+
+@twice
+def test_a_test_starts_with_the_data_of_its_fixtures(
+    unrelated_order: Any, accounts: Any, azimuth: Cluster, _run: int
+) -> None:
+    assert table_names() == ["Accounts", "OfFunction"]
+    assert ids(accounts) == ["seed"]
+    assert azimuth.faults() == []
+    assert azimuth.requests("PutItem") == []
+    accounts.delete_item(Key={"id": "seed"})
+    accounts.put_item(Item={"id": "own"})
+    create_table("OfTest", DeletionProtectionEnabled=True)
+    azimuth.kill("az-1")
+    azimuth.fail_requests()
+
+
+@twice
+def test_a_deleted_table_of_a_fixture_returns(accounts: Any, _run: int) -> None:
+    assert ids(accounts) == ["seed"]
+    accounts.delete()
+
+
+@pytest.fixture(scope="class", params=["first", "second"])
+def shared(azimuth_cluster: Cluster, request: pytest.FixtureRequest) -> Any:
+    table = create_table("OfClass", DeletionProtectionEnabled=True)
+    table.put_item(Item={"id": request.param})
+    return table
+
+
+@pytest.fixture(scope="class")
+def late() -> Any:
+    return create_table("Late")
+
+
+class TestWiderScope:
+    def test_a_table_ends_with_its_fixture(self, shared: Any) -> None:
+        assert len(ids(shared)) == 1
+
+
+class TestRequestedLate:
+    @twice
+    def test_a_fixture_that_a_test_requests_keeps_its_table(
+        self, azimuth: Cluster, request: pytest.FixtureRequest, _run: int
+    ) -> None:
+        table = request.getfixturevalue("late")
+        assert ids(table) == []
+        table.put_item(Item={"id": "own"})
+
+
+def test_a_test_can_reset_and_restore(azimuth: Cluster, accounts: Any) -> None:
+    accounts.put_item(Item={"id": "saved"})
+    snapshot = azimuth.snapshot()
+    azimuth.reset("keep")
+    assert ids(accounts) == ["saved", "seed"]
+    azimuth.reset()
+    assert ids(accounts) == []
+    azimuth.reset("drop")
+    assert table_names() == []
+    azimuth.restore(snapshot)
+    assert ids(accounts) == ["saved", "seed"]

@@ -378,6 +378,8 @@ paths:
       description: >-
         With `observation` it lists the requests of that open observation, with their bodies. Otherwise it lists what
         the routers still hold, which is at most the last 20,000 requests of each, usually without bodies.
+        A query with `from`, `to`, `outcome`, `client` or `order` is a search. The routers execute it, so it is cheap
+        under load. It takes no `observation`, and returns no bodies.
       requestBody:
         content:
           application/json:
@@ -388,22 +390,58 @@ paths:
                 observation: { type: string }
                 table: { type: string }
                 operation: { type: string, examples: [UpdateItem] }
-                limit: { type: integer, minimum: 1, maximum: 20000, default: 1000 }
+                limit:
+                  type: integer
+                  minimum: 1
+                  maximum: 20000
+                  description: The default is 1000. For a search the default is 100, and the maximum 1000.
+                from: { type: number, description: Selects the requests that ended at this time or later. }
+                to: { type: number, description: Selects the requests that began at this time or earlier. }
+                outcome:
+                  enum: [ok, rejected, throttled, failed, retried]
+                  description: "`failed` is a 5xx or a lost response, and `rejected` any 4xx except throttling."
+                client: { type: string, description: A part of the client's name. }
+                order: { enum: [newest, slowest], default: newest }
       responses:
         "200":
-          description: The newest `limit` matching requests, in the order of their start.
+          description: The newest `limit` matching requests, in the order of their start; or a search's result.
           content:
             application/json:
               schema:
-                type: object
-                required: [requests, total, missed]
-                properties:
-                  requests: { type: array, items: { $ref: "#/components/schemas/Request" } }
-                  total: { type: integer, description: The number of matching requests. }
-                  missed: { type: integer, description: The number of requests that the routers no longer hold. }
+                oneOf:
+                  - type: object
+                    required: [requests, total, missed]
+                    properties:
+                      requests: { type: array, items: { $ref: "#/components/schemas/Request" } }
+                      total: { type: integer, description: The number of matching requests. }
+                      missed: { type: integer, description: The number of requests that the routers no longer hold. }
+                  - $ref: "#/components/schemas/SearchResult"
         "400": { $ref: "#/components/responses/Invalid" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+
+  /api/trace:
+    post:
+      operationId: readTrace
+      tags: [Verdicts]
+      summary: Get the spans of a recent request, and the cause of its delay or error
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [requestId]
+              properties:
+                requestId: { type: string, minLength: 8, description: The header x-amzn-RequestId or its start. }
+      responses:
+        "200":
+          description: The trace.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Trace" }
+        "400": { $ref: "#/components/responses/Invalid" }
+        "404": { $ref: "#/components/responses/NotFound" }
 
   /api/drills:
     get:
@@ -784,6 +822,97 @@ components:
               result: { enum: [passed, failed, untested] }
               actual: { type: string }
         notes: { $ref: "#/components/schemas/Strings" }
+    SearchResult:
+      type: object
+      required: [requests, total, tables, operations, clients, completeSince, problems]
+      properties:
+        requests: { type: array, items: { $ref: "#/components/schemas/RequestSummary" } }
+        total: { type: integer, description: The number of known requests that match. }
+        tables: { $ref: "#/components/schemas/Strings" }
+        operations: { $ref: "#/components/schemas/Strings" }
+        clients: { $ref: "#/components/schemas/Strings" }
+        completeSince:
+          type: [number, "null"]
+          description: The time before which only requests with a trace are known; null if none was discarded.
+        problems: { $ref: "#/components/schemas/Strings" }
+
+    RequestSummary:
+      description: It has the members of a Request except `input` and `output`, and these.
+      type: object
+      required: [requestId, operation, began, ended, status, router, durationMs, outcome, retries]
+      properties:
+        requestId: { type: string }
+        operation: { type: string }
+        began: { type: number }
+        ended: { type: number }
+        status: { type: integer }
+        router: { type: string }
+        durationMs: { type: number }
+        outcome: { enum: [ok, rejected, throttled, failed] }
+        retries: { type: integer, description: How often the router waited and repeated a step. }
+
+    Trace:
+      type: object
+      required: [request, traceId, requestBody, responseBody, spans, cause, causeKind, staleRead, faults, isComplete,
+        notes]
+      properties:
+        request: { $ref: "#/components/schemas/RequestSummary" }
+        traceId: { type: [string, "null"], description: The ID under which the spans are exported by OTLP. }
+        requestBody: { type: [string, "null"], description: The first 16 KB; null if the body was not kept. }
+        responseBody: { type: [string, "null"] }
+        spans:
+          type: array
+          description: Each span is followed by its children.
+          items:
+            type: object
+            required: [id, parent, name, process, start, end, attributes, depth, detail, isError]
+            properties:
+              id: { type: string }
+              parent: { type: [string, "null"] }
+              name: { type: string }
+              process: { type: string }
+              start: { type: number }
+              end: { type: number }
+              attributes: { type: object }
+              depth: { type: integer }
+              detail: { type: string, description: The attributes as a short phrase. }
+              isError: { type: boolean }
+        cause: { type: string, description: One sentence for people. Its wording may change. }
+        causeKind:
+          enum: [healthy, election, no-leader, retry, disk, network, replication, queue, processing, throttled,
+            injected, condition, error, stale-read, unknown]
+        staleRead:
+          type: [object, "null"]
+          description: The replica that served a stale read, and the newest write that it lacked.
+          required: [replica, partition, appliedIndex, write, ageMs]
+          properties:
+            replica: { type: string }
+            partition: { type: integer }
+            appliedIndex: { type: integer }
+            write:
+              type: object
+              properties:
+                requestId: { type: string }
+                operation: { type: string }
+                index: { type: integer }
+                leader: { type: string }
+            ageMs: { type: number }
+        faults:
+          type: array
+          description: The injected faults in the request's processes at its time.
+          items:
+            type: object
+            required: [id, kind, sentence, processes, since, until]
+            properties:
+              id: { type: string }
+              kind: { type: string }
+              sentence: { type: string }
+              processes: { $ref: "#/components/schemas/Strings" }
+              since: { type: number }
+              until: { type: [number, "null"] }
+        isComplete: { type: boolean, description: Whether no span is missing. }
+        notes: { $ref: "#/components/schemas/Strings" }
+
     Request:
       description: One attempt of a call.
       type: object

@@ -120,6 +120,8 @@ test("one chosen response is lost, the request log shows the retry, and the verd
   assert.deepEqual([verdict.stats.calls, verdict.findings.length, verdict.faults[0].touched], [5, 1, 1]);
   assert.deepEqual((await api.get("/api/faults")).faults, []);
   await api.post("/api/observations/verdict", { id }, 404);
+  const failed = await api.post("/api/request-log", { outcome: "failed", operation: "UpdateItem" });
+  assert.equal((await api.post("/api/trace", { requestId: failed.requests[0].requestId })).causeKind, "injected");
   const all = await api.post("/api/request-log", { table: TableName, limit: 1 });
   assert.deepEqual(all.requests, requests.slice(-1), "the requests of the checks are left out");
 });

@@ -1,5 +1,6 @@
 // The requests to a partition and its replies. Replies other than "ok" let the router correct its map or its choice of
 // replica. Only "unknown" means that the write may or may not happen.
+import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 
 export interface WriteRequest<Command> {
@@ -10,6 +11,8 @@ export interface WriteRequest<Command> {
   readonly requestToken: Uint8Array;
   /** 0 the first time; a retry first looks for the record of an earlier attempt. */
   readonly attempt: number;
+  /** The span of a traced request. */
+  readonly span?: Span | undefined;
 }
 
 export interface ReadRequest<Command> {
@@ -17,6 +20,8 @@ export interface ReadRequest<Command> {
   readonly epoch: number;
   /** Marks an eventually consistent read that only the leader may serve, so that it sees every acknowledged write. */
   readonly atLeader?: boolean;
+  /** The span of a traced request. */
+  readonly span?: Span | undefined;
 }
 
 export type PartitionReply =

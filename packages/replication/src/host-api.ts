@@ -1,6 +1,7 @@
 // The contract of the multi-raft host, which runs many Raft groups on one event loop, one log and one engine
 // (replication-host.ts). Partitions and the control plane propose and read through it, and reports show replicas as
 // it describes them. It also defines how a replica's id holds the number of its node.
+import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { ConfigChange, ConfigState, ReplicaId, Role } from "@azimuth/raft/types.ts";
 import type { StateMachine } from "./state-machine.ts";
 
@@ -71,12 +72,13 @@ export interface ReplicationHost {
   destroyGroup(group: number, done: () => void): void;
   /**
    * `waiter` runs exactly once, never before this call returns. Returns the log index at which the entry was
-   * accepted, so that the caller can keep an overlay of what it proposed; 0 when it was not accepted.
+   * accepted, so that the caller can keep an overlay of what it proposed; 0 when it was not accepted. The steps
+   * of the replication are traced within `span`.
    */
-  propose(group: number, data: Uint8Array, waiter: (result: ProposalResult) => void): number;
+  propose(group: number, data: Uint8Array, waiter: (result: ProposalResult) => void, span?: Span): number;
   proposeConfigChange(group: number, change: ConfigChange, waiter: (result: ProposalResult) => void): void;
   /** Confirms leadership as of now; runs `done` once everything committed before is applied here. */
-  readIndex(group: number, done: (result: ReadResult) => void): void;
+  readIndex(group: number, done: (result: ReadResult) => void, span?: Span): void;
   transferLeadership(group: number, to: ReplicaId): void;
   status(group: number): GroupStatus | undefined;
   groups(): readonly number[];

@@ -8,6 +8,7 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import type { Group } from "./group.ts";
 import type { ReplicationLimits } from "./limits.ts";
+import type { ReplicationTracer } from "./replication-tracer.ts";
 
 export interface HostCounters {
   turns: number;
@@ -34,6 +35,8 @@ export interface HostContext {
   readonly limits: ReplicationLimits;
   readonly groups: Map<number, Group>;
   readonly counters: HostCounters;
+  /** Absent if nothing is traced. */
+  readonly tracer?: ReplicationTracer | undefined;
   send(node: number, message: WireMessage): void;
   /** Queues the group for the next turn, after something happened to it. */
   touch(group: Group): void;

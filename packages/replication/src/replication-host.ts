@@ -15,6 +15,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
+import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { ConfigChange, ProposeResult, ReplicaId } from "@azimuth/raft/types.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
@@ -32,6 +33,7 @@ import {
 import { newCounters, type HostContext, type HostCounters } from "./host-context.ts";
 import { defaultReplicationLimits, type ReplicationLimits } from "./limits.ts";
 import { maybeQuiesce } from "./quiescence.ts";
+import { ReplicationTracer, type ReplicationTracing } from "./replication-tracer.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -48,6 +50,8 @@ export interface ReplicationHostOptions {
   /** Best effort, like Transport.send. Messages of one turn should travel together. */
   readonly send: (toNode: number, message: WireMessage) => void;
   readonly limits?: Partial<ReplicationLimits>;
+  /** Absent if nothing is traced. */
+  readonly tracing?: ReplicationTracing | undefined;
 }
 
 export interface HostStats extends HostCounters {
@@ -103,6 +107,7 @@ class Host implements NodeReplicationHost {
       limits: { ...defaultReplicationLimits, ...options.limits },
       groups: new Map(),
       counters: newCounters(),
+      tracer: options.tracing && new ReplicationTracer(clock, options.tracing),
       touch: (group) => this.#turn.touch(group),
       wake: (group) => this.#wake(group),
     };
@@ -159,7 +164,7 @@ class Host implements NodeReplicationHost {
     this.#lifecycle.destroy(group, done);
   }
 
-  propose(id: number, data: Uint8Array, waiter: (result: ProposalResult) => void): number {
+  propose(id: number, data: Uint8Array, waiter: (result: ProposalResult) => void, span?: Span): number {
     assert(data.length > 0, "an empty proposal");
     const group = this.#open(id);
     if (group === undefined) return this.#reject(waiter, { kind: "not-leader", leader: 0 });
@@ -168,7 +173,7 @@ class Host implements NodeReplicationHost {
     if (group.waiters.size >= waitersPerGroupMax) {
       return this.#reject(waiter, { kind: "dropped", reason: "too-many-waiting" });
     }
-    return this.#accept(group, group.raft.propose(data), waiter);
+    return this.#accept(group, group.raft.propose(data), waiter, span);
   }
 
   proposeConfigChange(id: number, change: ConfigChange, waiter: (result: ProposalResult) => void): void {
@@ -177,7 +182,7 @@ class Host implements NodeReplicationHost {
     else this.#accept(group, group.raft.proposeConfigChange(change), waiter);
   }
 
-  readIndex(id: number, done: (result: ReadResult) => void): void {
+  readIndex(id: number, done: (result: ReadResult) => void, span?: Span): void {
     const group = this.#open(id);
     if (group === undefined) return done({ kind: "not-leader", leader: 0 });
     if (!group.leads || group.reads.size >= this.#context.limits.readsPerGroupMax) {
@@ -185,7 +190,7 @@ class Host implements NodeReplicationHost {
       return done({ kind: "not-leader", leader: group.raft.leader });
     }
     this.#context.counters.reads++;
-    group.reads.ask(done);
+    group.reads.ask((span && this.#context.tracer?.confirming(group, span, done)) ?? done);
     group.idleTicks = 0;
     this.#wake(group);
   }
@@ -308,13 +313,14 @@ class Host implements NodeReplicationHost {
     return group === undefined || group.resetting || !this.#running ? undefined : group;
   }
 
-  #accept(group: Group, result: ProposeResult, waiter: (result: ProposalResult) => void): number {
+  #accept(group: Group, result: ProposeResult, waiter: (result: ProposalResult) => void, span?: Span): number {
     if (result.kind !== "accepted") {
       this.#doubtLeader(group);
       return this.#reject(waiter, result);
     }
     this.#context.counters.proposals++;
-    group.waiters.add(result.index, result.term, waiter);
+    const traced = span && this.#context.tracer?.proposed(group, result.index, span, waiter);
+    group.waiters.add(result.index, result.term, traced ?? waiter);
     this.#wake(group);
     return result.index;
   }
@@ -362,6 +368,7 @@ class Host implements NodeReplicationHost {
     if (this.#ticks % this.#context.limits.electionTimeoutTicks === 0) {
       this.#sender.sweep();
       this.#receiver.sweep();
+      this.#context.tracer?.sweep();
     }
     this.#turn.schedule();
   }

@@ -120,6 +120,7 @@ export class Turn {
     // have.
     if (message.type === "snapshot") return;
     this.#context.wake(group);
+    this.#context.tracer?.received(group, message);
     group.raft.step(this.#withinLog(group, message));
   }
 
@@ -183,6 +184,7 @@ export class Turn {
   }
 
   #process(group: Group, ready: Ready): void {
+    this.#context.tracer?.ready(group, ready);
     if (ready.roleChange !== undefined) this.#changeRole(group, ready.roleChange);
     for (const message of ready.messages) this.#send(group, message);
     this.#store(group, ready);
@@ -223,11 +225,14 @@ export class Turn {
     }
     const { incarnation } = group;
     const write = this.#writeOf(group, ready);
+    const { tracer, clock } = this.#context;
+    const queuedAt = tracer === undefined ? 0 : clock.now();
     group.storing++;
     this.#parts.appends.add(write, () => {
       if (group.incarnation !== incarnation) return;
       group.storing--;
       group.storedCommit = Math.max(group.storedCommit, write.hardState?.commit ?? 0);
+      tracer?.stored(group, ready, queuedAt);
       group.raft.persisted(ready.number);
       if (ready.snapshot !== undefined) this.#parts.receiver.stored(group, ready.snapshot);
       this.touch(group);

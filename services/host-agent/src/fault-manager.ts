@@ -71,8 +71,8 @@ export class FaultManager {
     return fault.kind in stateAfter || this.#entries.has(nameOf(fault)) || delivered.length < deliveredFaultsMax;
   }
 
-  /** Resolves when the processes have been notified. */
-  async begin({ fault, forMs, names, peers }: FaultRequest): Promise<void> {
+  /** Resolves when the processes have been notified. `since` precedes any signal that they were sent. */
+  async begin({ fault, forMs, names, peers }: FaultRequest, since: number): Promise<void> {
     assert(names.length > 0, "a fault affects a process");
     const { clock, log, reportOf } = this.#deps;
     const id = nameOf(fault);
@@ -85,7 +85,7 @@ export class FaultManager {
     }
     this.#entries.set(id, {
       fault, injections, processes: [...injections.keys()].toSorted(),
-      since: clock.wallNow(),
+      since,
       endsAt: forMs === null ? null : clock.now() + forMs,
       end: forMs === null ? undefined : clock.after(forMs, () => void this.end(id)),
     });

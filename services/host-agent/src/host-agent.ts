@@ -187,7 +187,7 @@ class Agent implements HostAgent {
       await Promise.all(names.map((name) => this.#settled(name)));
       this.#manager.remember({ fault: request.fault, processes: names, since });
     } else {
-      await this.#manager.begin(request);
+      await this.#manager.begin(request, since);
     }
     return undefined;
   }

@@ -22,6 +22,7 @@ import { clientErrorOf } from "@azimuth/aws-protocol/client-error.ts";
 import {
   failureOf, outcomeOf, parseBounded, promised, readAlong, type Failure,
 } from "@azimuth/cluster/client/outcomes.ts";
+import type { Permit } from "./load-shedding/request-queue.ts";
 import type { PipelineDeps } from "./pipeline-deps.ts";
 import { createRequestState, type RequestState } from "./record/request-state.ts";
 import { attemptsPerClientAttempt, hasClientToken, requestIdentity } from "./request-token.ts";
@@ -58,7 +59,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
     };
     try {
       const body = await runWithPermit(deps, request, requestState, answeredBy);
-      if (requestState.faultEffect !== null) await deps.responseFaults?.delay(requestState);
+      if (requestState.faultEffect !== null) await delayResponse(deps, requestState);
       const ended = deps.stopwatch.now();
       deps.metrics.succeeded(operationName, ended - requestState.began, requestState);
       if (deps.log.isDebugging)
@@ -66,9 +67,10 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
       return recorded({ status: 200, body, replicas: nameReplicas(answeredBy) }, ended);
     } catch (thrown) {
       const error = clientErrorOf(thrown, deps.log, { requestId: request.id, operation: operationName });
-      if (requestState.faultEffect !== null) await deps.responseFaults?.delay(requestState);
+      if (requestState.faultEffect !== null) await delayResponse(deps, requestState);
       nameThrottledResources(error, deps.parseContext);
       requestState.error = error.type;
+      requestState.errorMessage = error.message;
       deps.metrics.failed(operationName, error, requestState);
       const fields = { requestId: request.id, operation: operationName, error: error.type };
       if (error.status >= 500) deps.log.warn("request failed", { ...fields, reason: error.message });
@@ -78,14 +80,27 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
   };
 }
 
+function delayResponse({ responseFaults }: PipelineDeps, requestState: RequestState): Promise<void> | undefined {
+  const span = requestState.faultEffect === "late" ? requestState.segment?.root.child("injected delay") : undefined;
+  const delayed = responseFaults?.delay(requestState);
+  return span === undefined ? delayed : delayed?.then(() => span.end());
+}
+
 /** Runs a request under the load shedder. It is queued before parsing and validation, which are most of its cost. */
 async function runWithPermit(
   deps: PipelineDeps, request: RouterRequest, requestState: RequestState, answeredBy: RespondingReplica[],
 ): Promise<string> {
   const isForItems = itemOperations.has(request.target.operation);
-  const permit = isForItems ? await deps.loadShedder.enter(request.body.length) : undefined;
+  const span = requestState.segment?.root;
+  let permit: Permit | undefined;
+  // The router's current step, if any. An exception ends it with the error.
+  let step = isForItems ? span?.child("queue") : undefined;
   try {
+    if (isForItems) permit = await deps.loadShedder.enter(request.body.length);
+    step?.end();
+    step = span?.child("authenticate");
     const admitted = await admitRequest(request, deps.authenticate);
+    step?.end();
     const { accessKeyId, operation, input } = admitted;
     requestState.accessKeyId = accessKeyId;
     requestState.admitted = admitted;
@@ -107,17 +122,25 @@ async function runWithPermit(
       const mayPlanAgain = (): boolean => firstAttempt === attempt && isMapOld(deps, requestState);
       try {
         const lookUp = { trace, deadline: deps.clock.now() + deadlineMs, onRetry };
+        step = span?.child("find table");
         await deps.catalog.prepare(requestState.mentioned, lookUp, indexNameOf(input));
+        step?.end();
+        step = span?.child("authorize");
         const plan = makePlan(deps, request, admitted, requestState);
+        step?.end();
         const deadline = deps.clock.now() + deadlineMs;
         return await execute(deps, plan, {
-          trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain,
+          trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain, span,
         });
       } catch (error) {
         const isNotFound = error instanceof DynamoDbException && error.type === "ResourceNotFoundException";
         if (!isNotFound || !mayPlanAgain()) throw error;
+        step?.end({ error: error.type });
       }
     }
+  } catch (error) {
+    step?.end({ error: error instanceof DynamoDbException ? error.type : "InternalServerError" });
+    throw error;
   } finally {
     permit?.end();
   }

@@ -16,6 +16,7 @@ import { networkRoute } from "@azimuth/rpc/network-route.ts";
 import { seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { ownHostsOf } from "@azimuth/access/authentication/strict-signatures.ts";
+import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-recorder.ts";
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
 import { createHttpServer, type HttpServer } from "./http-server.ts";
@@ -61,6 +62,7 @@ function start(host: RouterHost): void {
   const router: RequestRouter = createRequestRouter(
     {
       clock, random, log, metrics, transport, faults, functions,
+      spans: createRealSpanRecorder(host, { name, zone, kind: "request-router", log }),
       buckets: openRealBuckets(buckets),
       archive: openEncryptedArchive(buckets, clusterKey, { random, isComplete }),
       history: openRealArchive(buckets), envelopes: { seal, unseal },

@@ -19,6 +19,7 @@ import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
+import type { SpanRecorder } from "@azimuth/tracing/recording/span-recorder.ts";
 import type { Envelopes } from "@azimuth/iam/kms/data-keys.ts";
 import { createAccess } from "@azimuth/access/access.ts";
 import type { OwnHosts } from "@azimuth/access/authentication/strict-signatures.ts";
@@ -35,6 +36,8 @@ import { RequestMeter } from "./metrics/request-meter.ts";
 import { createPipeline } from "./pipeline.ts";
 import { createEventualReads } from "./eventual-reads.ts";
 import { Recorder } from "./record/recorder.ts";
+import { RequestTraces } from "./record/request-traces.ts";
+import { withSpans } from "./traced-dispatcher.ts";
 import { createRouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { Transfers } from "@azimuth/aws-services/transfers/transfers.ts";
@@ -45,6 +48,8 @@ export interface RequestRouterDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: Metrics;
+  /** Absent: requests are not traced. */
+  readonly spans?: SpanRecorder | undefined;
   readonly transport: Transport;
   /** The buckets for exports, imports and trails, if any. */
   readonly buckets?: Buckets;
@@ -121,7 +126,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     { clock, dispatcher, requester, follower, faults },
     { readMode: config.reads ?? "real", seed: config.readsSeed ?? 1 },
   );
-  const recorder = createRecorder(deps.clock, config);
+  const recorder = createRecorder(deps, config);
   const own = { ...cluster, clock, steadyClock: deps.clock, log, random, region, accountId, router: config.name };
   const { authentication: enabled, ownHosts } = config;
   const access = createAccess({ ...deps, ...own, isEnforced: enabled, ownHosts, buckets: deps.buckets });
@@ -140,7 +145,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     ...(faults && { responseFaults: createResponseFaultInjector({ faults, clock, random: random.split("answers") }) }),
     stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate,
     metrics: createRouterMetrics(deps.metrics, routerOperations.keys(), meter),
-    dispatcher: admission.before(reads.dispatcher),
+    dispatcher: withSpans(admission.before(reads.dispatcher)),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
     loadShedder: createLoadShedder({ ...deps, clock }, deadlineMs),
     recognisesRetries: config.recognisesRetries === true,
@@ -159,7 +164,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     map: () => follower.map(),
     isReady: () => follower.map().credentials.length > 0 && reachability.reachesMajority(),
     start: () => startAll(services),
-    stop: (done) => stopAll(services, () => transport.close(done)),
+    stop: (done) => stopAll(services, () => transport.close(() => (deps.spans ? deps.spans.stop(done) : done()))),
   };
 }
 
@@ -167,8 +172,10 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
  * Creates the request log. It starts at full detail, because a running drill needs bodies and takes some seconds to ask
  * a restarted router for them again.
  */
-function createRecorder(clock: Clock, { name: router, record: detail = "outline" }: RequestRouterConfig): Recorder {
-  const recorder = new Recorder({ router, clock, detail });
+function createRecorder(
+  { clock, spans }: RequestRouterDeps, { name: router, record: detail = "outline" }: RequestRouterConfig,
+): Recorder {
+  const recorder = new Recorder({ router, clock, detail, traces: spans && new RequestTraces(spans) });
   if (detail === "outline") recorder.ask("full", fullDetailAtStartMs);
   return recorder;
 }

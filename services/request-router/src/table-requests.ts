@@ -48,7 +48,7 @@ export async function executeControl(
 function send(
   { clock, controlClient, tableWaitMs, parseContext: { region } }: PipelineDeps,
   command: TableCommand,
-  { trace, deadline, requestToken, firstAttempt }: DispatchContext,
+  { trace, deadline, requestToken, firstAttempt, span }: DispatchContext,
 ): Promise<ControlResult> {
   const isRead = reads.has(command.operation);
   const options = {
@@ -59,5 +59,9 @@ function send(
   };
   // `patienceMs` is the wire name of the control plane's wait timeout.
   const sent = { ...command, patienceMs: tableWaitMs, region };
-  return promised<ControlResult>((done) => controlClient.send(sent, options, done));
+  const step = span?.child("control plane", { operation: command.operation });
+  return promised<ControlResult>((done) => controlClient.send(sent, options, (result) => {
+    step?.end({ result: result.status });
+    done(result);
+  }));
 }

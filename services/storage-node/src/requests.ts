@@ -4,6 +4,7 @@
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
+import { noTracer, requestIdIn, type Span, type Tracer } from "@azimuth/foundation/tracing/tracer.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ControlPlane } from "@azimuth/control-plane/control-plane.ts";
 import { controlMethod } from "@azimuth/cluster/control/control-client.ts";
@@ -41,17 +42,23 @@ export interface RequestHandlerDeps {
   isIndexLate(): boolean;
   readonly past: Pick<PastStates, "keep">;
   readonly log: Logger;
+  /** Absent if nothing is traced. */
+  readonly tracer?: Tracer | undefined;
   respond(to: string, response: ResponseMessage): void;
 }
 
 export function createRequestHandler(deps: RequestHandlerDeps): (from: string, request: RequestMessage) => void {
+  const { tracer = noTracer } = deps;
   return (from, request) => {
+    const { trace, method, group: partition, attempt } = request;
+    const span = tracer.resume(trace, method === writeMethod ? "serve write" : "serve read", { partition, attempt });
     const reply: Reply = (status, body = empty, replica = 0, leads = false) => {
+      span?.end({ status });
       if (deps.log.isDebugging) logResponse(deps.log, from, request, status);
       deps.respond(from, { kind: "response", id: request.id, status, body, replica, leads });
     };
     try {
-      answer(deps, from, request, reply);
+      answer(deps, from, request, reply, span);
     } catch (error) {
       if (!(error instanceof MalformedBody)) throw error;
       deps.log.warn("a request cannot be read", { from, method: request.method.slice(0, 40), reason: error.message });
@@ -60,13 +67,13 @@ export function createRequestHandler(deps: RequestHandlerDeps): (from: string, r
   };
 }
 
-function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply): void {
+function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage, reply: Reply, span?: Span): void {
   switch (request.method) {
     case writeMethod:
-      return write(deps, request, reply);
+      return write(deps, request, reply, span);
     case readMethod:
     case leaderReadMethod:
-      return read(deps, request, reply);
+      return read(deps, request, reply, span);
     case settleIndexesMethod:
       return settleIndexes(deps, request, reply);
     case keepPastMethod:
@@ -90,20 +97,21 @@ function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage,
 function logResponse(
   log: Logger, from: string, { method, group, attempt, trace }: RequestMessage, status: string,
 ): void {
-  log.debug("responded", { requestId: trace, from, method, partition: group, attempt, status });
+  log.debug("responded", { requestId: requestIdIn(trace), from, method, partition: group, attempt, status });
 }
 
 /** Sends the response. `replica` and `leads` describe the responding replica, if it is a partition's. */
 type Reply = (status: string, body?: Uint8Array, replica?: number, leads?: boolean) => void;
 
-function write(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
+function write(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply, span: Span | undefined): void {
   const replicas = deps.replicas();
   const partition = replicas?.get(request.group);
   if (replicas === undefined || partition === undefined) return reply("unknown-partition");
   const command = writeCommandIn(request);
   const replica = replicas.replicaOf(request.group);
   const { epoch, requestToken, attempt } = request;
-  partition.write({ command, epoch, requestToken, attempt }, (answer) =>
+  span?.set({ operation: command.operation });
+  partition.write({ command, epoch, requestToken, attempt, span }, (answer) =>
     replyWith(partition, answer, reply, replica, true));
 }
 
@@ -114,17 +122,18 @@ function writeIndex(deps: RequestHandlerDeps, request: RequestMessage, reply: Re
   partition.writeIndex(command, request.epoch, (answer) => replyWith(partition, answer, reply));
 }
 
-function read(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply): void {
+function read(deps: RequestHandlerDeps, request: RequestMessage, reply: Reply, span: Span | undefined): void {
   const replicas = deps.replicas();
   const partition = replicas?.get(request.group);
   if (replicas === undefined || partition === undefined) return reply("unknown-partition");
   const command = readCommandIn(request);
   const replica = replicas.replicaOf(request.group);
   const { epoch, method } = request;
+  span?.set({ operation: command.operation, role: partition.role });
   if (command.kind === "stream-read") {
     return partition.readStream({ command, epoch }, (answer) => replyWith(partition, answer, reply, replica, true));
   }
-  partition.read({ command, epoch, atLeader: method === leaderReadMethod }, (answer) =>
+  partition.read({ command, epoch, atLeader: method === leaderReadMethod, span }, (answer) =>
     replyWith(partition, answer, reply, replica, partition.role === "leader"));
 }
 

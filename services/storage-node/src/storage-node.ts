@@ -31,6 +31,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import type { Tracer } from "@azimuth/foundation/tracing/tracer.ts";
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";
 import { ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { createDispatcher, type BatchDispatcher, type Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -85,6 +86,8 @@ export interface StorageNodeDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: Metrics;
+  /** Absent: requests are not traced. */
+  readonly tracer?: Tracer | undefined;
   readonly engine: Engine;
   readonly files: Files;
   readonly logStore: LogStore;
@@ -225,6 +228,7 @@ class NodeProcess implements StorageNode {
       past: this.#past,
       isIndexLate: () => (deps.faults?.of("index-lag").length ?? 0) > 0,
       log,
+      tracer: deps.tracer,
       respond: (to, response) => this.#transport.send(to, response),
     });
   }
@@ -251,7 +255,7 @@ class NodeProcess implements StorageNode {
 
   /** Opens everything that needs the node's number. */
   #open(): void {
-    const { clock, random, log, engine, logStore } = this.#deps;
+    const { clock, random, log, engine, logStore, tracer } = this.#deps;
     const { replication } = this.#config;
     const host = createReplicationHost({
       node: this.#identity.number,
@@ -261,6 +265,7 @@ class NodeProcess implements StorageNode {
       engine,
       logStore,
       send: (node, message) => this.#sendToNode(node, message),
+      tracing: tracer && { tracer, nameOf: this.#names.nameOf },
       ...(replication === undefined ? {} : { limits: replication }),
     });
     const reporter = createReporter({

@@ -15,6 +15,9 @@ import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
+import { collectTrace } from "@azimuth/tracing/collect-trace.ts";
+import { collectRequestLog } from "@azimuth/tracing/request-log.ts";
+import type { RequestLogQuery } from "@azimuth/tracing/trace-types.ts";
 import { heatRowsMax } from "../capacity/heat-text.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -55,6 +58,8 @@ export interface ClusterClient {
   injectFault(spec: FaultSpec): Promise<Response>;
   listFaults(): Promise<Response>;
   healAll(): Promise<Response>;
+  searchRequests(query: RequestLogQuery): Promise<Response>;
+  trace(requestId: string): Promise<Response>;
   readonly nodes: NodeManager;
 }
 
@@ -105,6 +110,8 @@ function localClient({ invocation, now }: CommandContext, fetchJson: FetchJson, 
     injectFault: (spec) => whenRunning(() => sendFault({ fetchJson, status }, actionSources, spec)),
     listFaults: () => whenRunning(() => listFaults({ fetchJson }, sources)),
     healAll: () => whenRunning(() => endFaults({ fetchJson }, actionSources)),
+    searchRequests: (query) => whenRunning(() => collectRequestLog(fetchJson, sources, query)),
+    trace: (requestId) => whenRunning(() => collectTrace(fetchJson, sources, { requestId })),
     nodes: {
       request: (name, action) => whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, action })),
       listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
@@ -141,6 +148,8 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     injectFault: (spec) => post("faults", spec),
     listFaults: () => get("faults"),
     healAll: () => post("heal", {}),
+    searchRequests: (query) => post("request-log", query),
+    trace: (requestId) => post("trace", { requestId }),
     nodes: {
       // Consoles of every version accept the action under this member name.
       request: (name, action) => post("nodes", { name, wish: action }),

@@ -5,6 +5,7 @@ import { env, reset, start, stop } from "./cluster.ts";
 import { whereFlags } from "./common.ts";
 import { completionCommand } from "./completion.ts";
 import { drill, drillList, drillNew, drillRun } from "./drill.ts";
+import { explain } from "./explain.ts";
 import { explore } from "./explore.ts";
 import { fault, faultCommands, faults, faultShortcuts, heal, resume } from "./fault.ts";
 import { capacity, cost, logs, status } from "./inspect.ts";
@@ -15,7 +16,7 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 // Before the command's name, a flag is read as its first declaration says. `explore` comes last for that reason: its
 // --json takes a file.
 const commands = [
-  start, stop, reset, env, status, logs, capacity, cost, resume, heal, faults,
+  start, stop, reset, env, status, logs, explain, capacity, cost, resume, heal, faults,
   ...faultShortcuts.filter(({ name }) => name !== stop.name), ...faultCommands,
   split, addNode, drain, removeNode, encrypt, exportTable, importTable, replicate,
   explainAccess, trail, certificate, replaceRootKey, drillList, drillRun, drillNew, serve, run,
@@ -33,14 +34,13 @@ export const commandSet: CommandSet = {
   commands,
   parents: [fault, drill],
   groups: {
-    "Run a cluster": ["start", "stop", "reset", "env"],
-    "Inspect": ["status", "logs", "capacity", "cost"],
+    "Run a cluster": ["start", "stop", "reset", "env", "completion"],
+    "Inspect": ["status", "logs", "explain", "capacity", "cost"],
     "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Test an application": ["explore", "drill", "run", "serve"],
     "Move data": ["import", "export", "replicate"],
     "Operate": ["split", "add-node", "drain", "remove-node", "encrypt"],
     "Control access": ["explain-access", "trail", "certificate", "replace-root-key"],
-    "Set up the shell": ["completion"],
   },
   commonFlags: whereFlags,
   // Earlier versions accepted these flags here, so scripts that pass them must not fail.

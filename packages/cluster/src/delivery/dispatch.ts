@@ -11,6 +11,7 @@ import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
+import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type {
   Outcome,
   PointReadCommand,
@@ -30,6 +31,8 @@ import { RetryCauses } from "./retry-causes.ts";
 export interface DispatchContext {
   /** The request id for log lines. */
   readonly trace: string;
+  /** The span within which the attempts are traced, if any. */
+  readonly span?: Span | undefined;
   /** The time (Clock.now) after which no attempt is started or awaited. */
   readonly deadline: number;
   /** The idempotency token of a write, 16 bytes. */
@@ -248,7 +251,9 @@ class Delivery {
   }
 
   #send(partition: PartitionRecord, node: number, name: string, remainingMs: number): void {
-    const { trace, requestToken, firstAttempt } = this.#context;
+    const { requestToken, firstAttempt } = this.#context;
+    const span = this.#context.span?.child("attempt", { node: name, partition: partition.partition });
+    const trace = span?.propagate() ?? this.#context.trace;
     const request = {
       method: this.#atLeader && !this.#payload.atLeader ? leaderReadMethod : this.#payload.method,
       group: partition.partition,
@@ -259,12 +264,26 @@ class Delivery {
       body: this.#payload.body,
     };
     this.#deps.requester.request(name, request, this.#timeout(remainingMs), (result) => {
+      if (span !== undefined) this.#endAttempt(span, partition, result);
       if (result.kind !== "response") {
         this.#retryCauses.noteSilence(name, result);
         return this.#lost(partition);
       }
       this.#handleResponse(partition, node, name, result);
     });
+  }
+
+  /** Ends the span of an attempt. After a failed attempt the nodes trace the request, even if it was not sampled. */
+  #endAttempt(span: Span, { partition, voters }: PartitionRecord, result: RequestResult): void {
+    const status = result.kind === "response" ? result.status : result.kind;
+    if (status === "ok") return span.end({ result: status });
+    const nameOf = (node = 0): string | undefined => this.#deps.follower.node(node)?.name;
+    const hasBody = result.kind === "response" && result.body.length > 0;
+    const { leader, reason } = hasBody ? decodeBody<{ leader?: number; reason?: string }>(result.body) : {};
+    const replicas = voters.map((replica) => nameOf(nodeOfReplica(replica))).join();
+    span.end({ result: status, leader: nameOf(leader), reason, replicas });
+    span.sample();
+    this.#context.span?.set({ partition });
   }
 
   #timeout(remainingMs: number): number | Timeouts {

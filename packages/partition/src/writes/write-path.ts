@@ -13,6 +13,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
+import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
 import { nodeOfReplica, type ProposalResult } from "@azimuth/replication/host-api.ts";
@@ -57,6 +58,8 @@ interface Pending {
   /** Idempotency records to look for, newest generation first; empty when none is needed. */
   recordKeys: readonly Uint8Array[];
   readonly done: (reply: PartitionReply) => void;
+  /** For a traced request: its span, the span that ends with its decision, and the key of its item. */
+  readonly trace: { readonly span: Span; readonly deciding: Span; readonly key: Uint8Array } | undefined;
 }
 
 /** The backpressure error for a table whose indexes have fallen behind. */
@@ -112,7 +115,7 @@ class LeaderWritePath implements WritePath {
     if (mayWait && statistics.queued >= queuedChangesOfRetriesMax) {
       return done({ status: "unavailable", reason: "too many changes wait for the table's indexes" });
     }
-    this.submitTask(this.#taskOf(request, table), done);
+    this.submitTask(this.#taskOf(request, table), done, request);
   }
 
   #taskOf(request: WriteRequest<WriteCommand>, table: TableDefinition): WriteTask {
@@ -130,7 +133,7 @@ class LeaderWritePath implements WritePath {
     return transactionWrite(this.#deps, { ...request, command }, table, generations, timeNow);
   }
 
-  submitTask(task: WriteTask, done: (reply: PartitionReply) => void): void {
+  submitTask(task: WriteTask, done: (reply: PartitionReply) => void, request?: WriteRequest<WriteCommand>): void {
     const { descriptor, readyTerm } = this.#state;
     if (task.epoch !== descriptor.epoch) return done({ status: "wrong-epoch" });
     if (readyTerm === 0) return done(this.#notLeader());
@@ -139,11 +142,14 @@ class LeaderWritePath implements WritePath {
       return done({ status: "unavailable", reason: "too many writes are waiting" });
     }
     this.#inFlight++;
+    const trace = request?.span &&
+      { span: request.span, deciding: request.span.child("decide"), key: request.command.position.key };
     const respond = (reply: PartitionReply): void => {
       this.#inFlight--;
+      trace?.deciding.end();
       done(reply);
     };
-    this.#queue.push({ task, recordKeys: [], done: respond });
+    this.#queue.push({ task, recordKeys: [], done: respond, trace });
     this.#schedule();
   }
 
@@ -284,9 +290,13 @@ class LeaderWritePath implements WritePath {
       const recorded = lookup(recordKey);
       if (recorded === undefined) continue;
       probe("a retry was answered from the record of an earlier attempt");
+      pending.trace?.deciding.end({ deduplicated: true });
       return this.#respondFromRecord(seenIndex, decodeBody<Outcome>(recorded), pending);
     }
     const decision = task.decide(lookup, table);
+    const { trace } = pending;
+    trace?.deciding.end({ error: decision.outcome.refused?.type });
+    if (trace && changedItem(decision.effects, descriptor.tableId)) trace.span.touch({ start: trace.key });
     if (isNothing(decision) && task.attempt === 0) {
       return this.#respondWithoutEntry(seenIndex, decision.outcome, pending);
     }
@@ -331,7 +341,7 @@ class LeaderWritePath implements WritePath {
       if (index !== 0) this.#settle(index, result);
       pending.done(replyToProposal(result, outcome));
       this.#checkQuiet();
-    });
+    }, pending.trace?.span);
     if (index === 0) return;
     const { streamWork } = works;
     if (streamWork?.kind === "open" && streamWork.stream >= this.#state.streams.newest) this.#opening = streamWork;
@@ -382,7 +392,7 @@ class LeaderWritePath implements WritePath {
     this.#deps.host.readIndex(partition, (result) => {
       if (result.kind === "confirmed") met();
       else failed(nodeOfReplica(result.leader));
-    });
+    }, pending.trace?.span);
   }
 
   #applied(): number {

@@ -1,10 +1,12 @@
 // The routes with which a test suite in any language controls a cluster: faults, reset, snapshots, observations with
-// their verdicts, and the request log. docs/reference/control-api.yaml describes them, and
+// their verdicts, the request log and traces. docs/reference/control-api.yaml describes them, and
 // test/cluster/control-api.test.ts compares that file with this server.
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
+import { collectTrace } from "@azimuth/tracing/collect-trace.ts";
+import { collectRequestLog, isSearch } from "@azimuth/tracing/request-log.ts";
 import type { DrillManager, DrillManagerDeps } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
 import { ControlError } from "./control-error.ts";
@@ -32,6 +34,7 @@ export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions
   const observations = new Observations({ ...deps, status }, cluster);
   const faults = faultRoutes({ ...deps, status, observations }, actions);
   const data = new DataManager({ ...deps, status, observations }, actions);
+  const readLog = route((body) => serveRequestLog({ ...deps, observations }, actions, body));
   return {
     get: {
       "/api/fault-kinds": () => ({ status: 200, body: { kinds: catalogEntries } }),
@@ -47,7 +50,8 @@ export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions
       "/api/observations": route((body) => observations.open(body)),
       "/api/observations/verdict": route(async (body) => verdictResponse(await observations.verdict(body))),
       "/api/observations/delete": route((body) => observations.delete(body)),
-      "/api/request-log": route((body) => serveRequestLog({ ...deps, observations }, actions, body)),
+      "/api/request-log": (body) => (isSearch(body) ? collectRequestLog(deps.fetchJson, cluster, body) : readLog(body)),
+      "/api/trace": (body) => collectTrace(deps.fetchJson, cluster, body),
       "/api/drills/verdict": route(async (body) => {
         readMembers(body, []);
         const verdict = await deps.drills.verdict();

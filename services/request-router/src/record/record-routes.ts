@@ -3,6 +3,7 @@
 import type { AdminResponse, AdminRoutes } from "@azimuth/foundation/admin-server.ts";
 import { recordDetails } from "@azimuth/operator/request-record.ts";
 import type { Recorder } from "./recorder.ts";
+import { traceRoutes } from "./trace-routes.ts";
 
 const defaultLimit = 1000;
 const limitMax = 10_000;
@@ -11,6 +12,7 @@ const forMsMax = 3_600_000;
 
 export function recordRoutes(recorder: Recorder): AdminRoutes {
   return {
+    ...(recorder.traces && traceRoutes(recorder, recorder.traces)),
     "GET /requests": ({ query }) => {
       const after = numberIn(query, "after", 0, Number.MAX_SAFE_INTEGER);
       const limit = numberIn(query, "limit", defaultLimit, limitMax);
@@ -31,6 +33,7 @@ export function recordRoutes(recorder: Recorder): AdminRoutes {
         );
       }
       recorder.ask(detail, forMs);
+      recorder.traces?.sampleAll(detail === "full" ? forMs : 0);
       return { status: 200, json: { detail, forMs } };
     },
   };

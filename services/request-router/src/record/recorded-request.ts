@@ -150,14 +150,14 @@ export function isFirstSuccess({ status, invocation, attempts }: RecordedRequest
 }
 
 /** The SDKs count from 1 in one header ("attempt=2; max=3") and from 0 in the others ("1/28/495"). */
-function attemptIn(text: string): number {
+export function attemptIn(text: string): number {
   const attempt = /(?:^|;)\s*attempt=(\d{1,4})/.exec(text)?.[1];
   if (attempt !== undefined) return Math.max(1, Number(attempt));
   return 1 + Number(/^(\d{1,4})\//.exec(text)?.[1] ?? 0);
 }
 
 /** Identifies the client. The feature list in a User-Agent ("m/E,b") is removed, because it varies by request. */
-function clientOf({ accessKeyId, remote, userAgent }: RecordedRequest): string {
+export function clientOf({ accessKeyId, remote, userAgent }: RecordedRequest): string {
   const program = (userAgent ?? "").replace(/ m\/\S+/, "");
   return [accessKeyId, hostOf(remote), program].filter((part) => part !== undefined && part !== "").join(" ");
 }

@@ -16,6 +16,7 @@ import { keyText } from "./item-keys.ts";
 import { describeRequest, isFirstSuccess, toRecordedRequest, type RecordedRequest } from "./recorded-request.ts";
 import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
+import type { RequestTraces } from "./request-traces.ts";
 
 export interface RecorderOptions {
   readonly router: string;
@@ -23,6 +24,8 @@ export interface RecorderOptions {
   /** The default level of detail. */
   readonly detail: RecordDetail;
   readonly limits?: RecordLimits;
+  /** Absent: requests are not traced. */
+  readonly traces?: RequestTraces | undefined;
 }
 
 export interface RecordLimits {
@@ -64,14 +67,24 @@ export class Recorder {
     return this.#asked?.detail ?? this.#options.detail;
   }
 
+  get traces(): RequestTraces | undefined {
+    return this.#options.traces;
+  }
+
+  /** Whether any request has been dropped from the log. */
+  get hasDiscarded(): boolean {
+    return this.#oldest > 1;
+  }
+
   /** Overrides the level of detail for the next `forMs` milliseconds. */
   ask(detail: RecordDetail, forMs: number): void {
     this.#asked = { detail, until: this.#options.clock.now() + forMs };
   }
 
-  /** Notes a request in progress, until `record` is called for it. */
-  begin({ id }: RouterRequest, requestState: RequestState): void {
-    this.#pending.set(requestState, id);
+  /** Notes a request in progress, until `record` is called for it, and starts its trace. */
+  begin(request: RouterRequest, requestState: RequestState): void {
+    this.#pending.set(requestState, request.id);
+    if (this.detail !== "off") requestState.segment = this.traces?.begin(request, requestState.began);
   }
 
   /** Records a completed request. `ended` is by the monotonic clock. */
@@ -80,6 +93,7 @@ export class Recorder {
     const { detail } = this;
     if (detail === "off") return;
     const recorded = toRecordedRequest(request, requestState, response, ended, detail === "full");
+    this.traces?.finish(request, requestState, response, recorded);
     const number = this.#newest + 1;
     if (number - this.#oldest >= this.#limits.requestsMax) this.#forgetOldest();
     this.#ring.set(number, recorded);
@@ -90,6 +104,7 @@ export class Recorder {
 
   /** Marks a request whose client disconnected before the response. */
   unanswered(requestId: string): void {
+    this.traces?.unanswered(requestId);
     for (let number = this.#newest; number >= this.#oldest; number--) {
       if (this.#ring.get(number).requestId === requestId) return this.#ring.setStatus(number, 0);
     }
@@ -143,12 +158,12 @@ export class Recorder {
 
   /** Returns the hot keys among the recorded requests. */
   hotKeys(): readonly HotKey[] {
-    return hotKeysIn(this.#all());
+    return hotKeysIn(this.all());
   }
 
   /** Yields each recorded access to an item of the table, with its full key or its partition key as text. */
   *keyUses(table: TableDefinition, of: "item" | "partition"): Iterable<KeyUse> {
-    for (const { keys, error, began } of this.#all()) {
+    for (const { keys, error, began } of this.all()) {
       for (const key of keys) {
         if (key.tableId !== table.tableId || (key.isRange && of === "item")) continue;
         const text = keyText({ ...key, isRange: of === "partition" }, [table]);
@@ -162,7 +177,8 @@ export class Recorder {
     return clock.wallNow() - clock.now();
   }
 
-  *#all(): Iterable<RecordedRequest> {
+  /** Yields the recorded requests, the oldest first. */
+  *all(): Iterable<RecordedRequest> {
     for (let number = this.#oldest; number <= this.#newest; number++) yield this.#ring.get(number);
   }
 

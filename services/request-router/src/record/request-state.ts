@@ -4,6 +4,7 @@ import type { AdmittedRequest } from "@azimuth/access/authorization/gate.ts";
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
+import type { Segment } from "@azimuth/tracing/recording/span-recorder.ts";
 
 export interface RequestState {
   /** The start time, by the monotonic clock. */
@@ -22,6 +23,9 @@ export interface RequestState {
   /** Whether the SDK's retries of this request are deduplicated. */
   isRecognised: boolean;
   error: string | null;
+  errorMessage: string | undefined;
+  /** The router's spans; undefined if requests are not traced. */
+  segment: Segment | undefined;
   faultEffect: string | null;
   /** The fault selected for this request. It also applies to a second plan. */
   fault: DeliveredFault<"answers">["fault"] | undefined;
@@ -35,7 +39,7 @@ export function createRequestState(began: number): RequestState {
   return {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
-    isDelayed: false,
+    isDelayed: false, errorMessage: undefined, segment: undefined,
   };
 }
 

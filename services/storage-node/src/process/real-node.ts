@@ -18,6 +18,8 @@ import { createLogStore } from "@azimuth/storage/create-log-store.ts";
 import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { explainFailure } from "@azimuth/storage/explain-failure.ts";
 import { withDiskFaults } from "@azimuth/storage/faulty-disk.ts";
+import { NodeTracer } from "@azimuth/tracing/recording/node-tracer.ts";
+import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-recorder.ts";
 import { parseNodeArguments } from "../arguments.ts";
 import { nodeRequestIn, unreadableNodeAction, type NodeResponse } from "../node-request.ts";
 import { splitRequestIn, unreadableSplit, type SplitResponse } from "../split-request.ts";
@@ -66,9 +68,11 @@ function start(host: NodeHost): void {
     faults.set(args.faults);
     const isComplete = (): boolean => node.isArchiveEncrypted();
     const archive = openEncryptedArchive({ ...args.buckets, scope }, clusterKey, { random, isComplete });
+    const spans = createRealSpanRecorder(host, { name, zone, kind: "storage-node", log });
+    const tracer = new NodeTracer(spans);
     const node = createStorageNode(
       {
-        clock, random, log, metrics, engine, files, logStore, transport, faults, archive,
+        clock, random, log, metrics, tracer, engine, files, logStore, transport, faults, archive,
         disk: withDiskFaults(disk, faults),
       },
       { ...config, isEncrypted: clusterKey() !== undefined },
@@ -86,7 +90,7 @@ function start(host: NodeHost): void {
         limit.cancel();
         node.stop(() => {
           logStore.close();
-          engine.close(() => host.exit(0));
+          engine.close(() => spans.stop(() => host.exit(0)));
         });
       };
       const limit = clock.after(drainLimitMs, finish);
@@ -95,6 +99,7 @@ function start(host: NodeHost): void {
     host.onStop(shutDown);
     const routes = {
       ...adminRoutes(node, transport, metrics),
+      ...tracer.routes(),
       "POST /faults": faultsRoute(faults),
       "POST /encrypt-archive": ({ query }: AdminRequest) => encryptArchive(archive, node, query.has("again")),
     };

@@ -1,0 +1,28 @@
+// Turns what the processes know about a request into its Trace. It is pure: collect-trace.ts gathers the evidence.
+import type { NodeTrace, RouterTrace } from "../admin-api.ts";
+import type { FaultPeriod } from "../fault-periods.ts";
+import type { StaleRead, Trace } from "../trace-types.ts";
+import { findCause } from "./find-cause.ts";
+import { joinSpans } from "./join-spans.ts";
+import { RequestFaults } from "./request-faults.ts";
+
+export interface Evidence {
+  readonly router: RouterTrace;
+  /** The response of each node by its name; undefined if it did not respond. */
+  readonly nodes: ReadonlyMap<string, NodeTrace | undefined>;
+  readonly faults: readonly FaultPeriod[];
+  readonly staleRead: StaleRead | null;
+  /** One sentence for each host agent that did not respond. */
+  readonly problems: readonly string[];
+}
+
+export function explainRequest({ router, nodes, faults: periods, staleRead, problems }: Evidence): Trace {
+  const { request, traceId, requestBody, responseBody } = router;
+  const { spans, missing, adjusted } = joinSpans(router, nodes);
+  const faults = new RequestFaults(periods, { request, spans, staleRead });
+  const { kind: causeKind, sentence: cause } = findCause({ request, spans, faults, staleRead });
+  return {
+    request, traceId, requestBody, responseBody, spans, cause, causeKind, staleRead, faults: faults.list(),
+    isComplete: missing.length === 0, notes: [...missing, ...adjusted, ...router.notes, ...problems],
+  };
+}

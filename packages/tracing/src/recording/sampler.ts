@@ -1,0 +1,20 @@
+// Decides which requests a router traces on the nodes: all of them at low rates and during drills, and a fixed number
+// per second under load. It is a token bucket, so it needs no random numbers.
+import { sampledBurstMax, sampledPerSecond } from "../limits.ts";
+
+export class Sampler {
+  #tokens = sampledBurstMax;
+  #filledAt = 0;
+  /** The monotonic time until which every request is sampled. */
+  allUntil = -Infinity;
+
+  /** Returns whether a request that starts at the monotonic time `now` is sampled. */
+  samples(now: number): boolean {
+    if (now < this.allUntil) return true;
+    this.#tokens = Math.min(sampledBurstMax, this.#tokens + (now - this.#filledAt) * sampledPerSecond / 1000);
+    this.#filledAt = now;
+    if (this.#tokens < 1) return false;
+    this.#tokens--;
+    return true;
+  }
+}

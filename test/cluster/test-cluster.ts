@@ -9,6 +9,7 @@ import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import { modeOptions } from "./cluster-mode.ts";
 import type { Endpoint } from "./load.ts";
 
 export type SwitchAction = "kill" | "restart" | "pause" | "resume" | "cut" | "heal";
@@ -49,7 +50,7 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
   const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
   // With several partitions a table has leaders on all nodes, so that each test of a failure meets some.
   const several = { partitionsPerTable: 4 };
-  const starting = startLocalCluster({ directory, freePorts: true, ...several, ...options });
+  const starting = startLocalCluster({ directory, freePorts: true, ...several, ...modeOptions(), ...options });
   const { cluster, credentials } = await starting.catch(async (error: unknown) => {
     // What a start that took too long leaves running would slow down every test after it. The logs stay.
     await stopLocalCluster(directory);

@@ -8,12 +8,13 @@ import { after, before, test } from "node:test";
 import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import { modeOptions } from "../cluster/cluster-mode.ts";
 import { drillsToTry, runDrill, summaryOf } from "./drill-command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "azimuth-drills-"));
 const data = join(folder, "data");
 
-before(async () => void (await startLocalCluster({ directory: data, freePorts: true })), { timeout: 180_000 });
+before(async () => void (await startLocalCluster({ directory: data, freePorts: true, ...modeOptions() })), { timeout: 180_000 });
 
 after(async () => {
   await stopLocalCluster(data);

@@ -4,7 +4,7 @@
 // from version 18.
 import { spawn } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
-import { createRequire } from "node:module";
+import nodeModule, { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
@@ -37,6 +37,7 @@ function runSources() {
 
 async function runCompiled() {
   const lib = join(root, "dist", "lib");
+  nodeModule.enableCompileCache?.(join(root, "node_modules", ".cache", "azimuth"));
   if (major < 22) load(join(lib, "older-language.cjs"));
   await import(pathToFileURL(join(lib, "azimuth.js")).href);
 }

@@ -10,7 +10,7 @@ import { sendSigned } from "@azimuth/operator/signed-client.ts";
 import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
 
-const pollMs = 15;
+const defaultPollMs = 15;
 /** A replica with more unapplied entries than this is replaying its log. */
 const backlogMin = 100;
 const checkEveryMs = 500;
@@ -36,6 +36,8 @@ export type Readiness =
 export interface AwaitOptions {
   /** How long to wait without any progress. */
   readonly quietMs: number;
+  /** The pause between two checks of readiness. */
+  readonly pollMs?: number | undefined;
   /** Called every half second and at the end. It may repair the cluster, and throws if waiting is pointless. */
   readonly check: (isServed: boolean) => Promise<void>;
   /** Reports a wait: after a few seconds, when its reason changes, and then periodically. */
@@ -74,7 +76,7 @@ export async function awaitService(
         options.notify(words, Math.round((now - began) / 1000));
       }
     }
-    await wait(pollMs);
+    await wait(options.pollMs ?? defaultPollMs);
   }
 }
 

@@ -49,9 +49,9 @@ export function programArguments(program: string, folder: string = root): readon
   return [...flags, ...(isOld ? ["--require", join(lib, "older-language.cjs")] : []), join(lib, `${program}.js`)];
 }
 
-/** Caches compiled sources, which saves a third of each start. The package's few bundles gain nothing from it. */
+/** Caches compiled code, which saves up to a third of each start. packages/cli/bin/azimuth.js uses the same folder. */
 export const compileCache: Readonly<Record<string, string>> =
-  isCheckout ? { NODE_COMPILE_CACHE: join(root, "node_modules", ".cache", "azimuth") } : {};
+  { NODE_COMPILE_CACHE: join(root, "node_modules", ".cache", "azimuth") };
 
 /** The environment variables of the cluster's processes. */
 export const processEnvironment: Readonly<Record<string, string>> = {

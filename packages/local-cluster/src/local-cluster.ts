@@ -65,6 +65,8 @@ export interface StartedCluster {
 }
 
 const pollMs = 15;
+/** A cluster in this process is asked without a connection, which costs almost nothing. */
+const embeddedPollMs = 2;
 const shutdownMs = 60_000;
 const defaultQuietMs = 120_000;
 /** How long a start leaves injected faults in place, to see whether the cluster serves clients despite them. */
@@ -240,7 +242,7 @@ async function untilServed(
 ): Promise<Service> {
   const { directory, quietMs = defaultQuietMs } = options;
   const readiness = await awaitService(fetchJson, cluster, {
-    quietMs, check,
+    quietMs, check, pollMs: options.embed && embeddedPollMs,
     notify: (waitingFor, seconds) => options.notify?.(`Waiting for ${waitingFor} (${seconds} s).`),
   });
   if (readiness.kind === "waiting") {

@@ -40,10 +40,10 @@ import { RequestTraces } from "./record/request-traces.ts";
 import { withSpans } from "./traced-dispatcher.ts";
 import { createRouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
-import { Transfers } from "@azimuth/aws-services/transfers/transfers.ts";
+import { Transfers, type TransfersDeps } from "@azimuth/aws-services/transfers/transfers.ts";
 import { createLoadShedder } from "./load-shedding/load-shedder.ts";
 
-export interface RequestRouterDeps {
+export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -133,7 +133,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const authenticate = createAuthenticator({ ...own, ...access.authentication, enabled, mapWaitMs: deadlineMs });
   const readers = createStreamReaders(own);
   const { archive, metrics, functions, buckets = { open: () => undefined } } = deps;
-  const transfers = new Transfers({ ...own, buckets, archive, metrics });
+  const transfers = new Transfers({ ...own, buckets, archive, metrics, runImport: deps.runImport });
   const awsServices = [
     ...createAwsServices({ ...own, metrics, functions, series, recorder, readers, importErrors: transfers }),
     ...access.services,

@@ -18,7 +18,7 @@ import { JobStore, type Job, type JobKind, type LogLine, type StoredJob } from "
 import { NewTables, type NewTablesDeps } from "./new-tables.ts";
 import { selectorOf } from "./export-lines.ts";
 import { archiveMoment, runExport } from "./run-export.ts";
-import { runImport } from "./run-import.ts";
+import type { runImport } from "./run-import.ts";
 
 export interface TransfersDeps extends Omit<SystemTableDeps, "parseContext">, NewTablesDeps {
   readonly region: string;
@@ -31,6 +31,11 @@ export interface TransfersDeps extends Omit<SystemTableDeps, "parseContext">, Ne
   /** The object store in which tables are archived, if any. */
   readonly archive: ObjectStore | undefined;
   readonly router: string;
+  /**
+   * The code of imports, whose file formats are a quarter of a router's code. By default it is loaded at the first
+   * import. The simulator passes it, because loading takes real time.
+   */
+  readonly runImport?: typeof runImport | undefined;
 }
 
 type Begun =
@@ -65,8 +70,12 @@ export class Transfers {
         const status = (): string => (held.job as ImportJob | ExportJob).state.status;
         // The job's router crashed after saving the final state, but before removing the job from the open list.
         if (status() !== "IN_PROGRESS") return;
-        if (kind === "import") await runImport({ ...deps, store, tables }, held as LeasedJob<ImportJob>);
-        else await runExport(deps, held as LeasedJob<ExportJob>);
+        if (kind === "import") {
+          const run = deps.runImport ?? (await import("./run-import.ts")).runImport;
+          await run({ ...deps, store, tables }, held as LeasedJob<ImportJob>);
+        } else {
+          await runExport(deps, held as LeasedJob<ExportJob>);
+        }
         ended.labels({ kind, status: status() }).increment();
       },
     });

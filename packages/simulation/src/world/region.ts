@@ -14,6 +14,7 @@ import type { RegionTopology } from "@azimuth/model/topology.ts";
 import { createRequestRouter, type RequestRouter } from "@azimuth/request-router/request-router.ts";
 import { createLogStore } from "@azimuth/storage/create-log-store.ts";
 import type { DiskSpace } from "@azimuth/storage/disk.ts";
+import { runImport } from "@azimuth/aws-services/transfers/run-import.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { createMemoryEngineDisk, openMemoryEngine, type MemoryEngineDisk } from "@azimuth/storage/memory-engine.ts";
@@ -209,6 +210,7 @@ export class Region {
         archive: this.archive,
         ...(this.#settings.buckets === undefined ? {} : { buckets: this.#settings.buckets }),
         functions: this.#deps.functions.invokerOf(clock),
+        runImport,
       },
       {
         name,

@@ -22,6 +22,7 @@ export interface Selection {
 
 /** These files take a minute or more each. They run with `--all`, which `.ci/run` passes, or when a word names them. */
 export const longFiles: readonly string[] = [
+  "test/compatibility/in-memory.test.ts",
 ];
 
 export function listTestFiles(): readonly string[] {

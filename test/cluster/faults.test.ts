@@ -6,8 +6,9 @@ import {
   BatchWriteItemCommand, CreateTableCommand, DescribeTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand,
   QueryCommand, waitUntilTableExists,
 } from "@aws-sdk/client-dynamodb";
-import { startCluster, type Cluster } from "@azimuth/cli/start-cluster.ts";
+import { startCluster, type Cluster, type StartClusterOptions } from "@azimuth/cli/start-cluster.ts";
 import type { Fault } from "@azimuth/faults/fault.ts";
+import { modeOptions } from "./cluster-mode.ts";
 
 const TableName = "Orders";
 const zones = ["az-1", "az-2", "az-3"];
@@ -19,7 +20,7 @@ let patient: DynamoDBClient;
 let count = 0;
 
 before(async () => {
-  cluster = await startCluster();
+  cluster = await startCluster(modeOptions() as StartClusterOptions);
   client = new DynamoDBClient({ ...cluster.clientOptions, maxAttempts: 1 });
   patient = new DynamoDBClient({ ...cluster.clientOptions, maxAttempts: 10 });
   await createTable(TableName);

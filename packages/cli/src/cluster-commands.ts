@@ -53,7 +53,8 @@ async function runIn(directory: string, context: CommandContext, command: Cluste
   if (command.kind === "reset-cluster") return reset(context, directory, command.yes);
   if (command.kind === "environment") return environment(context, directory, command);
   const stopped = await stopLocalCluster(directory);
-  context.print(stopped === undefined ? "Azimuth is not running.\n" : `Stopped ${stopped.join(", ")}. Data is kept.\n`);
+  const data = readLocalCluster(directory)?.inMemory === true ? "The data was in memory and is gone." : "Data is kept.";
+  context.print(stopped === undefined ? "Azimuth is not running.\n" : `Stopped ${stopped.join(", ")}. ${data}\n`);
   return 0;
 }
 
@@ -101,7 +102,8 @@ function startedText(
     readonly seconds: string; readonly options: ClusterOptions; readonly before: LocalPorts | undefined;
   },
 ): string {
-  const lines = [`Azimuth is running: ${cluster.nodes.length} storage nodes in 3 zones (${seconds} s).`];
+  const mode = `${cluster.singleProcess ? ", in one process" : ""}${cluster.inMemory ? ", in memory" : ""}`;
+  const lines = [`Azimuth is running: ${cluster.nodes.length} storage nodes in 3 zones${mode} (${seconds} s).`];
   const checkPort = (what: string, given: number | undefined, preferred: number, actual: number): void => {
     if (given === undefined && actual !== preferred) lines.push(`Port ${preferred} is taken, so ${what} uses another.`);
   };

@@ -12,12 +12,12 @@ import { nodesPerZoneOf } from "@azimuth/model/topology.ts";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { optionDefaults, type ClusterOptions } from "@azimuth/operator/options.ts";
-import { loadRocksDb } from "@azimuth/storage/rocksdb-binding.ts";
+import { loadRocksDb, UnusableSystemError } from "@azimuth/storage/rocksdb-binding.ts";
 import { ensureAuthority } from "@azimuth/foundation/tls/real-certificates.ts";
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
 import { awaitService } from "./await-service.ts";
 import { lockDirectory } from "./directory-lock.ts";
-import { keyFileOf, nodeFolders, settleKeyOfStart } from "./local-key.ts";
+import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
 import { killOrphans } from "./orphans.ts";
 import { agentReport, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
@@ -86,13 +86,14 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
       options.notify?.(`Another command (process ${pid}) is using ${directory}; waiting for it.`));
     try {
       const last = readLocalCluster(directory);
-      rejectStorageChange(options);
-      settleKeyOfStart(options);
       const fetchJson = fetchJsonOf(directory);
-      rejectAccountChange(options, last);
       const report = last === undefined ? undefined : await agentReport(fetchJson, last);
+      if (report === undefined) rejectStorageChange(options);
+      else if (options.embed !== undefined) throw new ClusterError(`A cluster is already running in ${directory}.`);
+      else if (options.keyFile !== undefined) rejectEncryptionInMemory(last);
+      settleKeyOfStart(options);
+      rejectAccountChange(options, last);
       if (last === undefined || report === undefined) return await startAfresh(options, last);
-      if (options.embed !== undefined) throw new ClusterError(`A cluster is already running in ${directory}.`);
       const nodes = report.processes.filter(({ kind }) => kind === "storage-node");
       const repaired = nodes.every(({ state }) => state === "exited") ? undefined
         : await repairRunning(fetchJson, options, last);
@@ -126,7 +127,7 @@ function rejectAccountChange({ accountId, directory }: StartOptions, last: Local
 async function startAfresh(options: StartOptions, last: LocalCluster | undefined): Promise<StartedCluster> {
   const { directory } = options;
   // If RocksDB does not load, every node would exit, so report that before any is started.
-  if (options.inMemory !== true) await loadRocksDb();
+  if (options.inMemory !== true) await checkRocksDb();
   const killedOrphans = last === undefined ? [] : await killOrphans(directory, last);
   if (last?.inMemory === true) forgetInMemoryData(directory);
   if (last !== undefined && last.tls === undefined && options.auth !== false) {
@@ -175,6 +176,12 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
       release();
     }
   }
+}
+
+async function checkRocksDb(): Promise<void> {
+  await loadRocksDb().catch((error: Error) => {
+    throw new UnusableSystemError(`${error.message} With --in-memory, RocksDB is not needed.`, { cause: error });
+  });
 }
 
 /** Starts all processes concurrently. If one exits unexpectedly, stops them all and throws an error with the reason. */

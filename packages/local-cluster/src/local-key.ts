@@ -6,7 +6,7 @@ import {
   KeyProblem, makeClusterKey, readClusterKey, referredFile, replaceFile,
 } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { hasDataKey, readDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
-import { keyReference } from "./local-plan.ts";
+import { keyReference, type LocalCluster } from "./local-plan.ts";
 import { ClusterError } from "./start-failure.ts";
 
 export interface KeySpec {
@@ -18,6 +18,11 @@ export interface KeySpec {
 
 export function keyFileOf(directory: string): string | undefined {
   return referredFile(keyReference(directory));
+}
+
+export function rejectEncryptionInMemory(running: LocalCluster | undefined): void {
+  if (running?.inMemory !== true) return;
+  throw new ClusterError("This cluster was started with --in-memory, so it has no data on disk to encrypt.");
 }
 
 /** Applies `keyFile` at a start. Only a new cluster is encrypted, because an existing archive would stay plain. */

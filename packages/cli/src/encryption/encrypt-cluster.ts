@@ -11,7 +11,7 @@ import { askAgent } from "@azimuth/local-cluster/local-agent.ts";
 import { archiveFolder, type LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { withPlan, type LocalDeps } from "../nodes/add-node.ts";
 import { CommandError } from "../command-error.ts";
-import { keyFileOf, nodeFolders, settleKey } from "@azimuth/local-cluster/local-key.ts";
+import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKey } from "@azimuth/local-cluster/local-key.ts";
 
 const pollMs = 200;
 const statusMs = 2000;
@@ -22,6 +22,7 @@ const archiveMs = 86_400_000;
 export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Promise<void> {
   const { directory, fetchJson, print } = deps;
   return withPlan(deps, async (cluster) => {
+    rejectEncryptionInMemory(cluster);
     if ((keyFile ?? keyFileOf(directory)) === undefined) {
       throw new CommandError("encrypt needs a key file, which is created if it is missing: --key-file ~/azimuth.key");
     }

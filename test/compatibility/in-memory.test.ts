@@ -1,0 +1,3 @@
+// The compatibility suite on a single-process cluster in memory.
+import "../cluster/in-memory-setting.ts";
+import "./compatibility.test.ts";

@@ -3,14 +3,18 @@
 // inserted as text nodes, so nothing that a process reports can become markup.
 
 const svgTags = new Set(["svg", "g", "path", "rect", "circle", "line", "text", "title"]);
-const handlers = /** @type {const} */ (["onclick", "onsubmit", "oninput", "onchange", "onkeydown", "onpointermove"]);
+const handlers = /** @type {const} */ ([
+  "onclick", "onsubmit", "oninput", "onchange", "onkeydown", "onblur",
+  "onpointerdown", "onpointermove", "onpointerup", "onpointercancel", "onpointerleave",
+]);
 
 /** The attributes that the user controls once an element exists. */
 const userControlled = { DETAILS: ["open"], INPUT: ["value", "checked"], OPTION: ["selected"], DIALOG: ["open"] };
 
 /**
- * Builds an element. `key` names it among its siblings, `accent` is its colour, `on…` are handlers; false and null
- * leave an attribute out. Children that are not elements become text; null is skipped.
+ * Builds an element. `key` names it among its siblings, `accent` is its colour, `style` has CSS properties by name,
+ * `on…` are handlers; false and null leave an attribute out.
+ * Children that are not elements become text; null is skipped.
  * @param {string} tag
  * @param {Record<string, any>} attributes
  * @param {(Node | string | null)[]} children
@@ -23,6 +27,7 @@ export function element(tag, attributes, ...children) {
     if (value === false || value === null || value === undefined) continue;
     if (name.startsWith("on")) node[name] = value;
     else if (name === "accent") node.style.setProperty("--accent", value);
+    else if (name === "style") for (const property in value) node.style.setProperty(property, value[property]);
     else node.setAttribute(name === "key" ? "data-key" : name, value === true ? "" : value);
   }
   node.append(...children.filter((child) => child !== null));

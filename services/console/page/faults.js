@@ -4,7 +4,7 @@ import { act } from "./actions.js";
 import { element } from "./dom.js";
 import { durationText } from "./words.js";
 
-/** @typedef {ReturnType<typeof import("./picture.js").pictureOf>} Picture */
+/** @typedef {import("./picture.js").Picture} Picture */
 /** @typedef {import("@azimuth/faults/catalog.ts").CatalogEntry} Kind */
 /** @typedef {import("@azimuth/faults/fault-definition.ts").Parameter} Parameter */
 
@@ -13,18 +13,25 @@ const durations = /** @type {const} */ (
   [[10, "10 s"], [30, "30 s"], [60, "1 min"], [300, "5 min"], [0, "until healed"]]);
 
 /**
- * Builds the form for the kind named `chosen`. It calls `choose` when the user selects another kind.
- * @param {Picture} picture @param {readonly Kind[]} kinds @param {string} chosen @param {(kind: string) => void} choose
+ * Builds the form for the kind named `chosen`, with `target` selected. It calls `choose` when the user selects another
+ * kind, and `close` when the user submits it.
+ * @param {Picture} picture
+ * @param {{ kinds: readonly Kind[], chosen: string, target: string, choose: (kind: string) => void,
+ *   close: () => void }} options
  */
-export function faultForm(picture, kinds, chosen, choose) {
+export function faultForm(picture, { kinds, chosen, target, choose, close }) {
   const kind = kinds.find(({ name }) => name === chosen);
   if (kind === undefined) return null;
   const fields = (/** @type {true | undefined} */ advanced) => Object.entries(kind.parameters)
     .filter(([, parameter]) => parameter.advanced === advanced)
-    .map(([name, parameter]) => field(parameter.label, inputOf(picture, kind, name, parameter)));
+    .map(([name, parameter]) => field(parameter.label, inputOf(picture, kind, { name, parameter, target })));
   const advanced = fields(true);
   const isEndless = kind.defaultForMs === null;
-  return element("form", { class: "fields", onsubmit: (/** @type {any} */ event) => submit(event, kind) },
+  const onsubmit = (/** @type {any} */ event) => {
+    close();
+    submit(event, kind);
+  };
+  return element("form", { key: "fault", id: "fault-form", class: "fields", onsubmit },
     field("Fault", element("select", {
       name: "kind", onchange: (/** @type {any} */ event) => choose(event.target.value),
     },
@@ -47,13 +54,14 @@ function field(label, input) {
   return element("label", { key: label }, element("span", {}, label), input);
 }
 
-/** @param {Picture} picture @param {Kind} kind @param {string} name @param {Parameter} parameter */
-function inputOf(picture, kind, name, parameter) {
+/** @param {Picture} picture @param {Kind} kind @param {{ name: string, parameter: Parameter, target: string }} input */
+function inputOf(picture, kind, { name, parameter, target }) {
   const { required, help: title } = parameter;
   const select = (/** @type {readonly string[]} */ values, /** @type {string} */ omitted) =>
     element("select", { name, title, key: `${required}` },
       required ? null : element("option", { key: "", value: "" }, omitted),
-      ...values.map((value) => element("option", { key: value, value }, value)));
+      ...values.map((value) =>
+        element("option", { key: value, value, selected: name === "target" && value === target }, value)));
   switch (parameter.type) {
     case "target": return select(targetsOf(picture, kind), String(parameter.default));
     case "choice": return select(parameter.choices.map((choice) => choice.name), "default");
@@ -73,7 +81,7 @@ function targetsOf({ zones, processes, tables }, { eligible }) {
     ? processes.filter((one) => one.kind === "request-router").map((one) => one.name) : [];
   if (eligible !== "any" && !eligible.includes("storage-node")) return routers;
   const nodes = zones.flatMap(({ members }) => members.map((one) => one.name));
-  const leaders = tables.filter(({ isControl }) => !isControl).map(({ name }) => `leader of ${name}`);
+  const leaders = tables.filter((table) => !table.isControl && !table.isSystem).map(({ name }) => `leader of ${name}`);
   return [...zones.map(({ name }) => name), ...nodes, ...routers, ...leaders];
 }
 
@@ -94,15 +102,12 @@ function submit(event, kind) {
 /** @param {Picture} picture */
 export function currentFaults({ faults, at }) {
   if (faults.length === 0) return [element("p", { class: "quiet" }, "No faults are active.")];
-  return [
-    element("ul", { class: "faults" }, ...faults.map(({ id, sentence, processes, until }) =>
-      element("li", { key: id },
-        element("span", { class: "fault-text" }, sentence,
-          element("span", { class: "quiet" }, processes.join() === "" ? "" : ` ${processes.join(", ")}`)),
-        element("span", { class: "rest" }, until === null ? "until healed" : `${durationText(until - at)} left`),
-        element("button", {
-          type: "button", "aria-label": `Heal: ${sentence}`, onclick: () => act("heal", { id }, "Heal"),
-        }, "Heal")))),
-    element("button", { type: "button", class: "primary", onclick: () => act("heal", {}, "Heal all") }, "Heal all"),
-  ];
+  return [element("ul", { class: "faults" }, ...faults.map(({ id, sentence, fault, processes, until }) =>
+    element("li", { key: id },
+      element("span", { class: "fault-text" }, sentence, " ",
+        element("span", { class: "quiet" }, processes.filter((name) => name !== fault.target).join(", ")),
+        element("span", { class: "rest" }, until === null ? "until healed" : `${durationText(until - at)} left`)),
+      element("button", {
+        type: "button", "aria-label": `Heal: ${sentence}`, onclick: () => act("heal", { id }, "Heal"),
+      }, "Heal"))))];
 }

@@ -30,6 +30,7 @@ const markByState = {
   draining: { icon: "waiting", severity: "warn" },
   paused: { icon: "paused", severity: "warn" },
   stopped: { icon: "down", severity: "warn" },
+  "partly cut off": { icon: "cut", severity: "warn" },
   "cut off": { icon: "cut", severity: "bad" },
 };
 

@@ -4,19 +4,15 @@ import { explainAccess, showAccess } from "./access.js";
 import { afterEachAction, keepFocus } from "./actions.js";
 import { showCapacity } from "./capacity.js";
 import { byId, element, patch } from "./dom.js";
-import { drillPart } from "./drill.js";
 import { showDrills } from "./drills-page.js";
-import { eventList } from "./events.js";
-import { currentFaults, faultForm } from "./faults.js";
 import { showHeat } from "./heat.js";
-import { partitionGroups } from "./partitions.js";
-import { filterTables, pictureOf } from "./picture.js";
-import { ringShapes } from "./ring.js";
+import { drawOverview } from "./overview.js";
+import { drawPartitions } from "./partitions-page.js";
+import { pictureOf } from "./picture.js";
+import { drawRequests, openRequests } from "./requests-page.js";
 import { currentRoute } from "./route.js";
 import { get } from "./server.js";
 import { openTable, showTables } from "./tables.js";
-import { timeline, trafficNumbers } from "./timeline.js";
-import { processCards, zoneCards } from "./zones.js";
 
 /** @typedef {ReturnType<typeof pictureOf>} Picture */
 /** @typedef {import("./route.js").Route} Route */
@@ -28,7 +24,8 @@ const refreshMs = 1000;
  * @type {Record<Route["page"], { open?: (route: Route) => void, draw: (picture: Picture) => void }>}
  */
 const pages = {
-  overview: { draw: drawOverview },
+  overview: { draw: (picture) => drawOverview(picture, state) },
+  requests: { open: openRequests, draw: drawRequests },
   partitions: { open: () => void Promise.all([showCapacity(), showHeat()]), draw: drawPartitions },
   tables: { open: ({ name }) => void openTable(name), draw: ({ tableNames }) => showTables(tableNames) },
   drills: { draw: (picture) => showDrills(picture, state.offer) },
@@ -38,11 +35,10 @@ const pages = {
 const state = {
   /** @type {Picture | undefined} */
   picture: undefined,
+  /** The status that the picture is derived from. @type {import("./picture.js").ClusterStatus | undefined} */
+  status: undefined,
   /** The error of the last poll, or empty if it succeeded. */
   pollError: "",
-  filter: "",
-  /** The kind of fault that the form is for. */
-  fault: "kill",
   /** The fault catalog. @type {import("./faults.js").Kind[]} */
   faultKinds: [],
   /** The drills and loads that can be started. @type {import("./drill.js").Offer} */
@@ -53,7 +49,9 @@ let nextRefresh;
 async function refresh() {
   try {
     if (state.faultKinds.length === 0) state.faultKinds = (await get("fault-kinds")).kinds;
-    state.picture = pictureOf(await get("now"));
+    const now = await get("now");
+    state.picture = pictureOf(now, state.status);
+    state.status = now.status;
     state.pollError = "";
   } catch (error) {
     state.pollError = error.message;
@@ -79,39 +77,6 @@ function draw() {
   pages[currentRoute().page].draw(picture);
 }
 
-/** @param {Picture} picture */
-function drawOverview(picture) {
-  patch(byId("drill"), ...drillPart(picture, state.offer));
-  drawTraffic(picture);
-  patch(byId("zones"), ...zoneCards(picture));
-  patch(byId("fault-form"), faultForm(picture, state.faultKinds, state.fault, (kind) => {
-    state.fault = kind;
-    draw();
-  }));
-  patch(byId("faults"), ...currentFaults(picture));
-  patch(byId("events"), ...eventList(picture.events));
-  patch(byId("processes"), ...processCards(picture));
-}
-
-/** @param {Picture} picture */
-function drawPartitions(picture) {
-  const tables = filterTables(picture.tables, state.filter);
-  patch(byId("partitions"), ...partitionGroups(tables, picture.accentOf));
-  patch(byId("ring"), ...ringShapes(tables));
-}
-
-/** @param {Picture} picture */
-function drawTraffic({ traffic, seenFaults }) {
-  const svg = byId("timeline");
-  const letter = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 16;
-  const width = Math.round(svg.parentNode.clientWidth / letter) - 30;
-  const { height, label, shapes } = timeline(traffic, seenFaults, width);
-  svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
-  svg.setAttribute("aria-label", label);
-  patch(svg, ...shapes);
-  patch(byId("numbers"), ...trafficNumbers(traffic));
-}
-
 /** Shows the page that the URL's fragment names. */
 function showPage() {
   const route = currentRoute();
@@ -124,16 +89,13 @@ function showPage() {
   draw();
 }
 
-byId("filter").addEventListener("input", () => {
-  state.filter = byId("filter").value;
-  draw();
-});
 byId("explain").addEventListener("submit", explainAccess);
 afterEachAction(refresh);
 get("drills").then((offer) => {
   state.offer = offer;
   draw();
 }).catch(() => undefined);
+addEventListener("resize", draw);
 addEventListener("hashchange", showPage);
 showPage();
 refresh();

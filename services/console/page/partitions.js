@@ -14,15 +14,16 @@ const headings = /** @type {const} */ ([
 /**
  * @param {(ShownTable & { isPart: boolean })[]} tables
  * @param {(node: string) => string} accentOf
+ * @param {(table: string) => void} choose is called when the user opens or closes a table
  */
-export function partitionGroups(tables, accentOf) {
+export function partitionGroups(tables, accentOf, choose) {
   if (tables.length === 0) return [element("p", { class: "quiet" }, "No table and no partition of that name.")];
   const isAlone = tables.filter(({ isControl }) => !isControl).length === 1;
   return tables.map((table) => {
     const { name, partitions, isControl, isPart, items, bytes, leaderless } = table;
     const size = isControl ? "" : `${plural(items, "item")}, ${bytesText(bytes)}`;
     return element("details", { key: `${name}${isPart ? " in part" : ""}`, open: isPart || (isAlone && !isControl) },
-      element("summary", {},
+      element("summary", { onclick: () => choose(name) },
         element("span", { class: "table-name", title: name }, name),
         element("span", { class: "quiet" }, plural(partitions.length, "partition")),
         element("span", { class: "quiet" }, size),
@@ -30,7 +31,7 @@ export function partitionGroups(tables, accentOf) {
           leaderless > 0 ? `${leaderless} without a leader` : "all have a leader"),
         leaderBar(partitions)),
       element("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": `Partitions of ${name}` },
-        isControl || name.startsWith("$") ? null
+        isControl || table.isSystem ? null
           : element("a", { href: `#tables/${encodeURIComponent(name)}` }, "Open its items"),
         element("table", {},
           element("thead", {}, element("tr", {}, ...headings.map(([text, kind]) =>

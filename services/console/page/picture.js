@@ -7,12 +7,14 @@ import { plural } from "./words.js";
 /** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").NodeView} NodeView */
+/** @typedef {ReturnType<typeof pictureOf>} Picture */
 /** @typedef {"good" | "warn" | "bad"} Severity */
 /** @typedef {PartitionView & { index: string | null, accent: string }} ShownPartition */
 /**
- * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own.
- * @typedef {{ name: string, isControl: boolean, partitions: ShownPartition[], items: number, bytes: number,
- *   leaderless: number }} ShownTable
+ * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own. A system
+ * table belongs to a service such as CloudWatch, or holds the stream of a deleted table.
+ * @typedef {{ name: string, isControl: boolean, isSystem: boolean, partitions: ShownPartition[], items: number,
+ *   bytes: number, leaderless: number }} ShownTable
  */
 
 const noAccent = "var(--zone-none)";
@@ -20,13 +22,23 @@ const noAccent = "var(--zone-none)";
 const startMsMax = 60_000;
 const controlName = "control plane";
 
-/** @param {ClusterNow} now */
-export function pictureOf({ status, faults, seenFaults, events, traffic, drill }) {
+/**
+ * @param {ClusterNow} now
+ * @param {ClusterStatus} [earlier] the status of the previous poll
+ */
+export function pictureOf({ status, faults, seenFaults, events, traffic, drill }, earlier) {
   const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */
   const accentOf = (node) => accentByNode.get(node) ?? noAccent;
   const tables = tablesOf(status.partitions, accentOf);
+  const routers = status.routers.map((one) => withStart(one, status.at));
+  const others = status.others.map((one) => withStart(one, status.at));
+  const recent = traffic.slice(-2);
+  const zonesOf = (/** @type {readonly string[]} */ nodes) =>
+    status.zones.filter((zone) => zone.nodes.some((node) => nodes.includes(node))).map(({ name }) => name);
+  const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
+  const written = status.partitions.filter(({ group, commit }) => commit > (commits.get(group) ?? Infinity));
   return {
     at: status.at,
     cluster: status.cluster,
@@ -38,12 +50,17 @@ export function pictureOf({ status, faults, seenFaults, events, traffic, drill }
       accent: accents.get(zone.name) ?? noAccent,
       members: status.nodes.filter((node) => node.zone === zone.name).map((node) => withStart(node, status.at)),
     })),
-    processes: [...status.routers, ...status.others].map((one) => withStart(one, status.at)),
+    routers, others, processes: [...routers, ...others],
+    partitionCount: status.partitions.length,
+    isBusy: recent.some(({ answered, failed, retries }) => answered + failed + retries > 0),
+    /** The zones that lead a partition of a user's table. The routers send writes and consistent reads there. */
+    leadingZones: zonesOf(tables.filter((table) => !table.isControl && !table.isSystem)
+      .flatMap(({ partitions }) => partitions.map(({ leader }) => leader))),
+    /** The zones whose leaders committed entries since the previous poll. */
+    writingZones: zonesOf(written.map(({ leader }) => leader)),
     tables,
     tableNames: status.tables.filter((name) => !name.startsWith("$")),
-    faults: faults.map(({ id, sentence, fault, processes, until }) =>
-      ({ id, sentence, until, processes: processes.filter((name) => name !== fault.target) })),
-    seenFaults, events, traffic, drill,
+    faults, seenFaults, events, traffic, drill,
     accentOf,
   };
 }
@@ -96,7 +113,8 @@ function tablesOf(partitions, accentOf) {
     const own = shown.filter(({ index }) => index === null);
     const sum = (/** @type {"items" | "bytes"} */ field) => own.reduce((total, one) => total + one[field], 0);
     return {
-      name: name ?? controlName, isControl: name === null, partitions: shown, items: sum("items"), bytes: sum("bytes"),
+      name: name ?? controlName, isControl: name === null, isSystem: name === "" || name?.startsWith("$") === true,
+      partitions: shown, items: sum("items"), bytes: sum("bytes"),
       leaderless: shown.filter(({ leader }) => leader === null).length,
     };
   });

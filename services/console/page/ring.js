@@ -1,34 +1,48 @@
-// The ring: one circle for each table, the first outermost, an arc for each of its partitions in its leader's colour.
+// The ring of one table: a circle for the table and one inside it for each global index. An arc is a partition, in the
+// colour of its leader's zone.
 import { element } from "./dom.js";
 import { arcPath } from "./geometry.js";
+import { plural } from "./words.js";
 
 /** @typedef {import("./picture.js").ShownTable} ShownTable */
 /** @typedef {import("./picture.js").ShownPartition} ShownPartition */
 
-/** @param {ShownTable[]} tables */
-export function ringShapes(tables) {
-  const circles = tables.flatMap(({ name, partitions }) =>
-    [...Map.groupBy(partitions.filter(({ firstToken }) => firstToken !== null), ({ index }) => index)]
-      .map(([index, members]) => ({ name: index === null ? name : `${name}, index ${index}`, members })));
-  const step = Math.min(16, 78 / Math.max(1, circles.length));
-  const shapes = circles.flatMap(({ name, members }, place) =>
-    members.map((partition) => arc(partition, { name, radius: 98 - place * step, width: step * 0.62 })));
-  if (shapes.length > 0) return shapes;
+/** The shortest arc, in the units of the view box, that has room for its partition's number. */
+const labelledMin = 26;
+
+/** @param {ShownTable | undefined} table */
+export function ringShapes(table) {
+  const placed = table?.partitions.filter(({ firstToken }) => firstToken !== null) ?? [];
+  if (placed.length === 0) {
+    return [
+      element("circle", { r: "98", fill: "none", stroke: "var(--line)", "stroke-width": "16" }),
+      element("text", { y: "3" }, "no table"),
+    ];
+  }
+  const circles = [...Map.groupBy(placed, ({ index }) => index)];
+  const step = Math.min(20, 62 / circles.length);
   return [
-    element("circle", { r: "98", fill: "none", stroke: "var(--line)", "stroke-width": "10" }),
-    element("text", { y: "3" }, "no table"),
+    ...circles.flatMap(([index, members], place) => members.flatMap((partition) => arc(partition, {
+      name: index === null ? table.name : `${table.name}, index ${index}`, radius: 98 - place * step, width: step * 0.8,
+    }))),
+    element("text", { key: "count", y: "3" }, plural(placed.length, "partition")),
   ];
 }
 
 /** @param {ShownPartition} partition @param {{ name: string, radius: number, width: number }} circle */
 function arc({ group, firstToken, lastToken, leader, accent }, { name, radius, width }) {
   const share = (/** @type {string} */ token) => Number.parseInt(token.slice(0, 8), 16) / 2 ** 32;
-  const gap = 0.004;
-  const from = share(firstToken) + gap;
-  const to = (lastToken.startsWith("ffffffff") ? 1 : share(lastToken)) - gap;
-  return element("path", {
-    key: String(group),
-    d: arcPath({ radius, from, to }),
-    fill: "none", stroke: accent, "stroke-width": String(width), "stroke-dasharray": leader === null ? "3 3" : null,
-  }, element("title", {}, `${name}, partition ${group}, leader ${leader ?? "none"}`));
+  const [first, last] = [share(firstToken), lastToken.startsWith("ffffffff") ? 1 : share(lastToken)];
+  const gap = Math.min(0.004, (last - first) / 5);
+  const middle = (first + last) * Math.PI;
+  const hasRoom = leader !== null && width >= 10 && (last - first) * 2 * Math.PI * radius >= labelledMin;
+  return [
+    element("path", {
+      key: String(group), d: arcPath({ radius, from: first + gap, to: last - gap }),
+      fill: "none", stroke: accent, "stroke-width": String(width), "stroke-dasharray": leader === null ? "3 3" : null,
+    }, element("title", {}, `${name}, partition ${group}, leader ${leader ?? "none"}`)),
+    hasRoom ? element("text", {
+      key: `${group} number`, class: "on-arc", x: radius * Math.sin(middle), y: 3 - radius * Math.cos(middle),
+    }, String(group)) : null,
+  ];
 }

@@ -1,150 +1,207 @@
-// The timeline of the application's traffic: calls per second, their latency, and the faults behind them. Lengths
-// assume a font size of 16 pixels, so the timeline scales with the font.
-import { element } from "./dom.js";
+// The timeline of the application's traffic. It follows the present until the user moves it, and reports a period that
+// the user selects by dragging, by clicking a bar or a fault, or with the arrow keys and Enter.
+import { byId, element, patch } from "./dom.js";
+import { historySince, keptMs } from "./history.js";
+import { laneHeight, layoutOf, periodAround, sumOf } from "./timeline-layout.js";
+import { timelineShapes } from "./timeline-picture.js";
 import { clockText, msText, plural } from "./words.js";
 
-/** @typedef {import("../src/traffic-line.ts").TrafficSecond} Second */
-/** @typedef {import("../src/event-log.ts").SeenFault} SeenFault */
+/** @typedef {import("./timeline-layout.js").Period} Period */
 
-const left = 52;
-const laneHeight = 20;
-const lanesMax = 4;
-const callsHeight = 76;
-const latencyHeight = 76;
-const gap = 22;
-const marksMs = [1, 10, 100, 1000, 10000, 100000];
+/** The zoom levels, as the length of the period in milliseconds. */
+const spans = [10_000, 30_000, 60_000, 180_000, 600_000, 1_800_000, keptMs];
+/** The distance that the pointer may move in a click, and by which a click may miss a bar. */
+const clickWidth = 5;
+const hint = "Drag over the chart, or click a spike or a fault, to list its requests.";
+const keysHint = "The arrow keys move, Shift extends, Enter lists the requests, and + and − zoom.";
+const legend = {
+  answered: "succeeded", retries: "retried", failed: "failed", median: "p50 latency", p99: "p99", slowest: "slowest",
+};
 
-/** Builds the headline figures for the most recent traffic. @param {readonly Second[]} seconds */
-export function trafficNumbers(seconds) {
-  const last = seconds.slice(-5);
-  const sum = (/** @type {"answered" | "failed"} */ field) => last.reduce((total, one) => total + one[field], 0);
-  const longest = Math.max(...last.map(({ p99Ms }) => p99Ms ?? 0));
-  const minute = seconds.slice(-60);
-  const failed = minute.reduce((total, one) => total + one.failed, 0);
-  const retries = minute.reduce((total, one) => total + one.retries, 0);
-  const calls = (sum("answered") + sum("failed")) / Math.max(1, last.length);
-  const number = (/** @type {string} */ value, /** @type {string} */ label, /** @type {string} */ kind) =>
-    element("div", { class: kind }, element("dt", {}, label), element("dd", {}, value));
-  return [
-    number(String(Number(calls.toFixed(calls < 10 ? 1 : 0))), "requests/s", ""),
-    number(longest === 0 ? "–" : msText(longest), "p99 latency", ""),
-    number(String(failed), "failed, last minute", failed > 0 ? "bad" : ""),
-    number(String(retries), "retried, last minute", retries > 0 ? "warn" : ""),
-  ];
-}
+export class Timeline {
+  #id;
+  #report;
+  #spanMs = 180_000;
+  /** The end of the period, or null while the timeline follows the present. @type {number | null} */
+  #end = null;
+  /** @type {Period | undefined} */
+  #selection;
+  /** The times at which an unfinished selection began and ends. @type {{ anchor: number, head: number } | undefined} */
+  #cursor;
+  #isDragging = false;
+  /** @type {import("./picture.js").Picture} */
+  #picture;
+  /** @type {import("./timeline-layout.js").Layout} */
+  #layout;
 
-/**
- * @param {readonly Second[]} seconds @param {readonly SeenFault[]} faults @param {number} width
- * @returns {{ height: number, label: string, shapes: any[] }}
- */
-export function timeline(seconds, faults, width) {
-  const from = seconds[0].from;
-  const to = seconds.at(-1).from + 1000;
-  const x = (/** @type {number} */ time) =>
-    round(left + (width - left) * Math.min(1, Math.max(0, (time - from) / (to - from))));
-  const shown = faults.slice(-lanesMax);
-  const callsTop = 6 + Math.max(1, shown.length) * laneHeight;
-  const latencyTop = callsTop + callsHeight + gap;
-  const bottom = latencyTop + latencyHeight;
-  const sum = (/** @type {"answered" | "failed" | "retries"} */ field) =>
-    seconds.reduce((total, one) => total + one[field], 0);
-  return {
-    height: bottom + 20,
-    label: `The last ${Math.round((to - from) / 60000)} minutes: ${plural(sum("answered"), "call")} succeeded, ` +
-      `${sum("failed")} failed, ${sum("retries")} retried; ${plural(faults.length, "fault")}.`,
-    shapes: [
-      ...shown.flatMap((fault, lane) => faultShapes(fault, { x, lane, bottom, width })),
-      ...callShapes(seconds, x, callsTop),
-      ...latencyShapes(seconds, { x, top: latencyTop, width }),
-      ...timeShapes({ from, to, x, bottom }),
-    ],
-  };
-}
+  /** @param {string} id the element to draw in @param {(period: Period) => void} report */
+  constructor(id, report) {
+    this.#id = id;
+    this.#report = report;
+  }
 
-/** @param {SeenFault} fault */
-function faultShapes({ sentence, since, ended }, { x, lane, bottom, width }) {
-  const [start, end] = [x(since), Math.max(x(since) + 2, x(ended ?? Infinity))];
-  const y = 2 + lane * laneHeight;
-  const needed = sentence.length * 7 + 10;
-  const isRight = start + needed < width;
-  const key = `${sentence} ${since}`;
-  return [
-    element("rect", { key: `${key} shade`, class: "shade", x: start, y, width: end - start, height: bottom - y }),
-    element("rect", { key: `${key} bar`, class: "bar", x: start, y, width: end - start, height: 3 }),
-    element("text", {
-      key: `${key} name`, class: "fault-name", x: isRight ? start + 4 : width - 4, y: y + 15,
-      "text-anchor": isRight ? "start" : "end",
-    }, sentence),
-  ];
-}
-
-/** @param {readonly Second[]} seconds @param {(time: number) => number} x @param {number} top */
-function callShapes(seconds, x, top) {
-  const most = niceAbove(Math.max(1, ...seconds.map(({ answered, failed, retries }) => answered + failed + retries)));
-  const bottom = top + callsHeight;
-  const paths = { answered: "", retries: "", failed: "" };
-  for (const second of seconds) {
-    const [start, end] = [x(second.from), x(second.from + 1000)];
-    let y = bottom;
-    for (const kind of /** @type {const} */ (["answered", "retries", "failed"])) {
-      if (second[kind] === 0) continue;
-      // A minimum height keeps one failure among thousands visible.
-      const height = Math.max(kind === "answered" ? 1 : 4, (callsHeight * second[kind]) / most);
-      paths[kind] += `M${start} ${round(y)}V${round(y - height)}H${round(end - 0.5)}V${round(y)}Z`;
-      y -= height;
+  /** Marks a period and moves to it, or follows the present again if there is none. @param {Period} [selection] */
+  select(selection) {
+    if (selection?.from === this.#selection?.from && selection?.to === this.#selection?.to) return;
+    this.#selection = selection;
+    this.#cursor = undefined;
+    if (selection === undefined) this.#end = null;
+    else if (this.#end === null || selection.from < this.#end - this.#spanMs || selection.to > this.#end) {
+      this.#spanMs = spans.find((span) => span >= Math.max(60_000, 2 * (selection.to - selection.from))) ?? keptMs;
+      this.#end = Math.round((selection.from + selection.to + this.#spanMs) / 2000) * 1000;
     }
   }
-  return [
-    element("text", { key: "calls", class: "mark", x: left - 6, y: top + 9, "text-anchor": "end" }, `${most}/s`),
-    element("line", { key: "axis", class: "axis", x1: left, y1: bottom, x2: x(Infinity), y2: bottom }),
-    ...Object.entries(paths).map(([kind, d]) => element("path", { key: kind, class: kind, d })),
-  ];
-}
 
-/** @param {readonly Second[]} seconds @param {{ x: (time: number) => number, top: number, width: number }} place */
-function latencyShapes(seconds, { x, top, width }) {
-  const highest = marksMs.find((mark) => mark >= Math.max(100, ...seconds.map(({ longestMs }) => longestMs ?? 0)))
-    ?? marksMs.at(-1);
-  const y = (/** @type {number} */ ms) =>
-    round(top + latencyHeight * (1 - Math.log10(Math.min(highest, Math.max(1, ms))) / Math.log10(highest)));
-  const path = (/** @type {"medianMs" | "p99Ms"} */ field) => {
-    let isDrawing = false;
-    return seconds.map((second) => {
-      const value = second[field];
-      // An isolated second is drawn as a short dash.
-      const start = `${isDrawing ? "L" : "M"}${x(second.from)}`;
-      const step = value === null ? "" : `${start} ${y(value)}H${x(second.from + 1000)}`;
-      isDrawing = value !== null;
-      return step;
-    }).join("");
-  };
-  return [
-    ...marksMs.filter((mark) => mark <= highest).flatMap((mark) => [
-      element("line", { key: `line ${mark}`, class: "grid", x1: left, y1: y(mark), x2: width, y2: y(mark) }),
-      element("text", { key: `mark ${mark}`, class: "mark", x: left - 6, y: y(mark) + 4, "text-anchor": "end" },
-        msText(mark)),
-    ]),
-    element("path", { key: "p99", class: "p99", d: path("p99Ms") }),
-    element("path", { key: "median", class: "median", d: path("medianMs") }),
-  ];
-}
+  draw(picture = this.#picture) {
+    this.#picture = picture;
+    const host = byId(this.#id);
+    if (host.clientWidth === 0) return;
+    // The chart stands still under a pointer that is dragging.
+    const period = this.#isDragging ? this.#layout : this.#period();
+    const letter = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 16;
+    const width = Math.round(host.clientWidth / letter);
+    this.#layout = layoutOf(historySince(picture, period.from, () => this.draw()), period, width);
+    const marked = this.#marked() ?? this.#selection;
+    const { height, shapes } = timelineShapes(this.#layout, marked);
+    patch(host,
+      element("div", { class: "timeline-head" }, element("h2", {}, "Application traffic"), ...this.#buttons()),
+      element("svg", {
+        class: "timeline", viewBox: `0 0 ${width} ${height}`, role: "application", tabindex: "0",
+        "aria-label": `Timeline. ${this.#describe(period)} ${keysHint}`,
+        onpointerdown: (event) => this.#press(event), onpointermove: (event) => this.#move(event),
+        onpointerup: (event) => this.#release(event), onkeydown: (event) => this.#type(event),
+        onpointercancel: () => this.#leave(), onpointerleave: () => this.#leave(), onblur: () => this.#leave(),
+      }, ...shapes),
+      element("p", { class: "legend", "aria-hidden": "true" },
+        ...Object.entries(legend).map(([kind, text]) => element("span", { class: kind }, text))),
+      element("p", { class: "timeline-reading quiet", role: "status" },
+        marked === undefined ? hint : this.#describe(marked)));
+  }
 
-function timeShapes({ from, to, x, bottom }) {
-  const every = x(from + 30000) - x(from) < 70 ? 60000 : 30000;
-  const first = Math.ceil(from / every) * every;
-  return Array.from({ length: Math.floor((to - first) / every) + 1 }, (_, at) => first + at * every)
-    .filter((time) => x(time) > left + 24 && x(time) < x(to) - 24)
-    .map((time) => element("text", {
-      key: String(time), class: "mark", x: x(time), y: bottom + 15, "text-anchor": "middle",
-    }, clockText(time)));
-}
+  /** Returns the period that the console has data for. */
+  #limits() {
+    const to = (this.#picture.traffic.at(-1)?.from ?? this.#picture.at) + 1000;
+    return { from: to - keptMs, to };
+  }
 
-/** Rounds up to 1, 2 or 5 times a power of ten. */
-function niceAbove(/** @type {number} */ value) {
-  const power = 10 ** Math.floor(Math.log10(value));
-  return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= value);
-}
+  #period() {
+    const limits = this.#limits();
+    return periodAround({ middle: (this.#end ?? limits.to) - this.#spanMs / 2, spanMs: this.#spanMs }, limits);
+  }
 
-function round(/** @type {number} */ value) {
-  return Math.round(value * 10) / 10;
+  #buttons() {
+    const [{ from, to }, limits] = [this.#layout, this.#limits()];
+    const button = (/** @type {string} */ text, /** @type {object} */ attributes, /** @type {() => void} */ action) =>
+      element("button", {
+        type: "button", ...attributes,
+        onclick: () => {
+          action();
+          this.draw();
+        },
+      }, text);
+    const named = (/** @type {string} */ name, /** @type {boolean} */ disabled) =>
+      ({ "aria-label": name, title: name, disabled });
+    const seconds = this.#spanMs / 1000;
+    return [
+      button("‹", named("Earlier", from <= limits.from), () => (this.#end = to - this.#spanMs / 2)),
+      button("−", named("Zoom out", this.#spanMs === keptMs), () => this.#zoom(1)),
+      element("span", { class: "quiet span" }, seconds < 60 ? `${seconds} s` : `${seconds / 60} min`),
+      button("+", named("Zoom in", this.#spanMs === spans[0]), () => this.#zoom(-1)),
+      button("›", named("Later", to >= limits.to), () => (this.#end = to + this.#spanMs / 2)),
+      button("Live", { "aria-pressed": String(this.#end === null) },
+        () => (this.#end = this.#end === null ? to : null)),
+    ];
+  }
+
+  /** Changes the zoom level, around the selection if there is one. */
+  #zoom(/** @type {1 | -1} */ step) {
+    const focus = this.#marked() ?? this.#selection ?? (this.#end === null ? undefined : this.#layout);
+    this.#spanMs = spans[spans.indexOf(this.#spanMs) + step] ?? this.#spanMs;
+    if (focus !== undefined) this.#end = (focus.from + focus.to + this.#spanMs) / 2;
+  }
+
+  /** Returns the unfinished selection, extended to whole bars. @returns {Period | undefined} */
+  #marked() {
+    if (this.#cursor === undefined) return undefined;
+    const { stepMs } = this.#layout;
+    const bars = [this.#cursor.anchor, this.#cursor.head].map((time) => Math.floor(time / stepMs));
+    return { from: Math.min(...bars) * stepMs, to: (Math.max(...bars) + 1) * stepMs };
+  }
+
+  #describe(/** @type {Period} */ { from, to }) {
+    const { answered, retries, failed, longestMs } =
+      sumOf(this.#layout.seconds.filter((second) => second.from >= from && second.from < to));
+    const slowest = longestMs === null ? "" : `; the slowest took ${msText(longestMs)}`;
+    return `${clockText(from)} to ${clockText(to)}: ${plural(answered, "call")} succeeded, ${retries} retried, ` +
+      `${failed} failed${slowest}.`;
+  }
+
+  /** Returns the pointer's position in the units of the layout. @param {any} event */
+  #place({ currentTarget, clientX, clientY }) {
+    const { left, top, width } = currentTarget.getBoundingClientRect();
+    const scale = this.#layout.width / width;
+    return { x: (clientX - left) * scale, y: (clientY - top) * scale };
+  }
+
+  /** @param {any} event */
+  #press(event) {
+    if (event.button !== 0) return;
+    const time = this.#layout.timeAt(this.#place(event).x);
+    event.currentTarget.setPointerCapture(event.pointerId);
+    this.#cursor = { anchor: time, head: time };
+    this.#isDragging = true;
+  }
+
+  /** @param {PointerEvent} event */
+  #move(event) {
+    const head = this.#layout.timeAt(this.#place(event).x);
+    const before = this.#marked();
+    this.#cursor = { anchor: this.#isDragging ? this.#cursor.anchor : head, head };
+    const after = this.#marked();
+    if (before?.from !== after.from || before.to !== after.to) this.draw();
+  }
+
+  /** @param {PointerEvent} event */
+  #release(event) {
+    if (!this.#isDragging) return;
+    const { x, y } = this.#place(event);
+    const { bands, timeAt, to } = this.#layout;
+    const isClick = Math.abs(x - this.#layout.x(this.#cursor.anchor)) < clickWidth;
+    const fault = bands.find(({ lane, labelStart, right }) =>
+      lane === Math.floor(y / laneHeight) && x >= labelStart && x <= right)?.fault;
+    if (isClick) {
+      this.#cursor = fault === undefined ? { anchor: timeAt(x - clickWidth), head: timeAt(x + clickWidth) }
+        : { anchor: fault.since, head: fault.ended ?? to };
+    }
+    this.#finish();
+  }
+
+  #finish() {
+    const period = this.#marked();
+    this.#leave();
+    this.#report(period);
+  }
+
+  #leave() {
+    this.#cursor = undefined;
+    this.#isDragging = false;
+    this.draw();
+  }
+
+  /** @param {KeyboardEvent} event */
+  #type(event) {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const { from, to, stepMs } = this.#layout;
+    const moves = { ArrowLeft: -stepMs, ArrowRight: stepMs, PageUp: -10 * stepMs, PageDown: 10 * stepMs };
+    if (Object.hasOwn(moves, event.key)) {
+      const last = this.#cursor?.head ?? this.#selection?.from ?? to;
+      const head = Math.min(to - 1, Math.max(from, last + moves[event.key]));
+      this.#cursor = { anchor: event.shiftKey ? this.#cursor?.anchor ?? head : head, head };
+    } else if (event.key === "+" || event.key === "-") this.#zoom(event.key === "+" ? -1 : 1);
+    else if (event.key === "Escape") this.#cursor = undefined;
+    else if (event.key === "Enter" && this.#cursor !== undefined) this.#finish();
+    else return;
+    event.preventDefault();
+    this.draw();
+  }
 }

@@ -24,6 +24,17 @@ export function clockText(/** @type {number} */ at) {
   return new Date(at).toLocaleTimeString("en-GB");
 }
 
+/** Formats the time of day with milliseconds. */
+export function instantText(/** @type {number} */ at) {
+  return `${clockText(at)}.${String(Math.floor(at) % 1000).padStart(3, "0")}`;
+}
+
+/** Rounds up to 1, 2 or 5 times a power of ten, for a scale. */
+export function niceAbove(/** @type {number} */ value) {
+  const power = 10 ** Math.floor(Math.log10(value));
+  return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= value);
+}
+
 /** Formats a duration. */
 export function durationText(/** @type {number} */ ms) {
   const seconds = Math.max(0, Math.ceil(ms / 1000));

@@ -2,19 +2,22 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { test, type TestContext } from "node:test";
-import type { Page } from "playwright-core";
-import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import { after, test, type TestContext } from "node:test";
+import type { Browser, Page } from "playwright-core";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { heatMap } from "@azimuth/operator/heat/heat-map.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
+import type { ClusterNow } from "../src/cluster-watch.ts";
 import { createConsole, pageHeaders } from "../src/console.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
 import { needsBrowser, openBrowser } from "./browser.ts";
 
 const middle = "8000000000000000";
+let browser: Promise<Browser> | undefined;
+after(async () => (await browser)?.close());
 
 /** Three nodes that lead and follow one partition of a table with a name that would be markup. */
 function createCluster() {
@@ -29,9 +32,9 @@ function createCluster() {
     if (url === "http://agent:1/processes") return reply({ processes: processes() });
     if (url === "http://agent:1/faults") {
       if (body !== undefined) {
-        const { kind, target, ms, forMs } = body as { kind: "delay"; target: string; ms: number; forMs: number };
+        const { forMs, ...fault } = body as FaultSpec;
         const since = Date.now();
-        faults.set("one", { id: "one", fault: { kind, target, ms }, processes: ["node-2"], since, until: since + forMs });
+        faults.set("one", { id: "one", fault, processes: ["node-2"], since, until: forMs === undefined ? null : since + forMs });
       }
       return reply({ faults: [...faults.values()] });
     }
@@ -55,6 +58,9 @@ function createCluster() {
     if (/^http:\/\/node-1:1\/split\?partition=1$/.test(url)) {
       split.underWay = true;
       return reply({ partition: 1, child: 2, at: middle, already: false });
+    }
+    if (url === "http://router:1/request-log") {
+      return reply({ requests: [], total: 0, tables: [], operations: [], clients: [], completeSince: null, problems: [] });
     }
     if (url === "http://router:1/status") return reply({ endpoint: "http://127.0.0.1:8000", tables: [] });
     const name = /http:\/\/(node-\d)/.exec(url)?.[1] ?? "";
@@ -87,17 +93,25 @@ async function openPage(context: TestContext, fragment = "") {
       routers: parseMembers("router-1==router:1"), agents: ["agent:1"], timeoutMs: 100, actionTimeoutMs: 100,
     }),
   });
-  const browser = await openBrowser();
+  const page: Page = await (await (browser ??= openBrowser())).newPage({ viewport: { width: 1440, height: 900 }, hasTouch: true });
   context.after(async () => {
-    await browser.close();
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await page.close();
     await server.close();
   });
-  const page: Page = await browser.newPage();
   const errors: string[] = [];
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("console", (message) => void (message.type() === "error" && errors.push(message.text())));
   await page.goto(`http://${server.address}/${fragment}`);
   return { page, states, split, errors };
+}
+
+/** Replaces members of each response of /api/now. */
+async function changeNow(page: Page, change: (now: ClusterNow) => object): Promise<void> {
+  await page.route("**/api/now", async (route) => {
+    const now = await (await route.fetch()).json() as ClusterNow;
+    await route.fulfill({ json: { ...now, ...change(now) } });
+  });
 }
 
 test("the page shows zones, nodes and partitions, and takes names as text", needsBrowser, async (context) => {
@@ -119,6 +133,9 @@ test("a press on Kill kills, the page reports it, and the other buttons follow",
   assert.equal(states.get("node-2"), "killed");
   assert.equal(await page.textContent("#summary"), "2 of 3 nodes are running; the one partition has a leader.");
   await page.waitForSelector('[aria-label="Restart az-2"]:focus');
+  assert.equal(await page.textContent(".zone.down .zone-head .status"), "down");
+  assert.equal(await page.locator(".link-button.link-down").count(), 3);
+  await page.click('.process:has-text("node-2")');
   assert.equal(await page.isDisabled('[aria-label="Kill node-2"]'), true);
   assert.equal(await page.isEnabled('[aria-label="Restart node-2"]'), true);
   assert.deepEqual(errors, []);
@@ -130,12 +147,65 @@ test("a press on Cut off cuts the zone off, and one on Heal joins it again", nee
   await page.click('[aria-label="Cut off az-2"]');
   await page.waitForSelector(".zone.cut-off");
   assert.equal(await page.textContent(".zone.cut-off > .problem"), "Cut off from az-1, az-3, router-1");
-  assert.equal(await page.textContent(".zone.cut-off .process .state"), "cut off");
+  assert.equal(await page.textContent(".zone.cut-off .process .status"), "cut off");
+  assert.equal(await page.locator(".link-button.link-cut").count(), 3);
   assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running, az-2 is cut off; the one partition has a leader.");
   assert.equal(await page.locator('[aria-label="Heal az-2"]:focus').count(), 1, "the same button is at hand");
   await page.click('[aria-label="Heal az-2"]');
   await page.waitForSelector(".zone.cut-off", { state: "detached" });
   assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running; the one partition has a leader.");
+  assert.deepEqual(errors, []);
+});
+
+test("on a phone Kill is on the first screen, and a tap on a link cuts and heals it", needsBrowser, async (context) => {
+  const { page, errors } = await openPage(context);
+  await page.setViewportSize({ width: 360, height: 640 });
+  const kill = await page.locator('[aria-label="Kill az-3"]').boundingBox();
+  assert.ok(kill !== null && kill.y + kill.height < 640 && kill.x + kill.width < 360, JSON.stringify(kill));
+  await page.tap('[aria-label="Cut the link between az-1 and az-2"]');
+  await page.waitForSelector('#faults :text("az-2 is cut off from az-1")');
+  assert.equal(await page.locator(".link-button.link-cut").count(), 1);
+  await page.tap('[aria-label="Heal the link between az-1 and az-2"]');
+  await page.waitForSelector(".link-button.link-cut", { state: "detached" });
+  assert.deepEqual(errors, []);
+});
+
+test("with 50 tables the pages stay short, and system tables are no fault targets", needsBrowser, async (context) => {
+  const { page, errors } = await openPage(context);
+  const names = ["$deleted-26", "$metrics", ...Array.from({ length: 50 }, (_, index) => `Table${index + 10}`)];
+  await changeNow(page, ({ status }) => ({
+    status: { ...status, tables: names, partitions: names.map((table, index) => ({ ...status.partitions[0], table, group: index + 1 })) },
+  }));
+  await page.waitForSelector('#summary:has-text("52 partitions")');
+  await page.click("#inject");
+  const targets = await page.locator('[name="target"] option:has-text("leader of")').allTextContents();
+  assert.deepEqual(targets, names.slice(2).map((name) => `leader of ${name}`));
+  await page.keyboard.press("Escape");
+  await page.click("#to-partitions");
+  await page.click('#partition-pages :text("Next")');
+  assert.equal(await page.textContent("#partition-pages .quiet"), "9 to 16 of 50");
+  await page.click('#partitions summary:has-text("Table20")');
+  assert.deepEqual(await page.locator("#ring title").allTextContents(), ["Table20, partition 13, leader node-1"]);
+  for (const name of ["partitions", "tables", "overview"]) {
+    await page.click(`#to-${name}`);
+    await page.waitForSelector(`#${name}-page`);
+    assert.ok(await page.evaluate<number>("document.documentElement.scrollHeight") < 1400, name);
+  }
+  assert.deepEqual(errors, []);
+});
+
+test("the timeline zooms out to older faults, and selects a period with the keyboard", needsBrowser, async (context) => {
+  const { page, errors } = await openPage(context);
+  const since = Math.floor(Date.now() / 10_000) * 10_000 - 400_000;
+  const faults = [{ sentence: "az-3 is paused", since, ended: since + 19_000 }];
+  await page.route("**/api/history", (route) => route.fulfill({ json: { faults, traffic: [], events: [] } }));
+  await page.click('#timeline [aria-label="Zoom out"]');
+  await page.waitForSelector('#timeline .fault-name:text("az-3 is paused")');
+  await page.click("#timeline .fault-name");
+  await page.waitForURL(new RegExp(`#requests\\?from=${since}&to=${since + 20_000}$`));
+  await page.focus("#requests-timeline .timeline");
+  for (const key of ["ArrowRight", "Shift+ArrowRight", "Shift+ArrowRight", "Enter"]) await page.keyboard.press(key);
+  await page.waitForURL(new RegExp(`#requests\\?from=${since + 1_000}&to=${since + 4_000}$`));
   assert.deepEqual(errors, []);
 });
 
@@ -157,8 +227,9 @@ test("a press on Split shows the split under way and then both halves", needsBro
 
 test("a fault from the form appears in the list and the log, and is healed", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
+  await page.click('[aria-label="More faults for az-2"]');
   await page.selectOption('[name="kind"]', "delay");
-  await page.selectOption('[name="target"]', "az-2");
+  assert.equal(await page.inputValue('[name="target"]'), "az-2");
   await page.fill('[name="ms"]', "250");
   await page.waitForResponse(/api\/now/);
   assert.equal(await page.inputValue('[name="ms"]'), "250", "typed text is preserved");
@@ -166,7 +237,10 @@ test("a fault from the form appears in the list and the log, and is healed", nee
   await page.waitForSelector("#faults li");
   assert.match(await page.textContent("#faults li") ?? "", /az-2 and the others take 250 ms longer node-2(30|29|28) s left/);
   assert.match(await page.textContent("#events li") ?? "", /take 250 ms longer\.$/);
+  // The timeline ends with the last complete second.
+  await page.waitForSelector("#timeline .bar");
   assert.equal(await page.locator("#timeline .bar").count(), 1);
+  assert.equal(await page.locator(".link-button.link-impaired").count(), 3);
   await page.click('[aria-label^="Heal: messages"]');
   await page.waitForSelector("#faults li", { state: "detached" });
   await page.waitForSelector("#events li.good");

@@ -1,8 +1,10 @@
 // Tests the view model that the page derives from one response of /api/now.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Fault } from "@azimuth/faults/fault.ts";
 import type { ClusterStatus, NodeState, PartitionView } from "@azimuth/operator/cluster-status.ts";
 import { filterTables, pictureOf } from "../page/picture.js";
+import { linksOf, zoneState } from "../page/topology.js";
 
 function partition(group: number, table: string | null, leader: string | null, items = 10): PartitionView {
   return {
@@ -77,4 +79,24 @@ test("a process that runs and does not listen yet is starting, for a minute", ()
   assert.deepEqual(isStarting(5_000, "ECONNREFUSED"), [true, true, false]);
   assert.deepEqual(isStarting(90_000, "ECONNREFUSED"), [false, false, false]);
   assert.deepEqual(isStarting(5_000, "timeout"), [false, false, false]);
+});
+
+test("a link is cut, impaired or down according to the faults and the processes at its ends", () => {
+  const brokenBy = (fault: Fault, processes: readonly string[] = [], states?: readonly NodeState[]) => {
+    const faults = [{ id: "1", fault, processes, since: 0, until: null, sentence: "" }];
+    return linksOf(pictureOf({ ...now(shop, states), faults })).filter(({ state }) => state !== "up")
+      .map(({ ends, state }) => `${ends[0].name}/${ends[1].name} ${state}`);
+  };
+  assert.deepEqual(brokenBy({ kind: "cut", target: "az-3", from: "node-1" }), ["az-1/az-3 cut"]);
+  assert.deepEqual(brokenBy({ kind: "cut", target: "az-3", from: "az-1", oneWay: true }), ["az-1/az-3 impaired"]);
+  assert.deepEqual(brokenBy({ kind: "loss", target: "router-1", from: "az-2", percent: 5 }), ["the routers/az-2 impaired"]);
+  assert.deepEqual(brokenBy({ kind: "cut", target: "leader of Carts" }, ["node-3"]),
+    ["the routers/az-3 cut", "az-1/az-3 cut", "az-2/az-3 cut"]);
+  assert.deepEqual(brokenBy({ kind: "kill", target: "az-1" }, ["node-1"], ["killed", "running", "running"]),
+    ["the routers/az-1 down", "az-1/az-2 down", "az-1/az-3 down"]);
+});
+
+test("a zone whose nodes are all paused is shown as paused, not as down", () => {
+  const picture = pictureOf(now(shop, ["paused", "killed", "running"]));
+  assert.deepEqual(picture.zones.map((zone) => zoneState(zone, linksOf(picture))), ["paused", "down", "up"]);
 });

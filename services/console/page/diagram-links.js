@@ -1,0 +1,87 @@
+// The links of the cluster diagram. They are drawn over the boxes' measured positions, so they follow any layout. Each
+// link has a button in its middle that cuts or heals it, and moving dots while it carries traffic.
+import { act } from "./actions.js";
+import { byId, element, patch } from "./dom.js";
+import { linkAround, linkBetween } from "./geometry.js";
+import { icon } from "./icon.js";
+import { routersName } from "./topology.js";
+
+/** @typedef {import("./picture.js").Picture} Picture */
+/** @typedef {import("./topology.js").Link} Link */
+
+const iconByState = /** @type {const} */ ({ up: "cut", cut: "cut", impaired: "warning", down: "down" });
+
+/** @param {readonly Link[]} links @param {Picture} picture */
+export function drawLinks(links, { zones, routers, leadingZones, writingZones, isBusy }) {
+  const names = zones.map(({ name }) => name);
+  const boxes = [...byId("zones").children].map(boxOf);
+  const [clients, routing] = [boxOf(byId("clients")), boxOf(byId("routing"))];
+  const depth = Number.parseFloat(getComputedStyle(byId("zones")).marginBottom) * 0.6;
+  const placed = links.map((link) => {
+    const [one, other] = link.ends.map(({ name }) => names.indexOf(name));
+    const isFlowing = one === -1 ? isBusy && leadingZones.includes(names[other])
+      : writingZones.includes(names[one]) || writingZones.includes(names[other]);
+    const isReversed = one !== -1 && !writingZones.includes(names[one]);
+    const shape = one === -1 ? fromRouters(routing, boxes[other], (other + 1) / (names.length + 1))
+      : other === one + 1 ? sideBySide(boxes[one], boxes[other])
+        : linkAround(bottomOf(boxes[one]), bottomOf(boxes[other]), depth);
+    return { link, isFlowing, isReversed, ...shape };
+  });
+  const entry = clients.right <= routing.left ? sideBySide(clients, routing)
+    : fromRouters(clients, routing, 0.5);
+  const entryState = routers.some(({ state }) => state === "running") ? "up" : "down";
+  patch(byId("links"), line({ ...entry, isFlowing: isBusy }, entryState),
+    ...placed.map((one) => line(one, one.link.state)));
+  patch(byId("link-buttons"), ...placed.map(({ link, middle }) => linkButton(link, middle)));
+}
+
+/** Returns an element's edges, relative to the diagram. @param {Element} box */
+function boxOf(box) {
+  const origin = byId("diagram").getBoundingClientRect();
+  const { left, top, width, height } = box.getBoundingClientRect();
+  const [x, y] = [left - origin.left, top - origin.top];
+  return { left: x, right: x + width, top: y, bottom: y + height };
+}
+
+/** @typedef {ReturnType<typeof boxOf>} Box */
+
+/** Links the bottom of a box, at a fraction of its width, to the top of another. @param {Box} from @param {Box} to */
+function fromRouters(from, to, /** @type {number} */ fraction) {
+  const start = { x: from.left + (from.right - from.left) * fraction, y: from.bottom };
+  return linkBetween(start, { x: (to.left + to.right) / 2, y: to.top }, "y");
+}
+
+/** @param {Box} left @param {Box} right */
+function sideBySide(left, right) {
+  const y = (Math.max(left.top, right.top) + Math.min(left.bottom, right.bottom)) / 2;
+  return linkBetween({ x: left.right, y }, { x: right.left, y }, "x");
+}
+
+function bottomOf(/** @type {Box} */ { left, right, bottom }) {
+  return { x: (left + right) / 2, y: bottom };
+}
+
+/** @param {{ path: string, isFlowing: boolean, isReversed?: boolean }} shape @param {Link["state"]} state */
+function line({ path, isFlowing, isReversed }, state) {
+  const hasFlow = isFlowing && (state === "up" || state === "impaired");
+  return element("g", { class: `link-${state}` },
+    element("path", { class: "wire", d: path }),
+    hasFlow ? element("path", { class: isReversed ? "flow reversed" : "flow", d: path }) : null);
+}
+
+/** @param {Link} link @param {import("./geometry.js").Point} middle */
+function linkButton({ ends: [one, other], state, faults }, { x, y }) {
+  const between = `link between ${one.name} and ${other.name}`;
+  const name = state === "up" ? `Cut the ${between}` : faults.length > 0 ? `Heal the ${between}`
+    : `The ${between} is ${state}`;
+  const sides = one.name === routersName ? one.members.map((router) => router.name) : [one.name];
+  const press = async () => {
+    if (state === "up") for (const from of sides) await act("faults", { kind: "cut", target: other.name, from }, name);
+    else for (const { id } of faults) await act("heal", { id }, name);
+  };
+  return element("button", {
+    key: between, type: "button", class: `link-button link-${state}`, style: { left: `${x}px`, top: `${y}px` },
+    disabled: state !== "up" && faults.length === 0, "aria-label": name, onclick: press,
+    title: [name, ...faults.map(({ sentence }) => sentence)].join("\n"),
+  }, icon(iconByState[state]));
+}

@@ -1,0 +1,87 @@
+// The boxes of the cluster diagram: the clients, the routers, and the zones with their nodes and leaders. The style
+// sheet lays them out, and diagram-links.js then draws the links between them. A box keeps its buttons in the same
+// place in every state, so that the pointer and the focus stay on them.
+import { drawLinks } from "./diagram-links.js";
+import { byId, element, patch } from "./dom.js";
+import { icon, stateLabel } from "./icon.js";
+import { markOf } from "./marks.js";
+import { actionButton, openTarget, possibleActions } from "./target-dialog.js";
+import { linksOf, ownFaults, processState, zoneState } from "./topology.js";
+import { msText } from "./words.js";
+
+/** @typedef {import("./picture.js").Picture} Picture */
+
+/** @param {Picture} picture */
+export function drawDiagram(picture) {
+  const links = linksOf(picture);
+  patch(byId("numbers"), ...trafficNumbers(picture.traffic));
+  patch(byId("routers"), ...picture.routers.map((router) => processBox(router, picture)));
+  patch(byId("zones"), ...picture.zones.map((zone) => zoneBox(zone, zoneState(zone, links), picture)));
+  patch(byId("processes"), ...picture.others.map((one) => processBox(one, picture)));
+  byId("others").hidden = picture.others.length === 0;
+  byId("heal-all").classList.toggle("solid", picture.faults.length > 0);
+  drawLinks(links, picture);
+}
+
+/** Builds the figures of the most recent traffic. @param {Picture["traffic"]} seconds */
+function trafficNumbers(seconds) {
+  const sum = (/** @type {number} */ count, /** @type {"answered" | "failed" | "retries"} */ field) =>
+    seconds.slice(-count).reduce((total, one) => total + one[field], 0);
+  const longest = Math.max(0, ...seconds.slice(-5).map(({ p99Ms }) => p99Ms ?? 0));
+  const [failed, retries] = [sum(60, "failed"), sum(60, "retries")];
+  const calls = (sum(5, "answered") + sum(5, "failed")) / 5;
+  const number = (/** @type {string} */ value, /** @type {string} */ label, /** @type {string} */ kind) =>
+    element("div", { class: kind }, element("dt", {}, label), element("dd", {}, value));
+  return [
+    number(String(Number(calls.toFixed(calls < 10 ? 1 : 0))), "requests/s", ""),
+    number(longest === 0 ? "–" : msText(longest), "p99 latency", ""),
+    number(String(failed), "failed, 1 min", failed > 0 ? "bad" : ""),
+    number(String(retries), "retried, 1 min", retries > 0 ? "warn" : ""),
+  ];
+}
+
+/** @param {Picture["zones"][number]} zone @param {string} state @param {Picture} picture */
+function zoneBox({ name, accent, members, cutOffFrom }, state, picture) {
+  const possible = possibleActions(members);
+  const power = state === "paused" ? "resume" : possible.has("kill") || !possible.has("restart") ? "kill" : "restart";
+  // A partition of the real network cannot be healed from here.
+  const isInjected = members.some(({ isCut }) => isCut) || picture.faults.some(({ fault }) => fault.kind === "cut");
+  const kind = `zone ${state.replaceAll(" ", "-")} is-${markOf(state).severity}`;
+  return element("article", { key: name, class: kind, accent, "aria-label": `Zone ${name}` },
+    element("div", { class: "zone-head" }, element("h3", {}, icon("zone"), name), stateLabel(state)),
+    element("div", { class: "buttons" },
+      actionButton(power, name, possible),
+      actionButton(possible.has("heal") ? "heal" : "cut", name, possible),
+      element("button", {
+        type: "button", "aria-label": `More faults for ${name}`, "aria-haspopup": "dialog",
+        onclick: () => openTarget(name),
+      }, "More")),
+    element("div", { class: "members" }, ...members.map((node) => processBox(node, picture))),
+    cutOffFrom.length === 0 ? null : element("p", { class: "problem" },
+      `Cut off from ${cutOffFrom.join(", ")}${isInjected ? "" : " by a real network partition"}`));
+}
+
+/** @param {any} one a ProcessView, NodeView or RouterView @param {Picture} picture */
+function processBox(one, { zones, faults, partitionCount }) {
+  const state = processState(one, zones);
+  const isNode = one.leading !== undefined;
+  const own = ownFaults(faults, one.name);
+  const severity = state === "running" && own.length > 0 ? "warn" : markOf(state).severity;
+  const isUnexpected = one.problem !== null && !one.isStarting && !["killed", "paused", "stopped"].includes(one.state);
+  return element("button", {
+    key: one.name, type: "button", class: `process is-${severity}`, "aria-haspopup": "dialog",
+    onclick: () => openTarget(one.name),
+  },
+    element("strong", {}, icon(isNode ? "node" : one.kind === "request-router" ? "router" : "client"), one.name),
+    isNode && state === "running" ? leaders(one.leading, partitionCount) : stateLabel(state),
+    ...own.map(({ id, fault, sentence }) => element("span", { key: id, class: "note warn", title: sentence },
+      icon("fault"), fault.kind === "answers" ? "faulty responses" : fault.kind.replaceAll("-", " "))),
+    isUnexpected ? element("span", { key: "problem", class: "note bad" }, one.problem) : null);
+}
+
+/** Builds the number of partitions that a node leads, and a bar of its share. */
+function leaders(/** @type {number} */ count, /** @type {number} */ total) {
+  const style = { "--share": `${Math.round((100 * count) / Math.max(1, total))}%` };
+  return element("span", { class: count === 0 ? "leaders no-leader" : "leaders", style },
+    icon("leader"), `leads ${count}`);
+}

@@ -1,0 +1,115 @@
+// The shapes of the timeline: the faults, the calls per second and their latency, over one time axis.
+import { element } from "./dom.js";
+import { laneHeight, left } from "./timeline-layout.js";
+import { clockText, msText, niceAbove } from "./words.js";
+
+/** @typedef {import("./timeline-layout.js").Layout} Layout */
+/** @typedef {import("./timeline-layout.js").Period} Period */
+
+const callsHeight = 50;
+const latencyHeight = 66;
+const gap = 18;
+const marksMs = [1, 10, 100, 1000, 10000, 100000];
+const tickSeconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800];
+
+/** @param {Layout} layout @param {Period | undefined} selection */
+export function timelineShapes(layout, selection) {
+  const { bands, x } = layout;
+  const top = Math.max(1, ...bands.map(({ lane }) => lane + 1)) * laneHeight;
+  const callsTop = top + 8;
+  const latencyTop = callsTop + callsHeight + gap;
+  const bottom = latencyTop + latencyHeight;
+  const isSelected = selection !== undefined && selection.to > layout.from && selection.from < layout.to;
+  return {
+    height: bottom + 20,
+    shapes: [
+      element("g", { class: "shades" }, ...bands.map(({ start, end, fault }) =>
+        element("rect", { class: "shade", x: start, y: top, width: end - start, height: bottom - top },
+          element("title", {}, fault.sentence)))),
+      element("g", {}, ...bands.filter(({ lane }) => lane !== -1).map(faultShapes)),
+      element("g", {}, ...callShapes(layout, callsTop)),
+      element("g", {}, ...latencyShapes(layout, latencyTop)),
+      element("g", {}, ...timeShapes(layout, bottom)),
+      isSelected ? element("rect", {
+        class: "selection", x: x(selection.from), width: Math.max(2, x(selection.to) - x(selection.from)),
+        y: callsTop - 4, height: bottom - callsTop + 4,
+      }) : null,
+    ],
+  };
+}
+
+/** @param {Layout["bands"][number]} band */
+function faultShapes({ fault, start, end, label, right, isLeftward, lane }) {
+  const y = lane * laneHeight;
+  return element("g", {},
+    element("text", {
+      class: "fault-name", x: isLeftward ? right : start, y: y + 11, "text-anchor": isLeftward ? "end" : "start",
+    }, label),
+    element("rect", { class: "bar", x: start, y: y + 14, width: end - start, height: 4 }),
+    element("title", {}, fault.sentence));
+}
+
+/** @param {Layout} layout @param {number} top */
+function callShapes({ bars, x, width, stepMs }, top) {
+  const perSecond = (/** @type {number} */ count) => (count * 1000) / stepMs;
+  const most = niceAbove(Math.max(2, ...bars.map((bar) => perSecond(bar.answered + bar.failed + bar.retries))));
+  const bottom = top + callsHeight;
+  const paths = { answered: "", retries: "", failed: "" };
+  for (const bar of bars) {
+    let y = bottom;
+    for (const kind of /** @type {const} */ (["answered", "retries", "failed"])) {
+      if (bar[kind] === 0) continue;
+      // A minimum height keeps one failure among thousands visible.
+      const height = Math.max(kind === "answered" ? 1 : 4, (callsHeight * perSecond(bar[kind])) / most);
+      paths[kind] += `M${x(bar.from)} ${round(y)}V${round(y - height)}H${round(x(bar.to) - 0.5)}V${round(y)}Z`;
+      y -= height;
+    }
+  }
+  return [
+    ...scaleLine(`${most < 1000 ? most : `${most / 1000}k`}/s`, top, width), ...scaleLine("0", bottom, width),
+    ...Object.entries(paths).map(([kind, d]) => element("path", { class: kind, d })),
+  ];
+}
+
+/** @param {Layout} layout @param {number} top */
+function latencyShapes({ bars, x, width }, top) {
+  const highest = marksMs.find((mark) => mark >= Math.max(100, ...bars.map(({ longestMs }) => longestMs ?? 0)))
+    ?? marksMs.at(-1);
+  const y = (/** @type {number} */ ms) =>
+    round(top + latencyHeight * (1 - Math.log10(Math.min(highest, Math.max(1, ms))) / Math.log10(highest)));
+  const measured = bars.filter(({ medianMs }) => medianMs !== null);
+  // An isolated bar is drawn as a short dash.
+  const line = (/** @type {"medianMs" | "p99Ms"} */ field) => measured.map((bar, index) =>
+    `${measured[index - 1]?.to === bar.from ? "L" : "M"}${x(bar.from)} ${y(bar[field])}H${x(bar.to)}`).join("");
+  const dots = measured.map((bar) => `M${round((x(bar.from) + x(bar.to)) / 2)} ${y(bar.longestMs)}h0`).join("");
+  return [
+    ...marksMs.filter((mark) => mark <= highest).flatMap((mark) => scaleLine(msText(mark), y(mark), width)),
+    element("path", { class: "slowest", d: dots }),
+    element("path", { class: "p99", d: line("p99Ms") }),
+    element("path", { class: "median", d: line("medianMs") }),
+  ];
+}
+
+/** @param {string} label @param {number} y @param {number} width */
+function scaleLine(label, y, width) {
+  return [
+    element("line", { class: "grid", x1: left, y1: y, x2: width, y2: y }),
+    element("text", { x: left - 5, y: y + 4, "text-anchor": "end" }, label),
+  ];
+}
+
+/** @param {Layout} layout @param {number} bottom */
+function timeShapes({ from, to, x, width }, bottom) {
+  const everyMs = 1000 * (tickSeconds.find((count) => x(from + count * 1000) - left >= 76) ?? 1800);
+  const first = Math.ceil(from / everyMs) * everyMs;
+  return Array.from({ length: Math.floor((to - first) / everyMs) + 1 }, (_, at) => first + at * everyMs)
+    .filter((time) => x(time) > left + 24 && x(time) < width - 28)
+    .flatMap((time) => [
+      element("line", { class: "tick", x1: x(time), x2: x(time), y1: bottom, y2: bottom + 4 }),
+      element("text", { x: x(time), y: bottom + 16, "text-anchor": "middle" }, clockText(time)),
+    ]);
+}
+
+function round(/** @type {number} */ value) {
+  return Math.round(value * 10) / 10;
+}

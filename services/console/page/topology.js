@@ -1,0 +1,87 @@
+// The links of the cluster diagram and their states, derived from the processes' reports and the active faults. The
+// diagram has one link between each two zones, and one from the routers to each zone. Nothing here changes the page.
+
+/** @typedef {import("./picture.js").Picture} Picture */
+/** @typedef {Picture["processes"][number]} Process */
+/** @typedef {{ name: string, members: readonly Process[] }} Side */
+/**
+ * A link is "down" if all processes at one end are down, and "impaired" if it is slow, loses packets, or is cut only
+ * in one direction or for some processes. `faults` are the injected faults that affect it.
+ * @typedef {{ ends: [Side, Side], state: "up" | "impaired" | "cut" | "down", faults: Picture["faults"] }} Link
+ */
+
+/** The name of the side that consists of all routers. */
+export const routersName = "the routers";
+const networkKinds = ["cut", "delay", "loss"];
+
+/** @param {Pick<Picture, "zones" | "routers" | "faults">} picture @returns {Link[]} */
+export function linksOf({ zones, routers, faults }) {
+  /** @type {Side[]} */
+  const sides = [{ name: routersName, members: routers }, ...zones];
+  return sides.flatMap((one, index) => sides.slice(index + 1).map((other) => linkOf(one, other, faults)));
+}
+
+/** @param {Side} one @param {Side} other @param {Picture["faults"]} active @returns {Link} */
+function linkOf(one, other, active) {
+  const running = (/** @type {Side} */ side) => side.members.filter(({ state }) => state === "running");
+  const pairs = running(one).flatMap((left) => running(other).map((right) => {
+    const faults = active.filter((fault) => affects(fault, left, right) || affects(fault, right, left));
+    const isReported = left.cutOffFrom.some((place) => isAt(right, place))
+      || right.cutOffFrom.some((place) => isAt(left, place));
+    const cuts = faults.filter(({ fault }) => fault.kind === "cut");
+    const isCut = cuts.length === 0 ? isReported : cuts.some(({ fault }) => !("oneWay" in fault && fault.oneWay));
+    return { faults, isCut };
+  }));
+  const faults = [...new Set(pairs.flatMap((pair) => pair.faults))];
+  const cut = pairs.filter(({ isCut }) => isCut).length;
+  const state = pairs.length === 0 ? "down" : cut === pairs.length ? "cut"
+    : cut + faults.length > 0 ? "impaired" : "up";
+  return { ends: [one, other], state, faults };
+}
+
+/** @param {Picture["faults"][number]} active @param {Process} target @param {Process} peer */
+function affects({ fault, processes }, target, peer) {
+  if (!networkKinds.includes(fault.kind)) return false;
+  const isTarget = (/** @type {Process} */ one) =>
+    (fault.target?.startsWith("leader of ") ? processes.includes(one.name) : isAt(one, fault.target));
+  const from = "from" in fault ? fault.from : undefined;
+  return isTarget(target) && (from === undefined ? !isTarget(peer) : isAt(peer, from));
+}
+
+/** @param {Process} one @param {string} place */
+function isAt({ name, zone }, place) {
+  return place === name || place === zone;
+}
+
+/**
+ * Returns the state to show for a zone. It is more specific than the status: a zone that still reaches some of the
+ * cluster is "partly cut off", and one whose nodes are all paused or starting says so.
+ * @param {Picture["zones"][number]} zone @param {readonly Link[]} links
+ */
+export function zoneState({ name, state, members }, links) {
+  if (state === "down") {
+    if (members.every((node) => node.state === "paused")) return "paused";
+    return members.some((node) => node.isStarting) ? "starting" : "down";
+  }
+  const own = links.filter((link) => link.state !== "down" && link.ends.some((end) => end.name === name));
+  const isPartial = state === "cut off" && own.some((link) => link.state !== "cut");
+  return isPartial ? "partly cut off" : state;
+}
+
+/**
+ * Returns the state to show for a process. One that still reaches another zone is "partly cut off".
+ * @param {Process & { isDraining?: boolean }} one @param {Picture["zones"]} zones
+ */
+export function processState({ state, zone, cutOffFrom, isDraining, isStarting }, zones) {
+  if (state !== "running") return isStarting ? "starting" : state;
+  if (cutOffFrom.length === 0) return isDraining === true ? "draining" : state;
+  const isPartial = zones.some((other) =>
+    other.name !== zone && other.state !== "down" && !cutOffFrom.includes(other.name));
+  return isPartial ? "partly cut off" : "cut off";
+}
+
+/** Returns the faults of a process that neither its state nor a link shows, such as a slow disk. */
+export function ownFaults(/** @type {Picture["faults"]} */ faults, /** @type {string} */ name) {
+  const shownElsewhere = [...networkKinds, "kill", "pause", "stop", "restart"];
+  return faults.filter(({ fault, processes }) => processes.includes(name) && !shownElsewhere.includes(fault.kind));
+}

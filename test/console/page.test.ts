@@ -1,0 +1,118 @@
+// The console in a real browser, on a real cluster: from a killed zone to the cause of the slowest request, and the
+// accessibility of every page. Skipped where there is no Chromium.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import axe from "axe-core";
+import type { Page } from "playwright-core";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
+
+const TableName = "Orders";
+
+test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_000 }, async (context) => {
+  await using cluster = await startCluster();
+  await using browser = await openBrowser();
+  const client = new DynamoDB(cluster.clientOptions);
+  context.after(() => client.destroy());
+  await client.createTable({
+    TableName, BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+  });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, reducedMotion: "reduce" });
+  const errors: string[] = [];
+  page.on("pageerror", (error) => errors.push(error.message));
+  page.setDefaultTimeout(30_000);
+  await page.goto(cluster.console);
+
+  await context.test("leads from a killed zone to the reason why the slowest request was slow", async () => {
+    const status = await (await fetch(`${cluster.console}/api/status`)).json() as ClusterStatus;
+    const leader = status.partitions.find(({ table }) => table === TableName)?.leader;
+    const zone = status.nodes.find(({ name }) => name === leader)?.zone;
+    const put = () => client.putItem({ TableName, Item: { id: { S: "<b>first</b>" } } });
+    await put();
+    let isWriting = true;
+    const writing = (async () => {
+      for (; isWriting; await page.waitForTimeout(20)) await put();
+    })();
+    try {
+      await page.click('#timeline [aria-label="Zoom in"]');
+      await page.click(`[aria-label="Kill ${zone}"]`);
+      await page.waitForSelector(`.zone.down[aria-label="Zone ${zone}"]`);
+      await page.waitForSelector("#events >> text=/leaders? moved in .* calls?/");
+    } finally {
+      isWriting = false;
+      await writing;
+    }
+
+    await page.click('#timeline :text-is("Live")');
+    const band = await page.locator("#timeline .shade").boundingBox();
+    assert.ok(band !== null);
+    await page.mouse.move(band.x + band.width - 1, band.y + band.height - 20);
+    await page.mouse.down();
+    await page.mouse.move(band.x, band.y + band.height - 20, { steps: 3 });
+    await page.mouse.up();
+    await page.click("#request-list li:first-child a");
+    const cause = await page.textContent("#cause") ?? "";
+    assert.match(cause, new RegExp(`^The request waited [\\d.]+ m?s for an election in partition \\d+ after ${zone} was killed`));
+    assert.equal(await page.inputValue('#request-filters [name="order"]'), "slowest");
+    assert.match(await page.innerText(".waterfall"), /PutItem[^]*attempt[^]*commit/);
+    assert.match(await page.innerText('[aria-label="Request body"]'), /"id": \{ "S": "<b>first<\/b>" \}/);
+    assert.equal(await page.innerText('[aria-label="Response body"]'), "{}");
+
+    await page.reload();
+    assert.equal(await page.textContent("#cause"), cause, "the link opens the same request");
+  });
+
+  await context.test("filters the requests", async () => {
+    await assert.rejects(client.deleteItem({ TableName, Key: { id: { S: "none" } }, ConditionExpression: "attribute_exists(id)" }));
+    await page.click(':text-is("Clear period")');
+    await page.selectOption('#request-filters [name="outcome"]', "rejected");
+    await page.waitForSelector('#request-count:text-is("1 request found.")');
+    assert.match(await page.innerText("#request-list"), /^DeleteItem Orders[^]*ConditionalCheckFailed/);
+    await page.selectOption('#request-filters [name="operation"]', "PutItem");
+    await page.waitForSelector('#request-count:text-is("No request matches.")');
+    await page.goBack();
+    await page.waitForSelector("#request-list li");
+  });
+
+  await context.test("has no accessibility violation on any page, in either colour scheme", async () => {
+    await page.evaluate(axe.source);
+    await page.waitForSelector("#cause");
+    await assertAccessible(page, "a request");
+    await cluster.fault({ kind: "delay", target: "router-1", ms: 1, forMs: 300_000 });
+    const readyByPage = {
+      overview: ".link-impaired .wire >> visible=true", partitions: "#heat-map rect", tables: "#table-names a",
+      drills: "#drills-page button", access: "#denials p",
+    };
+    const pages = await page.locator('nav a[href^="#"]').evaluateAll((links) => links.map(({ id }) => id.slice("to-".length)));
+    assert.deepEqual(pages.toSorted(), [...Object.keys(readyByPage), "requests"].toSorted());
+    for (const [name, ready] of Object.entries(readyByPage)) {
+      await page.click(`#to-${name}`);
+      await page.waitForSelector(ready);
+      if (name === "tables") {
+        await page.click(ready);
+        await page.waitForSelector('#table[aria-busy="false"] tbody tr');
+      }
+      await assertAccessible(page, name);
+    }
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.click("#to-overview");
+    await assertAccessible(page, "the overview on a phone");
+    await page.click("#routers .process");
+    await assertAccessible(page, "a process's dialog");
+  });
+  assert.deepEqual(errors, []);
+});
+
+async function assertAccessible(page: Page, what: string): Promise<void> {
+  for (const colorScheme of ["light", "dark"] as const) {
+    await page.emulateMedia({ colorScheme });
+    const { violations } = await page.evaluate<axe.AxeResults>(
+      'axe.run({ resultTypes: ["violations"], rules: { "target-size": { enabled: true } } })');
+    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => `${id} ${target}: ${failureSummary}`));
+    assert.deepEqual(found, [], `${what}, ${colorScheme}`);
+  }
+  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), page.viewportSize()?.width, `${what} is too wide`);
+}

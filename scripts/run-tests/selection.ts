@@ -20,9 +20,25 @@ export interface Selection {
   readonly omitted: readonly string[];
 }
 
-/** These files take a minute or more each. They run with `--all`, which `.ci/run` passes, or when a word names them. */
+/** These files take the longest. They run with `--all`, which `.ci/run` passes, or when a word names them. */
 export const longFiles: readonly string[] = [
+  "test/access/strict-signatures.test.ts",
+  "test/cluster/encryption.test.ts",
+  "test/cluster/nodes-come-and-go.test.ts",
+  "test/cluster/power-cuts.test.ts",
+  "test/cluster/recovery.test.ts",
+  "test/cluster/replacement.test.ts",
+  "test/cluster/splits.test.ts",
+  "test/cluster/streams.test.ts",
+  "test/cluster/table-operations.test.ts",
   "test/compatibility/in-memory.test.ts",
+  "test/documents/documents.test.ts",
+  "test/drills/ready-drills.test.ts",
+  "test/explore/search.test.ts",
+  "test/explore/tutorial.test.ts",
+  "test/lab/page.test.ts",
+  "test/transfer/commands.test.ts",
+  "test/upgrade/a6441abb/upgrade.test.ts",
 ];
 
 export function listTestFiles(): readonly string[] {

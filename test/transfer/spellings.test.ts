@@ -69,7 +69,7 @@ test("a line that is no item spoils only itself, and numbers keep their digits",
   const rows: ReadRow[] = [];
   for await (const row of jsonItems(decodeText(pieces(text), undefined), "Artist")) rows.push(row);
   assert.deepEqual(rows.map(({ place }) => place), ["line 1", "line 2", "line 3"]);
-  assert.match("problem" in rows[0]! ? rows[0].problem : "", /no JSON/);
+  assert.match("problem" in rows[0]! ? rows[0].problem : "", /not valid JSON/);
   assert.match("problem" in rows[1]! ? rows[1].problem : "", /Duplicate key 'n'/);
   assert.deepEqual("item" in rows[2]! && rows[2].item.get("n"), { type: "N", value: "12345678901234567890.5" });
 });

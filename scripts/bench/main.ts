@@ -10,6 +10,7 @@
 //   npm run bench -- --tls [--starts 5] [--only mutual]      the cost of Unix sockets and mutual TLS over plain TCP
 //   npm run bench -- --equal [--starts 5]                    the control for those two: two equal clusters
 //   npm run bench -- --start                                 the time from `npm start` to a first write
+//   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //
 // The systems run side by side and take turns, operation by operation and round by round, so that other load on the
 // machine affects them all. Every other round runs in reverse order. The output has the medians of the rounds and their
@@ -35,6 +36,7 @@ import { inspectorAddress, inspectorOptions, Profiler } from "./profiler.ts";
 import { recordCostLines, setDetail } from "./record-cost.ts";
 import { median, resultTable, spread, type Cell, type Latency } from "./report.ts";
 import { secondsToFirstWrite } from "./start-time.ts";
+import { subjectNames } from "./suite/subjects.ts";
 import {
   MissingSystemError, startSystem, systemNames, type ClusterShape, type System, type SystemName,
 } from "./systems.ts";
@@ -59,6 +61,7 @@ const flagTypes = {
   tls: { type: "boolean", default: false },
   equal: { type: "boolean", default: false },
   start: { type: "boolean", default: false },
+  suite: { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text,
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text,
@@ -77,7 +80,7 @@ const connections = numberOf("connections", 64);
 const otherShapes = (["partitions", "items"] as const).flatMap((name) =>
   numbersOf(name).map((count) => ({ label: `${count} ${name}`, shape: { [name]: count } })));
 const isAlone = flags.record || flags.access || flags.soak !== undefined || otherShapes.length > 0;
-const chosenSystems = pick(systemNames, isAlone || flags.tls ? "azimuth" : flags.only);
+const chosenSystems = pick(systemNames, isAlone || flags.tls || flags.suite ? "azimuth" : flags.only);
 const links = { "plain": ["1", "1"], "Unix sockets": ["0", "0"], "mutual TLS": ["0", "1"] } as const;
 const chosenLinks = pick(["Unix sockets", "mutual TLS"] as const, flags.tls ? flags.only : undefined);
 const chosenOperations = pick(operationNames, flags.operations ?? (isAlone ? "PutItem,GetItem" : undefined));
@@ -150,6 +153,7 @@ function pick<Name extends string>(names: readonly Name[], list: string | undefi
 async function bench(): Promise<void> {
   say(`on Node ${process.versions.node}`);
   if (flags.start) return measureStart();
+  if (flags.suite) return reportSuite();
   if (flags.tls || flags.encryption || flags.equal) return compareWithFirst(comparedSettings());
   for (const name of chosenSystems) await start(name);
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
@@ -254,6 +258,14 @@ async function measureStart(): Promise<void> {
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) if (!interrupted) times.push(await secondsToFirstWrite(directory));
   say(`from npm start to a first write: ${median(times).toFixed(2)} s (${spread(times, 2)})`);
+}
+
+async function reportSuite(): Promise<void> {
+  const { measureSuite } = await import("./suite/suite.ts");
+  const names = pick(subjectNames, flags.only);
+  const result = await measureSuite({ names, rounds, say, isInterrupted: () => interrupted });
+  process.stdout.write(result.table);
+  if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(result.rounds, undefined, 2)}\n`);
 }
 
 async function soak(system: System): Promise<void> {

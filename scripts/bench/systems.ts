@@ -115,7 +115,7 @@ async function startDynoxide(directory: string): Promise<System> {
 }
 
 /** Installs dynoxide if needed. It is not a dependency of the project, because npm rejects it on other platforms. */
-async function installedDynoxide(): Promise<string> {
+export async function installedDynoxide(): Promise<string> {
   if (process.platform !== "linux" || process.arch !== "x64") throw new MissingSystemError("dynoxide is not for here");
   const folder = join(import.meta.dirname, "..", "..", "node_modules", ".cache", "bench");
   const program = join(folder, "node_modules", "@dynoxide", "linux-x64", "dynoxide");

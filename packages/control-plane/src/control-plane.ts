@@ -112,6 +112,8 @@ class GroupZero implements ControlPlane {
   #inFlight = false;
   #pumpScheduled = false;
   #planScheduled = false;
+  /** Whether the state or a report has changed since the tables were last planned. */
+  #areTablesDue = false;
   #leading = false;
   #closed = false;
   #announcedRevision = 0;
@@ -272,8 +274,9 @@ class GroupZero implements ControlPlane {
   }
 
   #pump(): void {
-    if (this.#inFlight || !this.#leading || this.#queue.length === 0) return;
+    if (this.#inFlight || !this.#leading) return;
     const batch = this.#takeBatch();
+    if (this.#shouldPlanTables()) this.#areTablesDue = !this.#autoadmin.runTables(this.#machine.state);
     if (batch.length === 0) return;
     this.#inFlight = true;
     const { decided, effects } = this.#decideAll(batch);
@@ -284,6 +287,11 @@ class GroupZero implements ControlPlane {
     }
     this.#deps.host.propose(controlGroup, encodeEffects(effects), (result) =>
       this.#finish(decided, this.#failureOf(result)));
+  }
+
+  /** A change that a client waits for is planned at once. All others share one plan after a short delay. */
+  #shouldPlanTables(): boolean {
+    return this.#areTablesDue && this.#waitQueue.size > 0;
   }
 
   #takeBatch(): readonly Waiting[] {
@@ -370,7 +378,7 @@ class GroupZero implements ControlPlane {
   #finish(decided: readonly Decided[], failure: ControlResponse | undefined): void {
     this.#inFlight = false;
     for (const { waiting, outcome } of decided) waiting.done(failure ?? { status: "ok", outcome });
-    if (this.#queue.length > 0) this.#schedulePump();
+    if (this.#queue.length > 0 || this.#shouldPlanTables()) this.#schedulePump();
   }
 
   #notLeader(): ControlResponse {
@@ -388,6 +396,8 @@ class GroupZero implements ControlPlane {
   }
 
   #schedulePlan(): void {
+    this.#areTablesDue = true;
+    if (this.#shouldPlanTables()) this.#schedulePump();
     if (this.#planScheduled) return;
     this.#planScheduled = true;
     this.#deps.clock.after(this.#config.autoadmin.planDelayMs, () => {

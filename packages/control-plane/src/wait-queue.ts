@@ -1,4 +1,4 @@
-// Lets commands wait for a table that is about to change its state. A new table is ready in a fifth of a second. But an
+// Lets commands wait for a table that is about to change its state. A new table is ready within milliseconds. But an
 // AWS SDK waiter that polls immediately and finds it CREATING polls again only after twenty seconds. So a command says
 // how long it may wait, and is decided as soon as the table is ready, or when that time is over.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";

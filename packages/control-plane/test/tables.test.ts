@@ -232,3 +232,22 @@ test("a table starts with as many partitions as DynamoDB's limits per partition 
 function refusal(outcome: ControlOutcome): readonly (string | undefined)[] {
   return [outcome.refused?.type, outcome.refused?.message];
 }
+
+test("a table that a client waits for becomes ACTIVE, and disappears, without waiting for the next plan", () => {
+  const cluster = new FakeCluster({ seed: 1, zones: three, autoadmin: { planDelayMs: 60_000, planPeriodMs: 60_000 } });
+  const statusAfterWait = (): string | undefined => {
+    let outcome: ControlOutcome | undefined;
+    cluster.plane.handle({ operation: "DescribeTable", name: "orders", patienceMs: 1000 }, (response) => {
+      assert.equal(response.status, "ok");
+      outcome = response.outcome;
+    });
+    cluster.runUntil(() => outcome !== undefined, 500, "DescribeTable responds");
+    return outcome?.table?.status;
+  };
+  cluster.outcome({ operation: "CreateTable", definition: newTable("orders") });
+  cluster.run(1000);
+  assert.equal(cluster.map.tables[0]?.status, "CREATING", "nobody waits for it yet");
+  assert.equal(statusAfterWait(), "ACTIVE");
+  cluster.outcome({ operation: "DeleteTable", name: "orders" });
+  assert.equal(statusAfterWait(), undefined);
+});

@@ -39,6 +39,9 @@ import { SnapshotSender } from "./snapshot-sender.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { Turn } from "./turn.ts";
 
+/** The first pause before the founder of a new group campaigns again. */
+const founderPauseMsMin = 2;
+
 export interface ReplicationHostOptions {
   /** Number of this node; every replica id it is given must belong to it. */
   readonly node: number;
@@ -151,7 +154,7 @@ class Host implements NodeReplicationHost {
       done();
       const founders = options.bootstrap?.voters ?? [];
       if (options.stands ?? founders[options.group % founders.length] === options.replica) {
-        this.#campaignAsFounder(options.group, this.#context.limits.electionTimeoutTicks);
+        this.#campaignAsFounder(options.group, 0);
       }
     });
   }
@@ -409,17 +412,19 @@ class Host implements NodeReplicationHost {
 
   /**
    * A new group's first election need not wait for a timeout: one founder, which varies by group, campaigns
-   * immediately, and again each tick while the others may still be creating their replicas.
+   * immediately, and again after each pause while the others may still be creating their replicas.
    */
-  #campaignAsFounder(id: number, timesLeft: number): void {
+  #campaignAsFounder(id: number, waitedMs: number): void {
+    const { clock, limits } = this.#context;
     const group = this.#open(id);
-    if (group === undefined || timesLeft === 0) return;
+    if (group === undefined || waitedMs >= limits.electionTimeoutTicks * limits.tickMs) return;
     const { raft } = group;
     if (raft.term !== bootstrapTerm || raft.leader !== 0 || raft.role === "candidate") return;
     raft.campaign();
     this.#wake(group);
-    const { clock, limits } = this.#context;
-    clock.after(limits.tickMs, () => this.#campaignAsFounder(id, timesLeft - 1));
+    // The other founders are usually ready a moment later, so the pauses start short and double.
+    const pauseMs = Math.min(limits.tickMs, Math.max(founderPauseMsMin, waitedMs));
+    clock.after(pauseMs, () => this.#campaignAsFounder(id, waitedMs + pauseMs));
   }
 
   #handOver(group: Group): void {

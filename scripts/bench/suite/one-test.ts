@@ -20,9 +20,9 @@ export class TestClient {
   readonly #control: string | undefined;
   readonly #hasTransactions: boolean;
 
-  constructor({ endpoint, credentials, control }: Subject, hasTransactions: boolean) {
+  constructor({ endpoint, credentials, controlUrl }: Subject, hasTransactions: boolean) {
     this.#db = new DynamoDB({ endpoint, region, credentials, maxAttempts: 1 });
-    this.#control = control;
+    this.#control = controlUrl;
     this.#hasTransactions = hasTransactions;
   }
 

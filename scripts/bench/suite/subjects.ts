@@ -20,7 +20,7 @@ export interface Subject {
   readonly endpoint: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
   /** The URL of the control API; undefined for an emulator. */
-  readonly control: string | undefined;
+  readonly controlUrl: string | undefined;
   /** The time from the start of the process until it has served ListTables. */
   readonly startMs: number;
   /** The started process and all its descendants. */
@@ -53,10 +53,10 @@ async function startAzimuth(mode: string): Promise<Subject> {
   try {
     const [line] = await Promise.race([once(createInterface(child.stdout), "line"), once(child, "exit")]);
     if (typeof line !== "string") throw new Error(`azimuth serve ${mode} exited`);
-    const { endpoint, control, credentials } = JSON.parse(line) as Subject;
+    const { endpoint, controlUrl, credentials } = JSON.parse(line) as Subject;
     await listTables(Number(new URL(endpoint).port), credentials);
     const startMs = performance.now() - began;
-    return { endpoint, control, credentials, startMs, pids: withDescendants(child.pid as number), stop };
+    return { endpoint, controlUrl, credentials, startMs, pids: withDescendants(child.pid as number), stop };
   } catch (error) {
     await stop();
     throw error;
@@ -77,7 +77,7 @@ async function startEmulator(program: string, words: readonly string[]): Promise
   }
   const startMs = performance.now() - began;
   const endpoint = `http://${host}:${port}`;
-  return { endpoint, control: undefined, credentials, startMs, pids: [child.pid], stop: child.stop };
+  return { endpoint, controlUrl: undefined, credentials, startMs, pids: [child.pid], stop: child.stop };
 }
 
 function listTables(port: number, credentials: Subject["credentials"]): Promise<unknown> {

@@ -51,7 +51,7 @@ async function measure(name: SubjectName): Promise<Figures> {
     while (tests.length < testsPerRound) tests.push(await client.runTest());
     const testCpuMs = (cpuMicrosecondsOfThreads(pids) - cpuBefore) / 1000 / testsPerRound;
     const resets: number[] = [];
-    if (subject.control !== undefined) {
+    if (subject.controlUrl !== undefined) {
       await client.createTable();
       while (resets.length < testsPerRound) resets.push(await client.runReset());
     }

@@ -1,7 +1,8 @@
 // The autoadmin maintains the cluster without an operator. It runs on the leader of group 0 and collects the nodes'
 // reports. control-plane.ts calls `run` every half second and soon after a change: the autoadmin then makes a plan
-// (plan.ts) and executes it, by commands through group 0's log and by instructions to nodes. It makes no new plan while
-// its commands are in flight, because they change what the plan should see.
+// (plan.ts) and executes it, by commands through group 0's log and by instructions to nodes. `runTables` plans the
+// tables' part immediately when a client waits for one. The autoadmin makes no new plan while its commands are in
+// flight, because they change what the plan should see.
 //
 // The reports also give the sizes of tables that DescribeTable shows. Nothing here is replicated: a new leader collects
 // reports of its own.
@@ -19,6 +20,7 @@ import { isBusy } from "./colocate-leaders.ts";
 import { LeaderLoads } from "./leader-loads.ts";
 import type { Action } from "./action.ts";
 import { leadersOf } from "./plan-archives.ts";
+import { planTables } from "./plan-tables.ts";
 import { plan } from "./plan.ts";
 
 export type { AutoadminOptions } from "./observations.ts";
@@ -37,6 +39,8 @@ export interface Autoadmin {
   /** Records a report; returns true if it shows a change that may need a plan before the next period. */
   report(report: NodeReport): boolean;
   run(state: ControlState): void;
+  /** Plans only the changes of tables and indexes. Returns false if it must wait for its commands in flight. */
+  runTables(state: ControlState): boolean;
   /** Sums the sizes reported by one replica of each of the table's partitions, the leader if there is one. */
   tableSizes(state: ControlState, table: TableDefinition): NonNullable<ControlOutcome["sizes"]>;
   /** Returns the table's latest restorable time, in milliseconds since 1970: now, or earlier while archiving fails. */
@@ -99,6 +103,12 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       const view = viewCluster(state, memory, options, now, deps.clock.wallNow());
       if (isBusy(view)) memory.lastBusyAt = now;
       for (const action of plan(view)) execute(action);
+    },
+    runTables(state) {
+      if (commandsInFlight > 0) return false;
+      const view = viewCluster(state, memory, options, deps.clock.now(), deps.clock.wallNow());
+      for (const action of planTables(view)) execute(action);
+      return true;
     },
     restorableTo(state, table) {
       const { clock } = deps;

@@ -674,7 +674,7 @@ components:
       properties:
         id: { type: string, description: The value for /api/heal. }
         fault:
-          description: The fault. A `responses` fault appears with the earlier names of its kind and members (faults.md).
+          description: The fault. A `responses` fault appears as the kind `answers`, with the earlier name of `effect`.
           type: object
           required: [kind]
           properties: { kind: { type: string } }

@@ -1,11 +1,11 @@
 // Sends JSON requests to the admin APIs of other processes, each with a timeout. A paused process accepts a connection
 // and then never responds, so the timeout covers the whole exchange. A body that is not JSON is returned as text.
-// Connections are not reused, because the other side may be killed at any time. A TLS handshake would then cost more
-// than the request, so the client certificate is used only for the routes that require it.
+// By default connections are not reused, because the other side may be killed at any time. A TLS handshake would then
+// cost more than the request, so the client certificate is used only for the routes that require it.
 import { isIP, type Socket } from "node:net";
 import { connect } from "node:tls";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
-import { request } from "@azimuth/foundation/real-http.ts";
+import { Agent, request } from "@azimuth/foundation/real-http.ts";
 import { isPlainRoute } from "@azimuth/foundation/tls/plain-routes.ts";
 import { type MutualTls, openMutualTls } from "@azimuth/foundation/tls/real-tls.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
@@ -14,6 +14,8 @@ import type { FetchJson, FetchOptions, FetchResult } from "./http.ts";
 /** The paths of the endpoint and the console, which require no client certificate. */
 const publicPaths = /^\/($|api\/)/;
 const replyBytesMax = 16 * 1024 * 1024;
+/** Closes an idle connection before any server of the cluster does. */
+const keepAliveAgent = new Agent({ keepAlive: true, timeout: 2_000 });
 
 /** Creates a client. `tls` holds the settings of the cluster whose agents, nodes and routers it calls. */
 export function createFetchJson(tls?: PortTls): FetchJson {
@@ -44,7 +46,8 @@ function exchange(
   const payload = options.body === undefined ? undefined : JSON.stringify(options.body);
   const outgoing = request(url, {
     method: options.method ?? "GET",
-    ...(options.open === undefined ? { agent: false } : { protocol: "http:", createConnection: options.open }),
+    ...(options.open === undefined ? { agent: options.keepAlive === true && keepAliveAgent }
+      : { protocol: "http:", createConnection: options.open }),
     headers: {
       host: url.host,
       ...(payload === undefined

@@ -28,6 +28,8 @@ export type FetchResult =
 export interface FetchOptions {
   /** Marks the URL as that of a console or an endpoint, which require no client certificate, whatever its path. */
   readonly isPublic?: boolean;
+  /** Reuses plain connections. The caller must retry, because the other side may have closed one. */
+  readonly keepAlive?: boolean | undefined;
   readonly method?: "GET" | "POST";
   readonly body?: unknown;
   /** Headers that add to or override those of a JSON request. */

@@ -19,6 +19,8 @@ export interface SignedRequest {
   /** Additional headers to sign, by their names in lower case. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly userAgent?: string;
+  /** Reuses connections, for a caller that sends many requests and retries them. */
+  readonly keepAlive?: boolean;
   /** The signing time, in milliseconds since 1970. */
   readonly now: number;
   readonly timeoutMs: number;
@@ -43,13 +45,14 @@ export async function sendSigned(
   fetchJson: FetchJson, service: Service, request: SignedRequest,
 ): Promise<SignedResult> {
   const { endpoint, region, credentials } = service;
-  const { operation, input, invocationId, userAgent, now, timeoutMs } = request;
+  const { operation, input, invocationId, userAgent, now, timeoutMs, keepAlive } = request;
   const signed = signedHeaders({
     host: new URL(endpoint).host, region, operation, body: JSON.stringify(input), now,
     headers: { [callHeader]: invocationId, ...request.headers },
   }, credentials);
   const headers = userAgent === undefined ? signed : { ...signed, "user-agent": userAgent };
-  const result = await fetchJson(endpoint, { method: "POST", body: input, headers, timeoutMs, isPublic: true });
+  const result = await fetchJson(endpoint,
+    { method: "POST", body: input, headers, timeoutMs, keepAlive, isPublic: true });
   return classifyResponse(result);
 }
 

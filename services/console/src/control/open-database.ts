@@ -22,8 +22,10 @@ export function openDatabase({ clock, random, fetchJson }: ServiceDeps, service:
     let reason = "there is too much data, or the table is throttled";
     for (let attempt = 1; clock.now() < until; attempt++) {
       const invocationId = Buffer.from(random.bytes(16)).toString("hex");
-      const result = await sendSigned(fetchJson, service,
-        { operation, input, invocationId, userAgent: controlAgent, now: clock.wallNow(), timeoutMs: requestMs });
+      const result = await sendSigned(fetchJson, service, {
+        operation, input, invocationId, userAgent: controlAgent, keepAlive: true, now: clock.wallNow(),
+        timeoutMs: requestMs,
+      });
       if (result.kind === "ok") {
         const { UnprocessedItems: left } = result.body as Json;
         if (isJson(left) && Object.keys(left).length > 0) await sleep(clock, retryPauseMs);

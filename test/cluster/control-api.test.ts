@@ -102,6 +102,25 @@ test("a restore returns items and definitions to the snapshot, and passes respon
   await api.post("/api/snapshots/restore", { name: saved.name }, 404);
 });
 
+test("a restore recreates local and vector indexes, and a table whose definition has changed", async () => {
+  const Projection = { ProjectionType: "KEYS_ONLY" } as const;
+  await db.createTable({
+    ...orders, TableName: "Indexed", GlobalSecondaryIndexes: undefined,
+    LocalSecondaryIndexes: [{
+      IndexName: "Local", Projection, KeySchema: [{ AttributeName: "id", KeyType: "HASH" }, { AttributeName: "owner", KeyType: "RANGE" }],
+    }],
+    VectorIndexes: [{ IndexName: "Near", Projection, VectorAttribute: { AttributeName: "v" }, Dimensions: 2, DistanceFunction: "COSINE" }],
+  });
+  await db.putItem({ TableName: "Indexed", Item: { ...keyOf("a"), owner: { S: "ann" }, v: { L: [{ N: "1" }, { N: "0" }] } } });
+  await api.post("/api/snapshots", { name: "indexed" });
+  await db.updateTable({ TableName: "Indexed", DeletionProtectionEnabled: true });
+  await api.post("/api/snapshots/restore", { name: "indexed" });
+  const { Table } = await db.describeTable({ TableName: "Indexed" });
+  assert.deepEqual([Table?.DeletionProtectionEnabled, Table?.VectorIndexes?.[0]?.Dimensions], [false, 2]);
+  assert.equal((await db.scan({ TableName: "Indexed", IndexName: "Local" })).Count, 1);
+  await api.post("/api/snapshots/delete", { name: "indexed" });
+});
+
 test("one chosen response is lost, the request log shows the retry, and the verdict has the finding", async () => {
   await increment("before");
   const id = await observe();

@@ -25,7 +25,8 @@ interface Target {
 }
 
 const rows: readonly (readonly [title: string, figure: keyof Figures, unit: string])[] = [
-  ["start until it responds", "startMs", " ms"], ["idle memory", "idleMegabytes", " MB"], ["processes", "processes", ""],
+  ["start until it responds", "startMs", " ms"], ["idle memory", "idleMegabytes", " MB"],
+  ["processes", "processes", ""],
   ["one test", "testMs", " ms"], ["of which create", "createMs", " ms"], ["of which delete", "deleteMs", " ms"],
   ["server CPU time of one test", "testCpuMs", " ms"], ["reset", "resetMs", " ms"],
 ];
@@ -59,7 +60,8 @@ export function suiteTable(roundsByName: ReadonlyMap<SubjectName, readonly Figur
       return [[name, what, `${ratio.toFixed(2)} (${spread(each, 2)})`, `at most ${ratioMax}`, result]];
     }));
   const note = roundsByName.has("dynalite") ? "\ndynalite has no transactions, so its test lacks that request.\n" : "";
-  const ratioTable = ratios.length === 0 ? "" : markdown(["mode", "ratio", "median (range)", "target", "result"], ratios);
+  const ratioHead = ["mode", "ratio", "median (range)", "target", "result"];
+  const ratioTable = ratios.length === 0 ? "" : markdown(ratioHead, ratios);
   return `${markdown(["", ...roundsByName.keys()], figures)}${note}${ratioTable}`;
 }
 

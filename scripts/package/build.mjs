@@ -29,6 +29,9 @@ const programs = {
   "keep-cluster": "packages/cli/src/keep-cluster.ts",
 };
 
+/** The services of a single-process cluster, which cached-cluster.mjs loads from a script of their own. */
+const embedded = "packages/local-cluster/src/single-process/embedded-cluster.ts";
+
 /** The entry point of `import "azimuth-db"` and `require("azimuth-db")`. */
 const library = "packages/cli/src/library/library.ts";
 /** The files whose declarations make up those of the library. They import types only from each other. */
@@ -58,6 +61,29 @@ const olderBuiltins = {
   },
 };
 
+/** Large libraries that are loaded on first use. Each is a file of its own, which the programs and the script share. */
+const separate = ["@aws-sdk/client-s3", "iconv-lite", "ion-js", "yaml"];
+const fileOf = (name) => `library-${basename(name)}`;
+
+const separateLibraries = {
+  name: "separate-libraries",
+  setup(build) {
+    const filter = new RegExp(`^(${separate.join("|")})$`);
+    build.onResolve({ filter }, ({ path }) => ({ path, namespace: "library" }));
+    build.onResolve({ filter: /./, namespace: "library" }, ({ path }) => ({ path, external: true }));
+    build.onLoad({ filter: /./, namespace: "library" }, ({ path }) =>
+      ({ contents: `module.exports = require("./${fileOf(path)}.cjs");` }));
+  },
+};
+
+const cachedCluster = {
+  name: "cached-cluster",
+  setup(build) {
+    const path = join(root, "scripts", "package", "cached-cluster.mjs");
+    build.onResolve({ filter: /\/embedded-cluster\.ts$/ }, () => ({ path }));
+  },
+};
+
 if (isPlainInstall()) process.exit(0);
 await buildPackage(from("esbuild"));
 
@@ -74,10 +100,25 @@ async function buildPackage(esbuild) {
     absWorkingDir: root, bundle: true, platform: "node", target: "node18", outdir: lib, metafile: true,
     legalComments: "none", logLevel: "warning",
   };
+  const script = await esbuild.build({
+    ...common, entryPoints: [embedded], entryNames: "embedded-[hash]", format: "cjs", external,
+    plugins: [olderBuiltins, separateLibraries], supported: { "dynamic-import": false },
+    // Without comments the script is ASCII, which V8 keeps in one byte per character.
+    minifyWhitespace: true, lineLimit: 120,
+    banner: { js: '(function (module, require, moduleFolder, moduleUrl) { "use strict";' }, footer: { js: "})" },
+    define: { "import.meta.dirname": "moduleFolder", "import.meta.url": "moduleUrl" },
+  });
+  const scriptName = JSON.stringify(basename(Object.keys(script.metafile.outputs)[0]));
   const results = await Promise.all([
+    script,
+    esbuild.build({
+      ...common, entryPoints: Object.fromEntries(separate.map((name) => [fileOf(name), name])), format: "cjs",
+      outExtension: { ".js": ".cjs" }, minifyWhitespace: true, lineLimit: 120,
+    }),
     esbuild.build({
       ...common, entryPoints: programs, format: "esm", splitting: true, chunkNames: "shared-[hash]", external,
-      banner: { js: banner }, define: { "import.meta.dirname": "moduleFolder" }, plugins: [olderBuiltins],
+      banner: { js: banner }, define: { "import.meta.dirname": "moduleFolder", EMBEDDED_SCRIPT: scriptName },
+      plugins: [olderBuiltins, separateLibraries, cachedCluster],
     }),
     // The library runs in a test's process, so it is one self-contained file that uses only Node's modules.
     esbuild.build({
@@ -103,7 +144,8 @@ async function buildPackage(esbuild) {
 async function writeLab(esbuild) {
   const outfile = join(target, "build-lab.cjs");
   const entryPoints = [join(root, "packages", "lab", "src", "build", "build-lab.ts")];
-  await esbuild.build({ entryPoints, outfile, bundle: true, platform: "node", target: "node18", packages: "external" });
+  const external = ["esbuild", "yaml"];
+  await esbuild.build({ entryPoints, outfile, bundle: true, platform: "node", target: "node18", external });
   const { files, inputs } = await from(outfile).buildLab(root);
   rmSync(outfile);
   mkdirSync(join(target, "lab"));

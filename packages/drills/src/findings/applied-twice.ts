@@ -10,7 +10,7 @@ import type { ItemPart, ParsedRequest } from "../traffic/parsed-request.ts";
 import { wasApplied, type Call } from "../verdict/calls.ts";
 import { accumulatedBy, assignedBy, changedBy, replacedBy, writeShape } from "../traffic/written-attributes.ts";
 import type { Finding } from "./finding.ts";
-import { keyText, laterText, showRequest, timeText } from "./show-request.ts";
+import { keyText, laterText, showOtherCall, showRequest, timeText } from "./show-request.ts";
 
 export function findAppliedTwice(traffic: Traffic): readonly Finding[] {
   return traffic.calls.filter(({ attempts }) => attempts.length > 1).flatMap((call) => detect(call, traffic) ?? []);
@@ -91,7 +91,7 @@ function overwritten(
           (isLoss ? "" : " That is harmless if the last writer is meant to win."),
         fix: "Use optimistic locking: make the write conditional on the version number that was read.",
         requests: [...attempts, request].toSorted((one, later) => one.began - later.began)
-          .map((each) => showRequest(each, each === request ? 1 : attempts.length)),
+          .map((each) => (each === request ? showOtherCall(each) : showRequest(each, attempts.length))),
       };
     }
   }

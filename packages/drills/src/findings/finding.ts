@@ -18,6 +18,43 @@ export interface ShownRequest {
   /** Milliseconds since 1970, with a fraction. */
   readonly began: number;
   readonly ended: number;
+  /** Set for the write of another call, which may come from the same client. */
+  readonly isOtherCall?: true;
+  /** Only the examples of a group have it (add-examples.ts), and only if the body was recorded. */
+  readonly detail?: RequestDetail;
+}
+
+/** A name with its text, such as ["condition", "version = 3"]. */
+export type Term = readonly [name: string, text: string];
+
+export interface RequestDetail {
+  /** The table, keys, expressions and condition of the request, and the contents of its response. */
+  readonly request: readonly Term[];
+  readonly response: readonly Term[];
+  /** The start of each body. `output` is null if the client received none, or if it was not recorded. */
+  readonly input: string;
+  readonly output: string | null;
+  readonly replicas: string;
+}
+
+/** An item's attributes with their values as text. */
+export type ItemState = readonly Term[] | "absent" | "unknown";
+
+export interface ItemChange {
+  readonly requestId: string;
+  /** False if the write may not have been applied. */
+  readonly isCertain: boolean;
+  readonly before: ItemState;
+  readonly after: ItemState;
+}
+
+/** The first strongly consistent read of the item after a finding. */
+export interface LaterRead {
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** The number of writes that may have been applied between the finding and this read. */
+  readonly writesBetween: number;
+  readonly item: ItemState;
 }
 
 export interface Finding {
@@ -34,6 +71,14 @@ export interface Finding {
   readonly fix: string;
   /** The evidence, ordered by start time. */
   readonly requests: readonly ShownRequest[];
+  /** The item around each write among the requests. Only the examples of a group have it (add-examples.ts). */
+  readonly changes?: readonly ItemChange[];
+  readonly laterRead?: LaterRead;
+}
+
+/** Counts the states of the finding's item that the traffic does not show. */
+export function unknownStates({ changes = [] }: Finding): number {
+  return changes.flatMap(({ before, after }) => [before, after]).filter((state) => state === "unknown").length;
 }
 
 /** A finding is ignored if it matches every field that the rule has. */

@@ -8,12 +8,27 @@ export interface FindingGroup {
   readonly members: readonly [Finding, ...Finding[]];
 }
 
-/** Findings of one kind, table, attributes and fix are equal. */
+const attributesNamed = 6;
+
+/** Findings are equal if they have the same type, table and fix, and have an attribute in common or concern none. */
 export function groupFindings(findings: readonly Finding[]): readonly FindingGroup[] {
-  const titleOf = ({ type, table, attributes }: Finding): string =>
-    `${type} on ${table}${attributes.length === 0 ? "" : ` (${attributes.join(", ")})`}`;
-  return [...Map.groupBy(findings, (finding) => `${titleOf(finding)}\n${finding.fix}`).values()]
-    .map((members) => ({ title: titleOf(members[0] as Finding), members: members as [Finding, ...Finding[]] }));
+  const groups: { readonly attributes: Set<string>; readonly members: [Finding, ...Finding[]] }[] = [];
+  const groupByKey = new Map<string, (typeof groups)[number]>();
+  for (const finding of findings) {
+    const { type, table, fix, attributes } = finding;
+    const keys = (attributes.length === 0 ? [null] : attributes).map((name) => JSON.stringify([type, table, fix, name]));
+    let group = keys.map((key) => groupByKey.get(key)).find((known) => known !== undefined);
+    if (group === undefined) groups.push((group = { attributes: new Set(), members: [finding] }));
+    else group.members.push(finding);
+    for (const name of attributes) group.attributes.add(name);
+    for (const key of keys) if (!groupByKey.has(key)) groupByKey.set(key, group);
+  }
+  return groups.map(({ attributes, members }) => {
+    const names = [...attributes].toSorted();
+    const listed = names.length > attributesNamed ? [...names.slice(0, attributesNamed), "…"] : names;
+    const { type, table } = members[0];
+    return { title: `${type} on ${table}${names.length === 0 ? "" : ` (${listed.join(", ")})`}`, members };
+  });
 }
 
 /** A finding about several attributes is ignored only if each of them is. */

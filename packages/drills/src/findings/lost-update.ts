@@ -19,7 +19,7 @@ import { seenItem } from "../traffic/seen-item.ts";
 import type { Traffic } from "../traffic/traffic.ts";
 import { accumulatedBy, assignedBy } from "../traffic/written-attributes.ts";
 import type { Finding } from "./finding.ts";
-import { keyText, showRequest, timeText } from "./show-request.ts";
+import { keyText, showOtherCall, showRequest, timeText } from "./show-request.ts";
 
 /** Only the latest reads and writes before a write are considered. */
 const lookBack = 4;
@@ -175,6 +175,6 @@ function describe(write: ItemWrite, other: ItemWrite, basis: ItemRead, attribute
       `${timeText(basis.request.ended)}, which lacked that write, and it had no condition.`,
     fix: "Use optimistic locking: make the write conditional on the version that was read, and start again if " +
       "that fails. Or let DynamoDB make the change: ADD, list_append.",
-    requests: [basis.request, other.request, request].map((each) => showRequest(each)),
+    requests: [showRequest(basis.request), showOtherCall(other.request), showRequest(request)],
   };
 }

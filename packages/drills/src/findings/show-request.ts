@@ -10,6 +10,10 @@ export function showRequest(request: RequestRecord, attempts = 1): ShownRequest 
   return { requestId, client, what, end: endOf(request), began, ended };
 }
 
+export function showOtherCall(request: RequestRecord): ShownRequest {
+  return { ...showRequest(request), isOtherCall: true };
+}
+
 function endOf(request: RequestRecord): string {
   const { status, error } = request;
   if (injectedEffect(request) === "lost") return `${error ?? "applied"}, response lost`;

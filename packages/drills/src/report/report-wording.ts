@@ -19,3 +19,14 @@ export function touchedText({ touched }: InjectedFault): string {
 export function timesText(count: number): string {
   return count === 1 ? "once" : `${count} times`;
 }
+
+/** States the basis of a verdict that passed or failed, for example "1 of 3 assertions failed". */
+export function headlineText({ assertions, guarantees }: DrillVerdict): string {
+  const counted = (results: readonly { readonly result: string }[], noun: string, result: string) => {
+    const count = results.filter((each) => each.result === result).length;
+    return count === 0 ? [] : [`${count} of ${results.length} ${noun}${results.length === 1 ? "" : "s"} ${result}`];
+  };
+  const failures = [...counted(assertions, "assertion", "failed"), ...counted(guarantees, "database guarantee", "violated")];
+  const successes = [...counted(assertions, "assertion", "passed"), ...counted(guarantees, "database guarantee", "held")];
+  return (failures.length > 0 ? failures : successes).join(", ") || "Nothing failed";
+}

@@ -122,7 +122,7 @@ function imageAfter(
 }
 
 /** Returns the item that a strongly consistent GetItem returned, or undefined if the read does not show all of it. */
-function wholeItem({ part, request }: ItemRead): ItemImage | undefined {
+export function wholeItem({ part, request }: ItemRead): ItemImage | undefined {
   const command = part.command as PointReadCommand;
   if (request.operation !== "GetItem" || !command.consistent || command["projection"] !== undefined) return undefined;
   if (request.output === undefined) return undefined;

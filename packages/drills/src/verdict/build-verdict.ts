@@ -8,6 +8,7 @@ import type { DrillVerdict, InjectedFault } from "../drill-verdict.ts";
 import type { LoggedFault } from "../fault-log.ts";
 import type { LoadAudit } from "../load/load.ts";
 import { ServiceClient } from "../load/service-client.ts";
+import { addExamples } from "../findings/add-examples.ts";
 import { detectFindings } from "../findings/detect-findings.ts";
 import { isIgnored } from "../findings/group-findings.ts";
 import { checkGuarantees } from "../guarantees/check-guarantees.ts";
@@ -120,7 +121,7 @@ async function examine(
   }
   const ignored = all.length - kept.length;
   return {
-    findings: evidence.findings, warnings: evidence.warnings, assertions,
+    findings: addExamples(evidence.findings, segments), warnings: addExamples(evidence.warnings, segments), assertions,
     guarantees: checkGuarantees(segments, traffic.clockErrorMs),
     touched: faults.map((fault) => countTouched(fault, { requests: records.filter(isOfApplication), tables })),
     notes: [

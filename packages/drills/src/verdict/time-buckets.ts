@@ -1,5 +1,5 @@
 // Divides a drill into short time buckets, with the completed, failed and retried calls of each and their latency. The
-// timeline of the HTML report (report/timeline-svg.ts) shows them.
+// timeline of the HTML report (report/timeline-html.ts) shows them.
 import { isFailure, type Call } from "./calls.ts";
 import { percentileOf } from "./percentile.ts";
 import type { DrillTimes } from "./drill-times.ts";

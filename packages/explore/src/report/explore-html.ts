@@ -1,44 +1,47 @@
-// Writes the report of a search as one HTML file that needs no other.
+// Writes the report of a search as one HTML file that needs no other. It begins with the result and a list of what was
+// found. Findings with the same outcome share a card, which shows the first of them as a sequence diagram.
 import { escaped } from "@azimuth/drills/report/escape.ts";
-import { htmlPage } from "@azimuth/drills/report/html-page.ts";
+import { htmlPage, resultsHtml, type ResultLine } from "@azimuth/drills/report/html-page.ts";
+import { sequenceHtml, type SequenceMessage } from "@azimuth/drills/report/sequence-html.ts";
 import { durationText } from "@azimuth/drills/file/duration.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
-import { attemptName, effortText, faultsText, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
+import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, type ReportOptions } from "./wording.ts";
+
+type Group = readonly [ExploreFinding, ...ExploreFinding[]];
 
 const rowsMax = 500;
+/** A call with more attempts is drawn with its first ones and its last. */
+const attemptsShown = 3;
 const style = `
-  code, pre { font: .9rem/1.45 ui-monospace, Menlo, Consolas, monospace; overflow-wrap: anywhere; }
-  pre { white-space: pre-wrap; margin: 0; }
-  .outcome.differences { background: var(--orange); color: #141a22; }
-  .outcome { white-space: nowrap; }
-  summary { font-weight: 600; }
-  .finding dl { display: grid; grid-template-columns: 5rem minmax(0, 1fr); gap: .6rem 1rem; margin: 1rem 0 0; }
-  .finding dt { color: var(--quiet); }
-  .finding dd { margin: 0; }
-  @media (max-width: 40rem) { .finding dl { display: block; } .finding dt { margin-top: .6rem; } }
-  .call + .call, .item + .item { margin-top: .5rem; }
+  .item + .item { margin-top: .5rem; }
   .call code, .item code { display: block; }
-  td { vertical-align: top; }
-  td:first-child { width: 50%; min-width: 14rem; }
+  table { width: 100%; table-layout: fixed; }
+  td { vertical-align: top; overflow-wrap: anywhere; }
   .tag { display: inline-block; border: 1px solid var(--line); border-radius: 1em; padding: 0 .6em; margin: .1em; }
   .tag { font-size: .9rem; }
   .tag.violation { color: var(--red); border-color: var(--red); font-weight: 650; }
-  .tag.difference { border-color: var(--orange); border-width: 2px; font-weight: 650; }
+  .tag.difference { border-color: var(--amber); border-width: 2px; font-weight: 650; }
   .tag.untested { border-style: dashed; color: var(--quiet); }
+  .results li { grid-template-columns: 6rem minmax(0, 1fr); }
 `;
 const outcomeClasses = { passed: "passed", violations: "failed", differences: "differences", error: "none" } as const;
 
 export function exploreHtml(report: ExploreReport, options: ReportOptions): string {
   const { command, outcome, error, findings, masked, notes, commandMs, overheadMs } = report;
+  const groups = groupsOf(findings);
+  const cards = groups.map((group, position) => groupHtml(group, position, options));
   return htmlPage({ title: `Fault search: ${resultText(report)}`, style }, `<header>
-<h1>Fault search <span class="outcome ${outcomeClasses[outcome]}">${escaped(resultText(report))}</span></h1>
+<h1>Fault search</h1>
 <p><code>${escaped(command)}</code></p>
 <p class="quiet">${escaped(effortText(report))}. Your commands took ${durationText(commandMs)}; resets, snapshots and
 comparisons took ${durationText(overheadMs)}.</p>
-${error === null ? "" : `<pre>${escaped(error)}</pre>`}
 </header>
 <main>
-${findings.length === 0 ? "" : `<h2>Findings</h2>\n${findings.map((each) => findingHtml(each, options)).join("\n")}`}
+<section class="summary ${outcomeClasses[outcome]}">
+<h2><span class="outcome">${escaped(resultText(report))}</span></h2>
+${pre(error)}${resultsHtml(groups.map(summaryLine))}
+</section>
+${cards.length === 0 ? "" : `<h2>Findings</h2>\n${cards.join("\n")}`}
 ${coverageHtml(report)}
 ${listHtml("Masked, because clean runs differ there", masked)}
 ${listHtml("Set aside", reasonsFor(report, "set-aside"))}
@@ -47,32 +50,76 @@ ${listHtml("Notes", notes)}
 </main>`);
 }
 
-function findingHtml(finding: ExploreFinding, { replayCommand }: ReportOptions): string {
+/** Groups the findings that have the same outcome and fix. Violations come first, and accepted findings last. */
+function groupsOf(findings: readonly ExploreFinding[]): readonly Group[] {
+  const rank = ({ level, isAccepted }: ExploreFinding): number => (isAccepted ? 2 : level === "violation" ? 0 : 1);
+  const sorted = findings.toSorted((one, other) => rank(one) - rank(other));
+  const byOutcome = Map.groupBy(sorted, ({ level, isAccepted, summary, items, lines, checkOutput, fix }) =>
+    JSON.stringify([level, isAccepted, summary, items, lines, checkOutput, fix]));
+  return [...byOutcome.values()].map(([first, ...others]) => [first as ExploreFinding, ...others]);
+}
+
+function summaryLine([finding, ...others]: Group, position: number): ResultLine {
+  const { level, isAccepted, summary } = finding;
+  const more = others.length === 0 ? "" : ` (and ${plural(others.length, "other fault")})`;
+  return {
+    label: isAccepted ? "accepted" : level, tone: isAccepted ? "quiet" : level === "violation" ? "bad" : "open",
+    html: `<a href="#finding-${position + 1}">${escaped(faultsText(finding))}</a>${more}: ${escaped(summary)}`,
+  };
+}
+
+function groupHtml([finding, ...others]: Group, position: number, { replayCommand }: ReportOptions): string {
   const { level, isAccepted, summary, faults, following, followingCount, items, itemCount, lines } = finding;
-  const more = (count: number, shown: number): string => (count > shown ? `<p>and ${count - shown} more</p>` : "");
-  const pre = (text: string | null): string => (text === null || text === "" ? "" : `<pre>${escaped(text)}</pre>`);
+  const more = (count: number, noun: string): string =>
+    (count > 0 ? `<p class="quiet">and ${plural(count, `more ${noun}`)}</p>` : "");
   const pair = (expected: readonly string[], found: readonly string[]): string => [
     ...expected.map((text) => `<code class="good">expected ${escaped(text)}</code>`),
-    ...found.map((text) => `<code class="bad">found ${escaped(text)}</code>`),
+    ...found.map((text) => `<code class="bad">found    ${escaped(text)}</code>`),
   ].join("");
   const printed = pair(lines.expected, lines.found);
   const rows: readonly (readonly [string, string])[] = [
-    ...faults.flatMap(({ kind, description, call }) =>
-      [["Fault", `<strong>${kind}</strong>: ${escaped(description)}`], ["Call", callHtml(call)]] as const),
-    [faults.length === 0 ? "Calls" : "Then", following.map(callHtml).join("") + more(followingCount, following.length)],
+    ...faults.map(({ kind, description, call }) =>
+      ["Fault", `<strong>${kind}</strong> at call ${call.number}: ${escaped(description)}`] as const),
     ["Items", items.map(({ table, expected, found }) =>
       `<div class="item">${escaped(table)}${pair([expected ?? "no item"], [found ?? "no item"])}</div>`).join("") +
-      more(itemCount, items.length)],
+      more(itemCount - items.length, "item")],
     ["Printed", printed === "" ? "" : `<div class="item">${printed}</div>`],
-    ["Output", pre(finding.output)], ["Check", pre(finding.checkOutput)], ["Fix", escaped(finding.fix)],
+    ["Output", pre(finding.output)], ["Check", pre(finding.checkOutput)],
     ["Replay", pre(replayCommand(finding.id))], ["Similar", pre(finding.sameEffect.join("\n"))],
+    ["Same outcome", others.map((other) =>
+      `<div class="item">${escaped(faultsText(other))}${pre(replayCommand(other.id))}</div>`).join("")],
   ];
-  return `<details class="finding"${isAccepted ? "" : " open"}>
-<summary><span class="tag ${level}">${isAccepted ? "accepted " : ""}${level}</span>
-${escaped(faultsText(finding))}</summary>
+  const pairs = rows.filter(([, html]) => html !== "").map(([name, html]) => `<dt>${name}</dt><dd>${html}</dd>`);
+  const messages = messagesOf(finding);
+  return `<section class="card" id="finding-${position + 1}">
+<h3><span class="tag ${level}">${isAccepted ? "accepted " : ""}${level}</span> ${escaped(faultsText(finding))}</h3>
 <p>${escaped(summary)}</p>
-<dl>${rows.filter(([, html]) => html !== "").map(([name, html]) => `<dt>${name}</dt><dd>${html}</dd>`).join("\n")}</dl>
-</details>`;
+<p class="fix"><strong>Fix:</strong> ${escaped(finding.fix)}</p>
+${messages.length === 0 ? "" : sequenceHtml(messages)}${more(followingCount - following.length, "call")}
+<dl class="pairs">${pairs.join("\n")}</dl>
+</section>`;
+}
+
+/** Returns the attempts of the calls from the first fault on, in the order in which the calls began. */
+function messagesOf({ faults, following }: ExploreFinding): readonly SequenceMessage[] {
+  const callByNumber = new Map([...faults.map(({ call }) => call), ...following].map((call) => [call.number, call]));
+  const calls = [...callByNumber.values()].toSorted((one, other) => one.number - other.number);
+  return calls.flatMap(({ number, title, details, attempts }) => attempts.flatMap((result, position) => {
+    if (position >= attemptsShown - 1 && position < attempts.length - 1) return [];
+    const injected = faults.filter(({ call }) => call.number === number).map(({ kind }) => ["fault", kind] as const);
+    const request = position === 0
+      ? { margin: `call ${number}`, title, terms: [...details.map((detail) => ["", detail] as const), ...injected] }
+      : { margin: "", title: `${title}, attempt ${position + 1}`, terms: [] };
+    const kind = /response lost|connection reset|killed|no response/.test(result) ? "lost"
+      : /Exception|Error|^HTTP|LimitExceeded|Unavailable/.test(result) ? "error" : "response";
+    return [
+      { ...request, side: "left", kind: "request" }, { margin: "", side: "left", kind, title: result, terms: [] },
+    ] as const;
+  }));
+}
+
+function pre(text: string | null): string {
+  return text === null || text === "" ? "" : `<pre>${escaped(text)}</pre>`;
 }
 
 function callHtml({ number, title, details, attempts }: ExploreCall): string {
@@ -91,8 +138,8 @@ function coverageHtml({ coverage }: ExploreReport): string {
   const rows = coverage.slice(0, rowsMax).map(({ call, attempts }) =>
     `<tr><td>${callHtml(call)}</td><td>${attempts.map(tag).join(" ")}</td></tr>`);
   return `<h2>Calls and faults</h2>
-<div class="scroll"><table><thead><tr><th>call in a clean run</th><th>faults</th></tr></thead>
-<tbody>${rows.join("\n")}</tbody></table></div>
+<table><thead><tr><th>call in a clean run</th><th>faults</th></tr></thead>
+<tbody>${rows.join("\n")}</tbody></table>
 ${coverage.length > rowsMax ? `<p>${coverage.length - rowsMax} more calls are in the JSON report.</p>` : ""}`;
 }
 

@@ -1,0 +1,113 @@
+// Shows a group of equal findings in the HTML report: their fix, one example in full, and a list of the others. An
+// example is a sequence diagram of its requests, the item's states around its writes, and the requests' bodies.
+import { durationText } from "../file/duration.ts";
+import { unknownStates, type Finding, type ItemState, type ShownRequest } from "../findings/finding.ts";
+import type { FindingGroup } from "../findings/group-findings.ts";
+import { keyText, timeText } from "../findings/show-request.ts";
+import { escaped } from "./escape.ts";
+import { timesText } from "./report-wording.ts";
+import { sequenceHtml, type SequenceMessage } from "./sequence-html.ts";
+
+const othersListed = 20;
+/** Matches a string, the note on omitted members, or a word in the text of a value. */
+const valueToken = /("(?:\\.|[^"\\])*"|… \d+ \w+|[^\s,[\]{}<>]+)/;
+
+export function findingGroupHtml({ title, members }: FindingGroup, id: string): string {
+  const example = members.filter(({ changes }) => changes !== undefined)
+    .toSorted((one, other) => unknownStates(one) - unknownStates(other))[0] ?? members[0];
+  const requests = example.requests.toSorted((one, other) => one.began - other.began);
+  const others = members.filter((member) => member !== example);
+  const listed = others.slice(0, othersListed).map(({ message }) => `<li>${escaped(message)}</li>`);
+  const unlisted = others.length - listed.length;
+  return `<section class="card" id="${id}">
+<h3>${escaped(title)} <span class="quiet count">${timesText(members.length)}</span></h3>
+<p>${escaped(example.message)}</p>
+<p class="fix"><strong>Fix:</strong> ${escaped(example.fix)}</p>
+${sequenceHtml(messagesOf(requests))}
+${itemHtml({ ...example, requests })}
+<details><summary>Request ids and bodies</summary>${requests.map(bodiesHtml).join("\n")}</details>
+${others.length === 0 ? "" : `<details><summary>${others.length} more like this</summary><ul>${listed.join("")}</ul>
+${unlisted === 0 ? "" : `<p>The JSON report has the other ${unlisted}.</p>`}</details>`}
+</section>`;
+}
+
+/** Returns each request and its response, in the order in which the router saw them. */
+function messagesOf(requests: readonly ShownRequest[]): readonly SequenceMessage[] {
+  const start = Math.min(...requests.map(({ began }) => began));
+  const own = requests.findLast(({ isOtherCall }) => isOtherCall !== true)?.client;
+  const timed = requests.flatMap(({ what, end, began, ended, client, isOtherCall, detail }, position) => {
+    const side = isOtherCall === true || client !== own ? "right" : "left";
+    const twin = requests.findIndex((other) => detail !== undefined && other.detail?.input === detail.input);
+    const terms = detail === undefined ? [["body", "not recorded"] as const]
+      : twin < position ? [["body", `the same as in request ${twin + 1}`] as const] : detail.request;
+    const isLost = /response lost|disconnected/.test(end);
+    const kind = isLost ? "lost" : end === "succeeded" ? "response" : "error";
+    return [
+      { at: began, side, kind: "request", title: `${position + 1}. ${what}`, terms },
+      { at: ended, side, kind, title: `${position + 1}. ${end}`, terms: detail?.response ?? [] },
+    ] as const;
+  });
+  return timed.toSorted((one, other) => one.at - other.at)
+    .map(({ at, ...message }) => ({ ...message, margin: offsetText(at - start) }));
+}
+
+function offsetText(ms: number): string {
+  return ms < 10_000 ? `+${ms < 10 ? Number(ms.toFixed(1)) : Math.round(ms)} ms` : `+${(ms / 1_000).toFixed(1)} s`;
+}
+
+function itemHtml({ table, key, requests, changes = [], laterRead }: Finding): string {
+  const rows: (readonly [name: string, state: ItemState])[] = [];
+  for (const { requestId, before, after, isCertain } of changes) {
+    const number = requests.findIndex((request) => request.requestId === requestId) + 1;
+    if (JSON.stringify(before) !== JSON.stringify(rows.at(-1)?.[1])) rows.push([`Before request ${number}`, before]);
+    rows.push([`After request ${number}${isCertain ? "" : ", which may not have been applied"}`, after]);
+  }
+  if (laterRead !== undefined) {
+    const { at, writesBetween: count, item } = laterRead;
+    const delay = durationText(at - Math.max(...requests.map(({ ended }) => ended)));
+    const between = count === 0 ? "" : `, after up to ${count} more ${count === 1 ? "write" : "writes"}`;
+    rows.push([`Read ${delay} later${between}`, item]);
+  }
+  if (rows.length === 0) return "";
+  const lines = rows.map(([name, state], position) =>
+    `<dt>${name}</dt><dd>${stateHtml(state, rows[position - 1]?.[1])}</dd>`);
+  const hasUnknown = rows.some(([, state]) => state === "unknown");
+  return `<h4>The item (${escaped(keyText(key))}) in ${escaped(table)}</h4>
+<dl class="pairs states">${lines.join("\n")}</dl>
+${hasUnknown ? `<p class="quiet small">A state is unknown if another write overlapped, or if no put and no strongly
+consistent read had shown the item.</p>` : ""}`;
+}
+
+/** Marks the attributes that differ from the previous state, and crosses out those that were removed. */
+function stateHtml(state: ItemState, previous: ItemState | undefined): string {
+  if (typeof state === "string") return `<span class="quiet">${state === "absent" ? "does not exist" : "unknown"}</span>`;
+  const before = typeof previous === "object" ? new Map(previous) : undefined;
+  const kept = state.map(([name, text]) => {
+    const earlier = before === undefined ? text : before.get(name);
+    if (earlier === undefined) return `<mark>${escaped(`${name}: ${text}`)}</mark>`;
+    return `${escaped(name)}: ${earlier === text ? escaped(text) : changedValueHtml(text, earlier)}`;
+  });
+  const removed = [...before?.keys() ?? []].filter((name) => !state.some(([other]) => other === name));
+  return `<code>{${[...kept, ...removed.map((name) => `<del>${escaped(name)}</del>`)].join(", ")}}</code>`;
+}
+
+/** Marks the members that a collection has gained, or else the whole value. */
+function changedValueHtml(text: string, earlier: string): string {
+  const unmatched = earlier.split(valueToken).filter((_, position) => position % 2 === 1);
+  const pieces = text.split(valueToken).map((piece, position) => {
+    if (position % 2 === 0 || piece.startsWith("…")) return escaped(piece);
+    if (!unmatched.includes(piece)) return `<mark>${escaped(piece)}</mark>`;
+    unmatched.splice(unmatched.indexOf(piece), 1);
+    return escaped(piece);
+  });
+  return pieces.some((piece) => piece.startsWith("<mark>")) ? pieces.join("") : `<mark>${escaped(text)}</mark>`;
+}
+
+function bodiesHtml({ what, began, ended, client, requestId, detail }: ShownRequest, position: number): string {
+  const pairs = [
+    ["Request id", requestId], ["Began", `${timeText(began)} UTC, took ${durationText(ended - began)}`],
+    ["Client", client], ["Replicas", detail?.replicas], ["Request", detail?.input], ["Response", detail?.output],
+  ] as const;
+  const lines = pairs.map(([name, text]) => (text ? `<dt>${name}</dt><dd><code>${escaped(text)}</code></dd>` : ""));
+  return `<h4>${position + 1}. ${escaped(what)}</h4><dl class="pairs">${lines.join("")}</dl>`;
+}

@@ -14,3 +14,9 @@ export interface TimedEvent {
   readonly at: number;
   readonly event: DrillEvent;
 }
+
+/** When a step's fault began and ended, in milliseconds since 1970. */
+export interface StepTimes {
+  readonly began: number;
+  readonly ended?: number;
+}

@@ -10,7 +10,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { Application, runSetup } from "./application.ts";
 import { lastEndMs, type Drill } from "./drill.ts";
 import type { DrillDeps } from "./drill-deps.ts";
-import type { DrillEvent, DrillPhase, TimedEvent } from "./drill-events.ts";
+import type { DrillEvent, DrillPhase, StepTimes, TimedEvent } from "./drill-events.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { FaultLog } from "./fault-log.ts";
 import { durationText } from "./file/duration.ts";
@@ -26,6 +26,8 @@ export interface RunningDrill {
   readonly seed: number;
   /** The events so far. */
   readonly events: readonly TimedEvent[];
+  /** The times of each step that has begun, by its index. */
+  readonly stepTimes: ReadonlyMap<number, StepTimes>;
   /** Stops the drill early, without a verdict. Resolves when all faults are healed. */
   stop(): Promise<void>;
   /** The verdict. Expected failures are reported in it and do not reject the promise. */
@@ -64,6 +66,7 @@ export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions 
   return {
     seed: run.seed,
     events: run.events,
+    stepTimes: run.stepTimes,
     async stop() {
       run.ending.end();
       await verdict;
@@ -80,6 +83,7 @@ class DrillRun {
   readonly #faults: FaultLog;
   readonly #notes: string[] = [];
   readonly events: TimedEvent[] = [];
+  readonly stepTimes = new Map<number, StepTimes>();
   readonly ending = new Ending();
   /** The reason why a step could not be injected. A drill without its fault proves nothing. */
   #injectionError: string | undefined;
@@ -197,9 +201,16 @@ class DrillRun {
       const { atMs } = step;
       const turn = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), this.ending);
       const fault = withSeed(step.fault, this.seed, position);
-      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#inject(fault))));
+      return (before = turn.then(() => (this.ending.isOver ? undefined : this.#runStep(fault, position))));
     }));
     if (work !== undefined) await Promise.race([work, this.ending.over]);
+  }
+
+  async #runStep(fault: FaultSpec, position: number): Promise<void> {
+    const began = this.#deps.clock.wallNow();
+    this.stepTimes.set(position, { began });
+    await this.#inject(fault);
+    this.stepTimes.set(position, { began, ended: this.#deps.clock.wallNow() });
   }
 
   /** Resolves when the fault has ended. */

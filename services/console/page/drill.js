@@ -1,81 +1,88 @@
-// Starts a drill and shows its progress and verdict. In a manual drill, the user starts a load, injects faults with any
-// button on the page, and asks for the verdict.
+// The controls of a drill on the Cluster page, and the parts that the Drills page shares with it. In a manual drill, the
+// user starts a load, injects faults with any button on the page, and asks for the verdict.
 import { act } from "./actions.js";
 import { element } from "./dom.js";
+import { linkTo } from "./route.js";
 import { durationText } from "./words.js";
 
-/** @typedef {import("../src/drill-manager.ts").DrillView} DrillView */
-/** @typedef {{ drills: { name: string, description: string }[], loads: string[] }} Offer */
+/** @typedef {import("../src/drill-view.ts").DrillView} DrillView */
+/** @typedef {{ name: string, description: string, load: string | null, steps: string[], plannedMs: number }} BuiltIn */
+/** @typedef {{ drills: BuiltIn[], loads: string[] }} Offer */
 
-const outcomes = {
-  passed: ["good", "Passed"],
-  failed: ["bad", "Failed"],
-  none: ["warn", "No verdict"],
+export const outcomes = {
+  passed: { tone: "good", words: "Passed" },
+  failed: { tone: "bad", words: "Failed" },
+  none: { tone: "warn", words: "No verdict" },
 };
-const startButton = "#drill .start button";
 const customers = { shop: "a shop with 20 customers/s", counter: "a counter", bank: "a bank" };
 
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {Offer} offer */
 export function drillPart({ drill, faults, at }, offer) {
-  if (drill === null) return [startForm(offer)];
+  if (drill === null) return [startForm(offer, "#drill")];
   if (drill.outcome === null) return [running(drill, at, faults.length > 0)];
-  const [tone, words] = outcomes[drill.outcome];
+  const { tone, words } = outcomes[drill.outcome];
   return [
     element("div", { key: "verdict", class: `verdict ${tone}`, role: "status" },
       element("h3", {}, `${drill.name}: ${words.toLowerCase()}`),
-      element("ul", {}, ...drill.findings.map((finding) =>
-        element("li", { class: finding.tone }, finding.sentence))),
+      findingList(drill),
       element("p", {}, element("a", { href: "api/drills/report", target: "_blank" }, "Open the full report"))),
-    startForm(offer),
+    startForm(offer, "#drill"),
   ];
 }
 
-/** @param {Offer} offer */
-function startForm({ drills, loads }) {
-  const options = [
-    ...loads.map((name) => element("option", { key: name, value: `load ${name}` }, customers[name] ?? name)),
-    element("option", { key: "own", value: "own" }, "my own application"),
-  ];
-  return element("form", { key: "start", class: "fields start", onsubmit: start },
+/** @param {DrillView} drill */
+export function findingList({ findings }) {
+  return element("ul", {}, ...findings.map(({ tone, sentence }) => element("li", { class: tone }, sentence)));
+}
+
+/** Returns the form that starts a manual drill. @param {Offer} offer @param {string} within selects its container */
+export function startForm({ loads }, within, isDisabled = false) {
+  const onsubmit = (/** @type {any} */ event) => {
+    event.preventDefault();
+    const [, load = null] = String(new FormData(event.target).get("what")).split(" ");
+    void act("drills", { load }, "Start", `${within} [data-key=check]`);
+  };
+  return element("form", { key: "start", class: "fields start", onsubmit },
     element("label", {}, element("span", {}, "Workload for a manual drill"),
-      element("select", { name: "what" }, ...options,
-        drills.length === 0 ? null : element("optgroup", { label: "Or run a built-in drill" },
-          ...drills.map(({ name, description }) =>
-            element("option", { key: name, value: `drill ${name}`, title: description }, name))))),
-    element("button", { type: "submit", class: "primary" }, "Start"));
-}
-
-/** @param {any} event */
-function start(event) {
-  event.preventDefault();
-  const [kind, name] = String(new FormData(event.target).get("what")).split(" ");
-  const isReady = kind === "drill";
-  const next = `#drill [data-key=${isReady ? "stop" : "check"}]`;
-  void act("drills", isReady ? { name } : { load: name ?? null }, "Start", next);
+      element("select", { name: "what" },
+        ...loads.map((name) => element("option", { key: name, value: `load ${name}` }, customers[name] ?? name)),
+        element("option", { key: "own", value: "own" }, "my own application"))),
+    element("button", { type: "submit", class: "primary", disabled: isDisabled }, "Start"));
 }
 
 /** @param {DrillView} drill @param {number} now @param {boolean} isBroken */
 function running(drill, now, isBroken) {
-  const { isByHand, phase, load, until, began } = drill;
-  const mayBreak = isByHand && (phase === "steady" || phase === "faults");
+  const { load, until, began } = drill;
   const traffic = load === null ? "Your application's requests are being recorded." : `The load "${load}" is running.`;
   const advice = isBroken ? "Watch the effect, then heal the faults to get the verdict."
     : "Now inject a fault: press Kill beside a zone.";
-  const sentence = mayBreak ? `${traffic} ${advice}` : drill.sentence;
+  const sentence = awaitsFaults(drill) ? `${traffic} ${advice}` : drill.sentence;
   const rest = until === null || until < now ? null
     : element("span", { class: "quiet" }, `${durationText(until - now)} left`);
   return element("div", { key: "running", class: "drill" },
-    element("p", { role: "status" }, element("strong", {}, `${drill.name}. `), sentence),
+    element("p", { role: "status" }, element("a", { href: linkTo("drills") }, element("strong", {}, drill.name)), ": ",
+      sentence),
     until === null ? null : element("progress", {
       max: String(until - began), value: String(Math.min(until, now) - began), "aria-label": drill.name,
     }),
     rest,
-    element("div", { class: "buttons" },
-      mayBreak ? element("button", {
-        key: "check", type: "button", class: "primary",
-        onclick: () => act("drills/check", {}, "Heal and check", startButton),
-      }, "Heal and check") : null,
-      element("button", {
-        key: "stop", type: "button", onclick: () => act("drills/stop", {}, "Stop", startButton),
-      }, "Stop")));
+    drillButtons(drill, "#drill"));
+}
+
+/** Whether it is the user's turn to inject faults. @param {DrillView} drill */
+export function awaitsFaults({ isByHand, phase }) {
+  return isByHand && (phase === "steady" || phase === "faults");
+}
+
+/** Returns the buttons of a running drill. @param {DrillView} drill @param {string} within selects their container */
+export function drillButtons(drill, within) {
+  if (drill.source === "command line") {
+    return element("p", { class: "quiet" }, "This drill runs in a terminal; Ctrl-C there stops it.");
+  }
+  const next = `${within} .start button`;
+  return element("div", { class: "buttons" },
+    awaitsFaults(drill) ? element("button", {
+      key: "check", type: "button", class: "primary", onclick: () => act("drills/check", {}, "Heal and check", next),
+    }, "Heal and check") : null,
+    element("button", { key: "stop", type: "button", onclick: () => act("drills/stop", {}, "Stop", next) }, "Stop"));
 }

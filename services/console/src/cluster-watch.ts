@@ -13,7 +13,7 @@ import { collectBriefRequests, requestsMax } from "@azimuth/operator/collect-req
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
-import type { DrillView } from "./drill-manager.ts";
+import type { DrillView } from "./drill-view.ts";
 import { EventLog, type LoggedEvent, type SeenFault } from "./event-log.ts";
 import { FaultHistoryReader, type FaultChanges } from "./fault-history.ts";
 import { secondsKept, TrafficLine, type TrafficSecond } from "./traffic-line.ts";

@@ -10,6 +10,8 @@
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
 //   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
 //   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/check, /api/drills/stop
+//   GET  /api/drills/runs  the latest drills, { runs: ListedDrill[] };  GET /api/drills/report/ID  the report of one
+//   POST /api/drills/progress, /api/drills/upload  what `azimuth drill run` reports about its drill
 //   POST /api/record   { after: { router: number } } → { records: RecordedRequests[] }, the routers' newer records;
 //                      { forMs } makes them record full requests for that long → { problems }
 //   POST /api/requests { operation, input } → DynamoDB's response to a request on a table or its items, signed here
@@ -110,6 +112,8 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): Console
     // The former name of /api/drills/check.
     "/api/drills/judge": () => drills.check(),
     "/api/drills/stop": () => drills.stop(),
+    "/api/drills/progress": (body) => drills.archive.takeProgress(body),
+    "/api/drills/upload": (body) => drills.archive.takeReportPart(body),
   };
   const getRoutes: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
     ...control.get,
@@ -123,6 +127,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): Console
     "/api/nodes": () => listCopies(deps.fetchJson, nodeSources()),
     "/api/drills": () => drills.list(),
     "/api/drills/report": () => drills.report(),
+    "/api/drills/runs": () => ({ status: 200, body: { runs: drills.archive.drills } }),
     "/health": () => ({ status: 200, body: { status: "ok" } }),
     "/metrics": async () =>
       ({ status: 200, body: await deps.metrics(), contentType: "text/plain; version=0.0.4; charset=utf-8" }),
@@ -136,6 +141,7 @@ export function createConsole(deps: ConsoleDeps, config: ConsoleConfig): Console
       return ownOf(actions, path)?.(body) ?? failure(404, `There is no action ${path.slice("/api/".length)}.`);
     }
     if (method !== "GET" && method !== "HEAD") return failure(405, `${method} is not served here.`);
+    if (path.startsWith("/api/drills/report/")) return drills.report(path.slice("/api/drills/report/".length));
     if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
     // Visitors reach the lab from the console's page, so build it now. Scripts and health checks do not ask for HTML.
     if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();

@@ -1,9 +1,9 @@
 // Starts, watches and stops drills for the page, one at a time: a built-in drill by its name, or a manual one. In a
 // manual drill, a built-in load or the user's application runs while the user injects faults and then asks for the
-// verdict. The drill code is loaded when the first drill starts.
+// verdict. The drill code is loaded when the first drill starts. Finished drills go to drill-archive.ts.
 import { depsOfCluster, type ReachableCluster } from "@azimuth/drills/cluster-deps.ts";
-import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
-import type { DrillPhase, TimedEvent } from "@azimuth/drills/drill-events.ts";
+import type { Drill } from "@azimuth/drills/drill.ts";
+import { stepTitles } from "@azimuth/drills/drill-stages.ts";
 import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
 import { builtInDrillAliases } from "@azimuth/drills/legacy-names.ts";
 import { loadNames } from "@azimuth/drills/load/load-names.ts";
@@ -14,8 +14,9 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { readDrillDocument } from "./control/drill-document.ts";
+import { DrillArchive } from "./drill-archive.ts";
+import { plannedMs, viewOf, type DrillRun, type DrillView } from "./drill-view.ts";
 import type { ServiceAccess } from "./service-access.ts";
-import { findingsOf, type Finding } from "./verdict-findings.ts";
 
 export interface DrillManagerDeps {
   readonly clock: Clock;
@@ -30,35 +31,13 @@ export interface DrillText {
   readonly text: string;
 }
 
-/** The running drill, or the last one. */
-export interface DrillView {
-  readonly name: string;
-  readonly description: string;
-  /** Whether the user injects the faults and asks for the verdict. */
-  readonly isByHand: boolean;
-  /** The built-in load, or null for the user's own application. */
-  readonly load: string | null;
-  readonly phase: DrillPhase;
-  /** A message that describes the current phase. */
-  readonly sentence: string;
-  readonly began: number;
-  /** The planned time of the verdict, or null for a manual drill. */
-  readonly until: number | null;
-  readonly outcome: DrillVerdict["outcome"] | null;
-  /** A summary of the verdict. */
-  readonly findings: readonly Finding[];
-}
-
-interface Run {
-  readonly drill: Drill;
-  readonly isByHand: boolean;
-  readonly began: number;
-  readonly running: RunningDrill;
+interface Run extends DrillRun {
+  readonly progress: RunningDrill;
   /** Ends the phase in which the user injects faults. */
   readonly checkNow: () => void;
-  phase: DrillPhase;
-  sentence: string;
-  verdict: DrillVerdict | undefined;
+  isHealing: boolean;
+  /** Resolves when the drill is in the archive. */
+  readonly archived: Promise<void>;
 }
 
 const perSecondDefault = 20;
@@ -66,38 +45,40 @@ const perSecondMax = 500;
 const manualPhases = { steadyMs: 3_000, recoveryMs: 5_000 } as const;
 /** The report's headers. Its styles and images are inline. */
 const reportHeaders = {
-  "content-security-policy": "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'",
+  "content-security-policy": "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; " +
+    "base-uri 'none'; form-action 'none'",
 };
 
 export class DrillManager {
   readonly #deps: DrillManagerDeps;
   readonly #cluster: ReachableCluster;
   readonly #access: ServiceAccess;
+  readonly archive: DrillArchive;
+  /** The console's own drill, while it runs. */
   #run: Run | undefined;
+  #runCount = 0;
+  #verdict: Promise<DrillVerdict> | undefined;
   #isStarting = false;
 
   constructor(deps: DrillManagerDeps, cluster: ReachableCluster, access: ServiceAccess) {
     this.#deps = deps;
     this.#cluster = cluster;
     this.#access = access;
+    this.archive = new DrillArchive(deps.clock);
   }
 
+  /** The running drill, or the last one. The console's own drill comes before one of the command line. */
   get view(): DrillView | null {
-    if (this.#run === undefined) return null;
-    const { drill, isByHand, began, phase, sentence, verdict } = this.#run;
-    return {
-      name: drill.name, description: drill.description, isByHand, load: drill.load?.name ?? null,
-      phase, sentence, began,
-      until: isByHand ? null : began + drill.steadyMs + lastEndMs(drill.steps) + drill.recoveryMs,
-      outcome: verdict?.outcome ?? null,
-      findings: verdict === undefined ? [] : findingsOf(verdict),
-    };
+    const { drills } = this.archive;
+    return this.#ownView() ?? drills.find(({ outcome }) => outcome === null) ?? drills[0] ?? null;
   }
 
   async list(): Promise<HttpReply> {
-    const drills = await this.#builtIn();
-    const shown = drills.map(({ name, drill }) => ({ name, description: drill.description }));
-    return { status: 200, body: { drills: shown, loads: loadNames } };
+    const drills = (await this.#builtIn()).map(({ name, drill }) => ({
+      name, description: drill.description, load: drill.load?.name ?? null, steps: stepTitles(drill),
+      plannedMs: plannedMs(drill),
+    }));
+    return { status: 200, body: { drills, loads: loadNames } };
   }
 
   /**
@@ -120,17 +101,19 @@ export class DrillManager {
       const service = await this.#access.open();
       if (typeof service === "string") return failure(503, service);
       const { startDrill } = await import("@azimuth/drills/run-drill.ts");
+      const { reportHtml } = await import("@azimuth/drills/report/report-html.ts");
       const deps = depsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster, service);
       const { promise: untilChecked, resolve: checkNow } = Promise.withResolvers<void>();
-      const watch = ({ event }: TimedEvent): void => this.#watch(event);
       const seeded = isSeed(seed) ? { ...drill, seed } : drill;
-      const running = startDrill(deps, seeded, isByHand ? { watch, meanwhile: () => untilChecked } : { watch });
-      const run: Run = {
-        drill, isByHand, running, checkNow, began: this.#deps.clock.wallNow(), phase: "preparing",
-        sentence: "Preparing.", verdict: undefined,
-      };
-      this.#run = run;
-      void running.verdict.then((verdict) => (run.verdict = verdict));
+      const progress = startDrill(deps, seeded, isByHand ? { meanwhile: () => untilChecked } : {});
+      const id = `console-${this.#deps.clock.wallNow()}-${++this.#runCount}`;
+      const run = { id, source: "console", drill, isByHand, progress, verdict: undefined } as const;
+      const archived = progress.verdict.then((verdict) => {
+        this.#run = undefined;
+        this.archive.add(viewOf({ ...run, verdict }, this.#deps.clock.wallNow()), () => reportHtml(verdict));
+      });
+      this.#verdict = archived.then(() => progress.verdict);
+      this.#run = { ...run, checkNow, archived, isHealing: false };
     } finally {
       this.#isStarting = false;
     }
@@ -139,41 +122,41 @@ export class DrillManager {
 
   /** Ends a manual drill: heals all faults, and produces the verdict once the cluster has recovered. */
   check(): HttpReply {
-    if (this.#run === undefined || !this.#run.isByHand || !this.#isRunning()) return nothingRuns;
-    this.#run.phase = "recovery";
-    this.#run.sentence = "Healing all faults.";
+    if (this.#run?.isByHand !== true) return nothingRuns;
+    this.#run.isHealing = true;
     this.#run.checkNow();
     return { status: 200, body: this.view };
   }
 
-  /** Stops the drill, and responds when all faults are healed. */
+  /** Stops the console's own drill, and responds when all faults are healed. */
   async stop(): Promise<HttpReply> {
-    if (this.#run === undefined || !this.#isRunning()) return nothingRuns;
-    await this.#run.running.stop();
-    return { status: 200, body: this.view };
+    if (this.#run === undefined) return nothingRuns;
+    const { id, progress, archived } = this.#run;
+    await Promise.all([progress.stop(), archived]);
+    return { status: 200, body: this.archive.drills.find((drill) => drill.id === id) };
   }
 
-  /** Resolves when the running drill has ended, with its verdict or that of the last one; undefined if none ran. */
+  /** Resolves when the console's own drill has ended, with its verdict or that of the last one; undefined if none ran. */
   verdict(): Promise<DrillVerdict> | undefined {
-    return this.#run?.running.verdict;
+    return this.#verdict;
   }
 
-  async report(): Promise<HttpReply> {
-    const verdict = this.#run?.verdict;
-    if (verdict === undefined) return failure(404, "There is no verdict yet.");
-    const { reportHtml } = await import("@azimuth/drills/report/report-html.ts");
-    return { status: 200, body: reportHtml(verdict), contentType: "text/html; charset=utf-8", headers: reportHeaders };
+  /** Returns the report of a drill; by default that of `view`. */
+  report(id?: string): HttpReply {
+    const body = this.archive.reportOf(id ?? this.view?.id ?? "");
+    if (body !== undefined) return { status: 200, body, contentType: "text/html; charset=utf-8", headers: reportHeaders };
+    return failure(404, id === undefined ? "There is no verdict yet." : "The console does not have this report.");
   }
 
   #isRunning(): boolean {
-    return this.#isStarting || (this.#run !== undefined && this.#run.verdict === undefined);
+    return this.#isStarting || this.#run !== undefined;
   }
 
-  #watch(event: TimedEvent["event"]): void {
-    // The first event arrives before the run is stored.
-    if (this.#run === undefined || event.kind !== "phase") return;
-    this.#run.phase = event.phase;
-    this.#run.sentence = event.message;
+  #ownView(): DrillView | undefined {
+    if (this.#run === undefined) return undefined;
+    const view = viewOf(this.#run, this.#deps.clock.wallNow());
+    const isHealing = this.#run.isHealing && ["preparing", "steady"].includes(view.phase);
+    return isHealing ? { ...view, phase: "recovery", sentence: "Healing all faults." } : view;
   }
 
   async #find(name: unknown): Promise<Drill | string> {

@@ -6,7 +6,7 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { FetchJson, FetchOptions, FetchResult } from "@azimuth/operator/http.ts";
 import type { ActionReply } from "@azimuth/operator/act-on-processes.ts";
 import { createConsole } from "../src/console.ts";
-import type { DrillView } from "../src/drill-manager.ts";
+import type { DrillView } from "../src/drill-view.ts";
 import { formatMembers, parseMembers } from "@azimuth/operator/members.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 
@@ -162,7 +162,8 @@ test("a manual drill runs until its verdict is asked for, one at a time, and its
   });
   const post = (path: string, body: unknown) => handler({ method: "POST", path, headers: {}, body });
   const get = (path: string) => handler({ method: "GET", path, headers: {}, body: undefined });
-  assert.deepEqual(((await get("/api/drills")).body as { drills: unknown }).drills, [{ name: "one", description: "It rests." }]);
+  assert.deepEqual(((await get("/api/drills")).body as { drills: unknown }).drills,
+    [{ name: "one", description: "It rests.", load: null, steps: [], plannedMs: 15_000 }]);
   assert.equal((await post("/api/drills", { load: "nothing" })).status, 400);
   assert.equal((await post("/api/drills", { name: "two" })).status, 400);
   for (const path of ["/api/drills/check", "/api/drills/judge"]) assert.equal((await post(path, {})).status, 409);

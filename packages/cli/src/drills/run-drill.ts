@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { depsOfCluster, depsOfConsole, type OutsideDeps } from "@azimuth/drills/cluster-deps.ts";
 import type { Drill } from "@azimuth/drills/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
@@ -14,14 +15,15 @@ import { verdictJson } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
-import { startDrill } from "@azimuth/drills/run-drill.ts";
+import { startDrill, type RunningDrill } from "@azimuth/drills/run-drill.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
 import { startRealProgram } from "@azimuth/operator/programs/real-program.ts";
 import { findDrill } from "./drill-files.ts";
+import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
 import { findService, remoteService } from "../find-service.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
-import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { CommandError } from "../command-error.ts";
 import { dataDirectory } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
@@ -51,17 +53,22 @@ const agentTimeoutMs = 6_000;
 export async function runDrill(context: CommandContext, command: RunDrill): Promise<number> {
   const { invocation, print } = context;
   const drill = withFlags(findDrill(invocation.folder, command.file), command);
-  const deps = withCommands(await openDeps(context, command), drill, context);
-  const verdict = await watchDrill(context, deps, drill);
+  const opened = await openDeps(context, command);
+  const deps = withCommands(opened.deps, drill, context);
+  let publishing: Promise<void> | undefined;
+  const verdict = await watchDrill(context, deps, drill, (running) => {
+    publishing = publishDrill(deps, opened.console, drill, running);
+  });
   print(verdictText(verdict, context));
   const folder = resolve(invocation.folder, command.reports ?? reportsDefault);
   print(`Report: ${invocation.shown(writeReports(folder, verdict))}\n`);
+  await publishing;
   return exitCodes[verdict.outcome];
 }
 
 async function openDeps(
   { invocation, environment }: CommandContext, { where }: RunDrill,
-): Promise<DrillDeps> {
+): Promise<{ readonly deps: DrillDeps; readonly console: ConsoleAddress }> {
   const directory = dataDirectory(invocation, where.data);
   const own: OutsideDeps = {
     clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory),
@@ -69,7 +76,8 @@ async function openDeps(
   };
   const console = consoleOf(where, environment);
   if (console !== undefined) {
-    return depsOfConsole(own, console.replace(/\/$/, ""), remoteService(environment));
+    const url = console.replace(/\/$/, "");
+    return { deps: depsOfConsole(own, url, remoteService(environment)), console: { url } };
   }
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
@@ -79,11 +87,14 @@ async function openDeps(
   if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
     throw new CommandError(`The local cluster is not running; \`${invocation.line("start", directory)}\` starts it.`);
   }
-  return depsOfCluster(own, cluster, findService(invocation, environment, where));
+  const login = cluster.inherited?.hasLogin ? environment["AZIMUTH_LOGIN"]
+    : cluster.tls?.isStrict ? makeLogin(tlsFolder(directory)) : undefined;
+  const deps = depsOfCluster(own, cluster, findService(invocation, environment, where));
+  return { deps, console: { url: cluster.console, login } };
 }
 
 async function watchDrill(
-  { print, columns }: CommandContext, deps: DrillDeps, drill: Drill,
+  { print, columns }: CommandContext, deps: DrillDeps, drill: Drill, onStart: (running: RunningDrill) => void,
 ): Promise<DrillVerdict> {
   const isTerminal = columns !== undefined;
   const began = deps.clock.wallNow();
@@ -97,6 +108,7 @@ async function watchDrill(
     return isTerminal ? print(`${erase}${time}  ${answered} completed, ${failed} failed${latency}`) : undefined;
   };
   const running = startDrill(deps, drill, { watch });
+  onStart(running);
   const removeHandlers = onInterrupt(() => {
     print("\nEnding the drill and healing its faults.\n");
     void running.stop();

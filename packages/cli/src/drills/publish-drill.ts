@@ -1,0 +1,48 @@
+// Sends the progress and the report of a drill to the cluster's console, whose Drills page shows them. The drill does
+// not depend on this: if the console is down or refuses, the terminal and the report files still have everything.
+import { viewOf } from "@azimuth/console/drill-view.ts";
+import type { Drill } from "@azimuth/drills/drill.ts";
+import type { DrillDeps } from "@azimuth/drills/drill-deps.ts";
+import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { reportHtml } from "@azimuth/drills/report/report-html.ts";
+import type { RunningDrill } from "@azimuth/drills/run-drill.ts";
+
+export interface ConsoleAddress {
+  readonly url: string;
+  /** NAME:PASSWORD, if the console asks for a login that is not in the URL. */
+  readonly login?: string | undefined;
+}
+
+const progressEveryMs = 1_000;
+const timeoutMs = 3_000;
+/** The characters of a report in one request. They take at most three bytes each, and the console accepts 64 KB. */
+const partLength = 20_000;
+
+/** Resolves when the drill has ended and the console has its report, or has failed to take it. */
+export async function publishDrill(
+  { clock, fetchJson, random }: Pick<DrillDeps, "clock" | "fetchJson" | "random">, { url, login }: ConsoleAddress,
+  drill: Drill, running: RunningDrill,
+): Promise<void> {
+  const id = `cli-${clock.wallNow()}-${random.integer(1_000_000)}`;
+  const headers = login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+  const post = async (path: string, body: object): Promise<boolean> => {
+    const reply = await fetchJson(`${url}/api/drills/${path}`, { method: "POST", body, headers, timeoutMs });
+    return reply.kind === "reply" && reply.status === 200;
+  };
+  const sendProgress = (verdict?: DrillVerdict): Promise<boolean> => post("progress",
+    viewOf({ id, source: "command line", isByHand: false, drill, progress: running, verdict }, clock.wallNow()));
+  // One request at a time, so that an old state cannot overtake a newer one.
+  let sending: Promise<unknown> | undefined;
+  const tick = (): void => void (sending ??= sendProgress().finally(() => (sending = undefined)));
+  tick();
+  const ticking = clock.every(progressEveryMs, tick);
+  const verdict = await running.verdict.catch(() => undefined);
+  ticking.cancel();
+  await sending;
+  if (verdict === undefined || !await sendProgress(verdict)) return;
+  const report = reportHtml(verdict);
+  for (let offset = 0; offset < report.length; offset += partLength) {
+    const text = report.slice(offset, offset + partLength);
+    if (!await post("upload", { id, offset, text, length: report.length })) return;
+  }
+}

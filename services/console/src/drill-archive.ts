@@ -1,0 +1,84 @@
+// Keeps the latest drills and their HTML reports in memory: those that the console has finished, and those that
+// `azimuth drill run` reports while it runs. A report arrives in parts, because the console's requests are small.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { parseView, type DrillView } from "./drill-view.ts";
+
+export interface ListedDrill extends DrillView {
+  readonly hasReport: boolean;
+}
+
+interface Entry {
+  view: DrillView;
+  /** The time of the last update, on the monotonic clock. */
+  updatedAt: number;
+  /** Returns the HTML report, once there is one. */
+  report: (() => string) | undefined;
+  /** The parts of the report that have arrived. */
+  uploaded: string;
+}
+
+const drillsMax = 20;
+const reportLengthMax = 2_000_000;
+/** The command line reports every second, but not while it computes the verdict. */
+const silenceMsMax = { running: 10_000, checking: 120_000 } as const;
+const ok = { status: 200, body: {} } as const;
+
+export class DrillArchive {
+  readonly #clock: Pick<Clock, "now">;
+  /** The drills in the order in which they were added. */
+  readonly #entryById = new Map<string, Entry>();
+
+  constructor(clock: Pick<Clock, "now">) {
+    this.#clock = clock;
+  }
+
+  /** The drills, newest first. */
+  get drills(): readonly ListedDrill[] {
+    return [...this.#entryById.values()]
+      .map((entry) => ({ ...this.#viewOf(entry), hasReport: entry.report !== undefined }))
+      .reverse();
+  }
+
+  reportOf(id: string): string | undefined {
+    return this.#entryById.get(id)?.report?.();
+  }
+
+  add(view: DrillView, report?: () => string): void {
+    this.#entryById.set(view.id, { view, updatedAt: this.#clock.now(), report, uploaded: "" });
+    for (const id of [...this.#entryById.keys()].slice(0, -drillsMax)) this.#entryById.delete(id);
+  }
+
+  /** Serves POST /api/drills/progress, whose body is a DrillView. */
+  takeProgress(body: unknown): HttpReply {
+    const view = parseView(body);
+    if (view === undefined) return failure(400, 'A drill needs an "id" that begins with cli-, a "name" and "began".');
+    const known = this.#entryById.get(view.id);
+    if (known === undefined) this.add(view);
+    else Object.assign(known, { view, updatedAt: this.#clock.now() });
+    return ok;
+  }
+
+  /** Serves POST /api/drills/upload: `{ id, offset, text, length }`, where `length` is that of the whole report. */
+  takeReportPart(body: unknown): HttpReply {
+    const entry = this.#entryById.get(stringAt(body, "id") ?? "");
+    if (entry?.view.source !== "command line") return failure(404, "No drill of the command line has this id.");
+    const [text, length] = [stringAt(body, "text"), numberAt(body, "length") ?? 0];
+    if (length > reportLengthMax) return failure(413, `A report has at most ${reportLengthMax} characters.`);
+    const offset = entry.uploaded.length;
+    if (text === null || numberAt(body, "offset") !== offset || offset + text.length > length) {
+      return failure(400, `Expected the "text" at "offset" ${offset}, within the report's "length".`);
+    }
+    entry.uploaded += text;
+    if (entry.uploaded.length === length) entry.report = () => entry.uploaded;
+    return ok;
+  }
+
+  #viewOf({ view, updatedAt }: Entry): DrillView {
+    const limitMs = silenceMsMax[view.phase === "judging" ? "checking" : "running"];
+    if (view.outcome !== null || this.#clock.now() - updatedAt <= limitMs) return view;
+    const sentence = "The command stopped reporting before the drill had a verdict.";
+    return { ...view, phase: "done", sentence, outcome: "none", findings: [{ sentence, tone: "plain" }] };
+  }
+}

@@ -1,0 +1,82 @@
+// A drill as the page shows it. The console builds this view for its own drills, and `azimuth drill run` builds and
+// sends it for the drills of the command line.
+import { lastEndMs, type Drill } from "@azimuth/drills/drill.ts";
+import type { DrillPhase } from "@azimuth/drills/drill-events.ts";
+import { stageStates, stagesOf, type DrillProgress, type DrillStage } from "@azimuth/drills/drill-stages.ts";
+import type { DrillVerdict } from "@azimuth/drills/drill-verdict.ts";
+import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { findingsOf, type Finding } from "./verdict-findings.ts";
+
+export interface DrillView {
+  /** Identifies this run. Its report is at /api/drills/report/ID. */
+  readonly id: string;
+  readonly source: "console" | "command line";
+  readonly name: string;
+  readonly description: string;
+  /** Whether the user injects the faults and asks for the verdict. */
+  readonly isByHand: boolean;
+  /** The built-in load, or null for the user's own application. */
+  readonly load: string | null;
+  readonly phase: DrillPhase;
+  /** A message that describes the current phase. */
+  readonly sentence: string;
+  readonly stages: readonly DrillStage[];
+  readonly began: number;
+  /** The planned time of the verdict, or null for a manual drill. */
+  readonly until: number | null;
+  readonly outcome: DrillVerdict["outcome"] | null;
+  /** A summary of the verdict. */
+  readonly findings: readonly Finding[];
+}
+
+export interface DrillRun extends Pick<DrillView, "id" | "source" | "isByHand"> {
+  readonly drill: Drill;
+  readonly progress: DrillProgress;
+  readonly verdict: DrillVerdict | undefined;
+}
+
+/** `now` is in milliseconds since 1970. */
+export function viewOf({ id, source, isByHand, drill, progress, verdict }: DrillRun, now: number): DrillView {
+  const phases = progress.events.flatMap(({ at, event }) => (event.kind === "phase" ? [{ at, ...event }] : []));
+  const { phase = "preparing", message = "Preparing." } = phases.at(-1) ?? {};
+  const stages = stagesOf(drill, progress, { now, isManual: isByHand });
+  const faults = stages.slice(2).filter(({ state }) => state === "running").map(({ title }) => title);
+  const measuredFrom = phases.find((each) => each.phase === "steady")?.at ?? now;
+  return {
+    id, source, isByHand, phase, stages, name: drill.name, description: drill.description,
+    load: drill.load?.name ?? null,
+    sentence: phase !== "faults" ? message : faults.length === 0 ? "No fault is active." : `${faults.join("; ")}.`,
+    began: phases[0]?.at ?? now,
+    until: isByHand ? null : measuredFrom + plannedMs(drill),
+    outcome: verdict?.outcome ?? null,
+    findings: verdict === undefined ? [] : findingsOf(verdict),
+  };
+}
+
+/** Returns the duration of a drill without its preparation and its checks. */
+export function plannedMs({ steadyMs, steps, recoveryMs }: Drill): number {
+  return steadyMs + lastEndMs(steps) + recoveryMs;
+}
+
+/** Reads a view that the command line has sent. Returns undefined if it has no valid id, name or start. */
+export function parseView(body: unknown): DrillView | undefined {
+  const [id, name, began] = [stringAt(body, "id"), stringAt(body, "name"), numberAt(body, "began")];
+  if (id === null || !/^cli-[\w-]{1,40}$/.test(id) || name === null || began === null) return undefined;
+  return {
+    id, name, began, source: "command line", isByHand: false, until: numberAt(body, "until"),
+    description: stringAt(body, "description") ?? "", load: stringAt(body, "load"),
+    sentence: stringAt(body, "sentence") ?? "",
+    phase: choiceAt(body, "phase", ["steady", "faults", "recovery", "judging", "done"]) ?? "preparing",
+    outcome: choiceAt(body, "outcome", ["passed", "failed", "none"]) ?? null,
+    stages: listAt(body, "stages").map((stage) => ({
+      title: stringAt(stage, "title") ?? "", state: choiceAt(stage, "state", stageStates) ?? "waiting",
+      elapsedMs: numberAt(stage, "elapsedMs") ?? 0, plannedMs: numberAt(stage, "plannedMs"),
+    })),
+    findings: listAt(body, "findings").map((finding) =>
+      ({ sentence: stringAt(finding, "sentence") ?? "", tone: choiceAt(finding, "tone", ["good", "bad"]) ?? "plain" })),
+  };
+}
+
+function choiceAt<const Choice extends string>(body: unknown, name: string, choices: readonly Choice[]) {
+  return choices.find((choice) => choice === stringAt(body, name));
+}

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.ts";
+import type { ListedDrill } from "@azimuth/console/drill-archive.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { modeOptions } from "../cluster/cluster-mode.ts";
@@ -76,4 +77,13 @@ recovery: 1s
   assert.ok(faults.some(({ fault }) => fault.kind === "answers"), "the faults of the earlier drills are kept");
   const answered = traffic.filter(({ from }) => from >= began - 1_000).reduce((sum, second) => sum + second.answered, 0);
   assert.ok(answered > 0 && traffic[0]!.from < began - 1_000, "the traffic of this drill and of the earlier ones is kept");
+});
+
+test("the console lists the drills of the command line, and serves the same reports", async () => {
+  const { runs: [last, before] } = await askConsole("/api/drills/runs") as { runs: readonly ListedDrill[] };
+  assert.deepEqual([last?.name, last?.source, before?.name, before?.outcome], ["five", "command line", "worker", "failed"]);
+  assert.deepEqual(last?.stages.slice(2, 4).map(({ title, state }) => [title, state]),
+    [["az-1 is killed for 0.3 s", "done"], ["az-2 is killed for 0.3 s", "done"]]);
+  const report = await fetch(new URL(`/api/drills/report/${last.id}`, readLocalCluster(data)?.console));
+  assert.equal(await report.text(), readFileSync(join(folder, "drill-reports", "five.html"), "utf8"));
 });

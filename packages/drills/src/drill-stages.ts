@@ -31,12 +31,15 @@ export function stepTitles({ steps }: Drill): readonly string[] {
 export function stagesOf(
   drill: Drill, { events, stepTimes }: DrillProgress, { now, isManual }: { now: number; isManual: boolean },
 ): readonly DrillStage[] {
-  const startOf = (phase: DrillPhase) => events.find(({ event }) => event.kind === "phase" && event.phase === phase)?.at;
-  const endOf = (phase: DrillPhase) => phases.slice(phases.indexOf(phase) + 1).map(startOf).find((at) => at !== undefined);
+  const startOf = (phase: DrillPhase) =>
+    events.find(({ event }) => event.kind === "phase" && event.phase === phase)?.at;
+  const endOf = (phase: DrillPhase) =>
+    phases.slice(phases.indexOf(phase) + 1).map(startOf).find((at) => at !== undefined);
   const stage = (title: string, plannedMs: number | null, began: number | undefined, ended: number | undefined) => {
     const state = began === undefined ? (ended === undefined ? "waiting" : "skipped")
       : ended === undefined ? "running" : "done";
-    return { title, state, plannedMs, elapsedMs: began === undefined ? 0 : Math.max(0, (ended ?? now) - began) } as const;
+    const elapsedMs = began === undefined ? 0 : Math.max(0, (ended ?? now) - began);
+    return { title, state, plannedMs, elapsedMs } as const;
   };
   const phaseStage = (phase: DrillPhase, title: string, plannedMs: number | null = null) =>
     stage(title, plannedMs, startOf(phase), endOf(phase));

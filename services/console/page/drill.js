@@ -1,5 +1,5 @@
-// The controls of a drill on the Cluster page, and the parts that the Drills page shares with it. In a manual drill, the
-// user starts a load, injects faults with any button on the page, and asks for the verdict.
+// The controls of a drill on the Cluster page, and the parts that the Drills page shares with it. In a manual drill,
+// the user starts a load, injects faults with any button on the page, and asks for the verdict.
 import { act } from "./actions.js";
 import { element } from "./dom.js";
 import { linkTo } from "./route.js";

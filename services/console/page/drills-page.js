@@ -59,7 +59,8 @@ function stageRow({ title, state, elapsedMs, plannedMs }) {
   const planned = plannedMs === null ? "" : durationText(plannedMs);
   const elapsed = durationText(Math.min(elapsedMs, plannedMs ?? Infinity));
   const time = {
-    waiting: planned, running: planned === "" ? elapsed : `${elapsed} of ${planned}`, done: msText(elapsedMs), skipped: "",
+    waiting: planned, running: planned === "" ? elapsed : `${elapsed} of ${planned}`,
+    done: msText(elapsedMs), skipped: "",
   }[state];
   // Without a value, a progress bar is indeterminate.
   const amount = plannedMs ? { max: String(plannedMs), value: String(Math.min(elapsedMs, plannedMs)) } : {};
@@ -101,7 +102,7 @@ function offerCards(offer, isBusy) {
       element("ul", { class: "built-in" }, ...offer.drills.map((drill) => builtInRow(drill, isBusy)))),
     element("section", { key: "manual", class: "card" },
       element("h2", {}, "Manual drill"),
-      element("p", {}, "A load or your own application runs while you inject faults. The verdict follows when you heal them."),
+      element("p", {}, "A load or your application runs while you inject faults. Heal them to get the verdict."),
       startForm(offer, page, isBusy)),
   ];
 }

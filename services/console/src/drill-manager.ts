@@ -136,7 +136,7 @@ export class DrillManager {
     return { status: 200, body: this.archive.drills.find((drill) => drill.id === id) };
   }
 
-  /** Resolves when the console's own drill has ended, with its verdict or that of the last one; undefined if none ran. */
+  /** Resolves with the verdict of the console's running drill, or of its last one; undefined if none ran. */
   verdict(): Promise<DrillVerdict> | undefined {
     return this.#verdict;
   }
@@ -144,8 +144,10 @@ export class DrillManager {
   /** Returns the report of a drill; by default that of `view`. */
   report(id?: string): HttpReply {
     const body = this.archive.reportOf(id ?? this.view?.id ?? "");
-    if (body !== undefined) return { status: 200, body, contentType: "text/html; charset=utf-8", headers: reportHeaders };
-    return failure(404, id === undefined ? "There is no verdict yet." : "The console does not have this report.");
+    if (body === undefined) {
+      return failure(404, id === undefined ? "There is no verdict yet." : "The console does not have this report.");
+    }
+    return { status: 200, body, contentType: "text/html; charset=utf-8", headers: reportHeaders };
   }
 
   #isRunning(): boolean {

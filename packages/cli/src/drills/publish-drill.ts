@@ -24,7 +24,8 @@ export async function publishDrill(
   drill: Drill, running: RunningDrill,
 ): Promise<void> {
   const id = `cli-${clock.wallNow()}-${random.integer(1_000_000)}`;
-  const headers = login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+  const headers: Record<string, string> = login === undefined ? {}
+    : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
   const post = async (path: string, body: object): Promise<boolean> => {
     const reply = await fetchJson(`${url}/api/drills/${path}`, { method: "POST", body, headers, timeoutMs });
     return reply.kind === "reply" && reply.status === 200;

@@ -45,7 +45,8 @@ function traceItem(finding: Finding, foundById: ReadonlyMap<string, Found>): Pic
 function historyOf({ table, key, requests }: Finding, foundById: ReadonlyMap<string, Found>): ItemHistory | undefined {
   for (const { requestId } of key === "" ? [] : requests) {
     const { record, segment } = foundById.get(requestId) ?? {};
-    const part = record && segment?.parsed.get(record)?.parts.find((each) => each.table.name === table && each.key === key);
+    const part = record && segment?.parsed.get(record)?.parts
+      .find((each) => each.table.name === table && each.key === key);
     if (part !== undefined) return segment?.items.get(part.item);
   }
   return undefined;

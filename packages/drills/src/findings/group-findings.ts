@@ -16,7 +16,8 @@ export function groupFindings(findings: readonly Finding[]): readonly FindingGro
   const groupByKey = new Map<string, (typeof groups)[number]>();
   for (const finding of findings) {
     const { type, table, fix, attributes } = finding;
-    const keys = (attributes.length === 0 ? [null] : attributes).map((name) => JSON.stringify([type, table, fix, name]));
+    const keys = (attributes.length === 0 ? [null] : attributes)
+      .map((name) => JSON.stringify([type, table, fix, name]));
     let group = keys.map((key) => groupByKey.get(key)).find((known) => known !== undefined);
     if (group === undefined) groups.push((group = { attributes: new Set(), members: [finding] }));
     else group.members.push(finding);

@@ -95,7 +95,7 @@ interface Addition {
 
 function findRepeatedChanges(traffic: Traffic): readonly Finding[] {
   const failures = findOwnFailures(traffic);
-  const failed = new Set(failures.map(({ applied }) => applied.request));
+  const failed = new Map(failures.map(({ applied, rejected }) => [applied.request, rejected]));
   const tables = new Set(failures.map(({ part }) => part.table.name));
   const additions = [...traffic.items.values()].filter(({ writes }) => tables.has(writes[0]?.part.table.name ?? ""))
     .flatMap(additionsIn);
@@ -107,8 +107,10 @@ function findRepeatedChanges(traffic: Traffic): readonly Finding[] {
       const usual = pairs.filter(({ first }) => !failed.has(first.write.request)).length;
       const distinct = new Set(all.map(({ text }) => text)).size;
       if (usual > repeatedShareMax * all.length || (all[0]?.isAmount === true && distinct < amountsMin)) return [];
-      return pairs.filter(({ first }) => failed.has(first.write.request))
-        .map(({ first, second }) => describeChange(first.write, second.write, first));
+      return pairs.flatMap(({ first, second }) => {
+        const rejected = failed.get(first.write.request);
+        return rejected === undefined ? [] : [describeChange([first.write, second.write], rejected, first)];
+      });
     });
 }
 
@@ -142,7 +144,9 @@ function additionsTo(
   return (membersOf({ type: "L", value: after.value.slice(known) }) ?? []).map((text) => ({ text, isAmount: false }));
 }
 
-function describeChange(first: ItemWrite, second: ItemWrite, { attribute, text }: Addition): Finding {
+function describeChange(
+  [first, second]: readonly [ItemWrite, ItemWrite], rejected: RequestRecord, { attribute, text }: Addition,
+): Finding {
   const { request, part: { table, key } } = first;
   return {
     type: "applied twice", level: "error", table: table.name, key, attributes: [attribute],
@@ -151,6 +155,6 @@ function describeChange(first: ItemWrite, second: ItemWrite, { attribute, text }
       `took that for a conflict, and added ${text} again ${laterText(request.ended, second.request.began)}.`,
     fix: "Give each change a unique id that is stored with it. After a failed condition, look for that id in the " +
       "item before you apply the change again.",
-    requests: [first, second].map((write) => showRequest(write.request)),
+    requests: [first.request, rejected, second.request].map((request) => showRequest(request)),
   };
 }

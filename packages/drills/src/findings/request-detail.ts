@@ -22,7 +22,9 @@ const expressionMembers = [
 const legacyMembers = [["KeyConditions", "where"], ["AttributeUpdates", "update"], ["Expected", "condition"]] as const;
 
 /** Returns undefined if the request's body was not recorded. `first` selects the action that leads a batch. */
-export function describeRequest(record: RequestRecord, first: (part: RequestPart) => boolean): RequestDetail | undefined {
+export function describeRequest(
+  record: RequestRecord, first: (part: RequestPart) => boolean,
+): RequestDetail | undefined {
   const { operation, input, output, pageEnd, status, replicas } = record;
   const request = parseObject(input);
   if (input === undefined || request === undefined) return undefined;
@@ -69,7 +71,8 @@ function responseTerms(operation: string, response: Json | undefined): readonly 
   const terms = [...itemTerm("item", item), ...itemTerm("attributes", Attributes)];
   if (operation === "GetItem" && item === undefined && !("__type" in response)) terms.push(["item", "none"]);
   if (Array.isArray(Items)) {
-    terms.push(["items", String(Items.length)], ...Items.slice(0, itemsShown).flatMap((each) => itemTerm("item", each)));
+    terms.push(["items", String(Items.length)]);
+    terms.push(...Items.slice(0, itemsShown).flatMap((each) => itemTerm("item", each)));
   }
   terms.push(...itemTerm("LastEvaluatedKey", LastEvaluatedKey));
   if (typeof NextToken === "string") terms.push(["NextToken", shortened(NextToken, 20)]);

@@ -80,7 +80,8 @@ consistent read had shown the item.</p>` : ""}`;
 
 /** Marks the attributes that differ from the previous state, and crosses out those that were removed. */
 function stateHtml(state: ItemState, previous: ItemState | undefined): string {
-  if (typeof state === "string") return `<span class="quiet">${state === "absent" ? "does not exist" : "unknown"}</span>`;
+  if (state === "absent") return "does not exist";
+  if (state === "unknown") return '<span class="quiet">unknown</span>';
   const before = typeof previous === "object" ? new Map(previous) : undefined;
   const kept = state.map(([name, text]) => {
     const earlier = before === undefined ? text : before.get(name);

@@ -67,7 +67,8 @@ ${notes.length === 0 ? "" : '<p>The <a href="#notes">notes</a> state the limits 
 
 function findingsPart(heading: string, prefix: string, groups: readonly FindingGroup[]): string {
   if (groups.length === 0) return "";
-  const shown = groups.slice(0, groupsMax).map((group, position) => findingGroupHtml(group, `${prefix}-${position + 1}`));
+  const shown = groups.slice(0, groupsMax)
+    .map((group, position) => findingGroupHtml(group, `${prefix}-${position + 1}`));
   const more = groups.length - shown.length;
   return `${heading}\n${shown.join("\n")}${more === 0 ? "" : `\n<p>The JSON report has ${more} more groups.</p>`}`;
 }

@@ -3,15 +3,15 @@
 export const reportStyle = `
   :root {
     color-scheme: light dark;
-    --ground: #fff; --text: #1c2430; --quiet: #566275; --line: #d9dfe8; --edge: #98a3b5; --blue: #2f6cb5; --red: #bd2a1e;
-    --amber: #e39a10; --orange: #925a00; --green: #1f7636; --shade: #fbeceb; --panel: #f4f6f9; --mark: #ffeaa6;
-    --on: #fff;
+    --ground: #fff; --text: #1c2430; --quiet: #566275; --line: #d9dfe8; --edge: #98a3b5; --blue: #2f6cb5;
+    --red: #bd2a1e; --amber: #e39a10; --orange: #925a00; --green: #1f7636; --shade: #fbeceb; --panel: #f4f6f9;
+    --mark: #ffeaa6;
   }
   @media screen and (prefers-color-scheme: dark) {
     :root {
       --ground: #141a22; --text: #e6ebf2; --quiet: #a0acbd; --line: #364152; --edge: #66748a; --blue: #6ea8ee;
       --red: #ff8175; --amber: #f0b445; --orange: #f0b445; --green: #6fce8a; --shade: #2f2026; --panel: #1c2430;
-      --mark: #54430f; --on: #141a22;
+      --mark: #54430f;
     }
   }
   body {
@@ -39,9 +39,10 @@ export const reportStyle = `
   .summary { margin: 1rem 0; padding: 1rem 1.25rem; background: var(--panel); border-left: .4rem solid var(--tone); }
   .summary h2 { margin: 0; font-size: 1.6rem; line-height: 1.3; }
   .outcome { color: var(--tone); }
-  .card { border: 1px solid var(--line); border-radius: .5rem; padding: 1rem clamp(.6rem, 2vw, 1.25rem); margin: 1rem 0; }
+  .card { border: 1px solid var(--line); border-radius: .5rem; padding: 1rem clamp(.6rem, 2vw, 1.25rem); }
+  .card + .card { margin-top: 1rem; }
   .fix { padding: .5rem .75rem; background: var(--panel); border-radius: .35rem; }
-  .pairs { display: grid; grid-template-columns: fit-content(13rem) minmax(0, 1fr); gap: .4rem 1.25rem; margin: .5rem 0; }
+  .pairs { display: grid; grid-template-columns: fit-content(13rem) minmax(0, 1fr); gap: .4rem 1.25rem; }
   .pairs dt { color: var(--quiet); }
   .pairs dd { margin: 0; line-height: 1.4; align-self: center; }
   .facts { display: flex; flex-wrap: wrap; gap: .75rem 2.5rem; margin: 0 0 1rem; }
@@ -55,7 +56,8 @@ export const reportStyle = `
   summary { cursor: pointer; padding: .15rem 0; }
   img { max-width: 100%; margin: .75rem 0; display: block; border-radius: .5rem; }
   .results { list-style: none; padding: 0; margin: .5rem 0; }
-  .results li { display: grid; grid-template-columns: 5.5rem minmax(0, 1fr); padding: .25rem 0; overflow-wrap: anywhere; }
+  .results li { display: grid; grid-template-columns: 5.5rem minmax(0, 1fr); padding: .25rem 0; }
+  .results div { overflow-wrap: anywhere; }
   .results b { font-weight: 650; }
   .good { color: var(--green); }
   .bad { color: var(--red); }

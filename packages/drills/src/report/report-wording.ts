@@ -26,7 +26,8 @@ export function headlineText({ assertions, guarantees }: DrillVerdict): string {
     const count = results.filter((each) => each.result === result).length;
     return count === 0 ? [] : [`${count} of ${results.length} ${noun}${results.length === 1 ? "" : "s"} ${result}`];
   };
-  const failures = [...counted(assertions, "assertion", "failed"), ...counted(guarantees, "database guarantee", "violated")];
-  const successes = [...counted(assertions, "assertion", "passed"), ...counted(guarantees, "database guarantee", "held")];
+  const noun = "database guarantee";
+  const failures = [...counted(assertions, "assertion", "failed"), ...counted(guarantees, noun, "violated")];
+  const successes = [...counted(assertions, "assertion", "passed"), ...counted(guarantees, noun, "held")];
   return (failures.length > 0 ? failures : successes).join(", ") || "Nothing failed";
 }

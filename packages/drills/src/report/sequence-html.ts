@@ -57,7 +57,9 @@ export const sequenceStyle = `
   .sequence .left.lost .arrow { width: 55%; margin-left: 45%; }
   .sequence.three .lost .arrow { width: 28%; }
   .sequence.three .left.lost .arrow { margin-left: 22%; }
-  .sequence li.lost .arrow::after { content: "×"; border: 0; top: -13px; margin: 0 -14px; font: 700 24px/1 sans-serif; }
+  .sequence li.lost .arrow::after {
+    content: "×"; border: 0; top: -13px; margin: 0 -14px; font: 700 24px/1 sans-serif;
+  }
   @media (min-width: 40.01rem) { .sequence:not(.three) .lost .label { padding-left: calc(45% + .9rem); } }
   @media (max-width: 40rem) {
     .sequence { --margin: 0rem; font-size: .9rem; }

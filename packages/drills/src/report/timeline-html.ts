@@ -45,8 +45,8 @@ function faultRows(faults: readonly InjectedFault[], x: Scale): string {
     .map(([name, own]) => ({ name: own.length === 1 ? name : `${name} (${own.length} times)`, own }));
   const rest = groups.length > faultRowsMax ? groups.splice(faultRowsMax - 1).flatMap(({ own }) => own) : [];
   if (rest.length > 0) groups.push({ name: `${rest.length} more faults`, own: rest });
-  return groups.map(({ name, own }) => `<div class="fault-row">${escaped(name)}<svg height="8" aria-hidden="true">` +
-    `<rect class="track" width="100%" height="8"/>${own.map((fault) => span("fault", fault, x, 8)).join("")}</svg></div>`)
+  return groups.map(({ name, own }) => `<div class="fault-row">${escaped(name)}<svg height="8" aria-hidden="true">
+<rect class="track" width="100%" height="8"/>${own.map((fault) => span("fault", fault, x, 8)).join("")}</svg></div>`)
     .join("\n");
 }
 
@@ -136,7 +136,9 @@ export const timelineStyle = `
   .timeline figcaption { color: var(--quiet); text-align: center; }
   .fault-row { margin-top: .35rem; overflow-wrap: anywhere; }
   .key { color: var(--quiet); }
-  .key::before { content: ""; display: inline-block; width: .8em; border-top: .8em solid var(--blue); margin-right: .4em; }
+  .key::before {
+    content: ""; display: inline-block; width: .8em; border-top: .8em solid var(--blue); margin-right: .4em;
+  }
   .key.retries::before { border-color: var(--amber); }
   .key.failed::before { border-color: var(--red); }
   .key.median::before, .key.p99::before { border-width: .2em; vertical-align: middle; }

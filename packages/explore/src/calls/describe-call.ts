@@ -1,10 +1,10 @@
 // Describes a call for a report: its keys and expressions, with the placeholders replaced by names and values.
+import { isJson, itemText, shortened, type Item } from "@azimuth/operator/data/item.ts";
 import {
-  isJson, itemText, shortened, valueText, type Item, type Json, type Value,
-} from "@azimuth/operator/data/item.ts";
+  expressionText, itemOf, partsOf, statementText, type RequestPart,
+} from "@azimuth/operator/data/request-parts.ts";
 import type { ExploreCall } from "../explore-types.ts";
 import type { Call } from "./call.ts";
-import { itemOf, objectsIn, partsOf, type RequestPart } from "./request-parts.ts";
 
 const partsShown = 4;
 const detailLengthMax = 300;
@@ -35,25 +35,15 @@ export function callTitle({ operation, tableNames, request }: Call): string {
 
 function partWords(part: RequestPart, keyNames: readonly string[]): readonly string[] {
   const { members } = part;
-  if (typeof members["Statement"] === "string") {
-    const parameters = [...objectsIn(members["Parameters"])];
-    return [members["Statement"].replaceAll(/\s+/g, " ").replaceAll("?", () => valueText(parameters.shift() ?? {}))];
-  }
+  if (typeof members["Statement"] === "string") return [statementText(members["Statement"], members)];
   const item = itemOf(part);
   const start = members["ExclusiveStartKey"];
   return [
     ...(item === undefined ? [] : [itemText(item, keyNames)]),
     ...expressions.flatMap(([name, prefix]) =>
-      (typeof members[name] === "string" ? [`${prefix}${resolved(members[name], members)}`] : [])),
+      (typeof members[name] === "string" ? [`${prefix}${expressionText(members[name], members)}`] : [])),
     ...(isJson(start) ? [`after ${itemText(start as Item, keyNames)}`] : []),
     ...(members["Limit"] === undefined ? [] : [`limit ${String(members["Limit"])}`]),
     ...(members["ConsistentRead"] === true ? ["(consistent)"] : []),
   ];
-}
-
-function resolved(expression: string, { ExpressionAttributeNames: names, ExpressionAttributeValues: values }: Json) {
-  return expression.replaceAll(/\s+/g, " ").trim().replaceAll(/[#:]\w+/g, (placeholder) => {
-    if (isJson(names) && placeholder in names) return String(names[placeholder]);
-    return isJson(values) && placeholder in values ? valueText(values[placeholder] as Value) : placeholder;
-  });
 }

@@ -5,7 +5,7 @@ import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
 import { conflictError } from "@azimuth/operations/transact-plan.ts";
 import { transactionCancelled } from "@azimuth/operations/transactions/transact-reply.ts";
 import { isItemCall, type Call } from "../calls/call.ts";
-import { partsOf } from "../calls/request-parts.ts";
+import { partsOf } from "@azimuth/operator/data/request-parts.ts";
 import { errorResponse, parseJson, responseText } from "../calls/responses.ts";
 import type { HttpResponse, Reply } from "../explore-deps.ts";
 import type { FaultDefinition } from "./fault.ts";

@@ -2,7 +2,7 @@
 // a batch of stream records that is delivered twice.
 import { withoutLiterals } from "../calls/call-shape.ts";
 import type { Call } from "../calls/call.ts";
-import { objectsIn } from "../calls/request-parts.ts";
+import { objectsIn } from "@azimuth/operator/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
 import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";
 import type { Next } from "../sandbox/session.ts";

@@ -3,7 +3,7 @@
 // a scratch table with an earlier state and sends the read there, so the cluster itself evaluates keys, filters and
 // indexes.
 import { mayShareItem, type Call } from "../calls/call.ts";
-import { partsOf, statementTable } from "../calls/request-parts.ts";
+import { partsOf, statementTable } from "@azimuth/operator/data/request-parts.ts";
 import { jsonResponse, resultOf } from "../calls/responses.ts";
 import { writesBetween, type Database, type Items, type Table } from "@azimuth/operator/data/database.ts";
 import { canonical, type Item, type Json } from "@azimuth/operator/data/item.ts";

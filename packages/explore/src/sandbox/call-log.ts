@@ -2,7 +2,7 @@
 // finds the tables and keys, and gives each call its name.
 import type { Call, CallName } from "../calls/call.ts";
 import { shapeOf } from "../calls/call-shape.ts";
-import { accessOf, itemOf, partsOf } from "../calls/request-parts.ts";
+import { accessOf, itemOf, partsOf } from "@azimuth/operator/data/request-parts.ts";
 import type { Database, Table } from "@azimuth/operator/data/database.ts";
 import { keyOf, type Json } from "@azimuth/operator/data/item.ts";
 

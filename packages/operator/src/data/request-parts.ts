@@ -1,7 +1,9 @@
 // Splits a DynamoDB request into its actions, one for each item or statement, so that single requests, batches,
 // transactions and PartiQL can be treated alike. The request may be invalid: nothing here throws for a wrong type.
-import { isJson, type Item, type Json } from "@azimuth/operator/data/item.ts";
-import type { Access } from "./call.ts";
+import { isJson, valueText, type Item, type Json, type Value } from "./item.ts";
+
+/** "definition" creates, alters or deletes a table. "other" neither reads nor writes items. */
+export type Access = "read" | "write" | "definition" | "other";
 
 export interface RequestPart {
   /** For example "Put", "Update" or "SELECT". */
@@ -53,6 +55,21 @@ export function partsOf(operation: string, request: Json): readonly RequestPart[
 export function itemOf({ members }: RequestPart): Item | undefined {
   const item = members["Key"] ?? members["Item"];
   return isJson(item) ? item as Item : undefined;
+}
+
+/** Returns an expression on one line, with its placeholders replaced by their names and values. */
+export function expressionText(expression: string, members: Json): string {
+  const { ExpressionAttributeNames: names, ExpressionAttributeValues: values } = members;
+  return expression.replaceAll(/\s+/g, " ").trim().replaceAll(/[#:]\w+/g, (placeholder) => {
+    if (isJson(names) && placeholder in names) return String(names[placeholder]);
+    return isJson(values) && placeholder in values ? valueText(values[placeholder] as Value) : placeholder;
+  });
+}
+
+/** Returns a PartiQL statement on one line, with its parameters in place. */
+export function statementText(statement: string, members: Json): string {
+  const parameters = [...objectsIn(members["Parameters"])];
+  return statement.replaceAll(/\s+/g, " ").replaceAll("?", () => valueText(parameters.shift() ?? {}));
 }
 
 export function objectsIn(list: unknown): readonly Json[] {

@@ -1,0 +1,36 @@
+// Builds the verdict of synthetic traffic (fixtures.ts), for tests of the reports.
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { DrillVerdict } from "../src/drill-verdict.ts";
+import { addExamples } from "../src/findings/add-examples.ts";
+import { detectFindings } from "../src/findings/detect-findings.ts";
+import { computeCallStats } from "../src/verdict/call-stats.ts";
+import { callsOf } from "../src/verdict/calls.ts";
+import { computeTimeline } from "../src/verdict/time-buckets.ts";
+import { key, request, start, traffic } from "./fixtures.ts";
+
+export const add = { ...key(), UpdateExpression: "ADD n :one", ExpressionAttributeValues: { ":one": { N: "1" } } };
+
+const cart = (...more: readonly string[]) =>
+  ({ id: { S: "cart" }, lines: { L: [..."abcdefg", ...more].map((S) => ({ S })) } });
+
+export const lostUpdate: readonly RequestRecord[] = [
+  request(2_000, "GetItem", { ...key("cart"), ConsistentRead: true }, { output: { Item: cart() } }),
+  request(2_020, "PutItem", { TableName: "Things", Item: cart("theirs") }),
+  request(2_040, "PutItem", { TableName: "Things", Item: cart("mine") }),
+];
+
+export function verdictOf(requests: readonly RequestRecord[]): DrillVerdict {
+  const [calls, seen] = [callsOf(requests), traffic(requests)];
+  const times = { began: start, faultsBegan: start + 500, faultsEnded: start + 2_500, ended: start + 4_000 };
+  const findings = addExamples(detectFindings(seen), [seen]);
+  return {
+    version: 1, seed: 4711, outcome: "failed", why: null, times, findings,
+    warnings: [], application: null, faults: [], guarantees: [], events: [], notes: [],
+    assertions: [
+      { name: "p99 latency is at most 1 s", result: "passed", actual: "65 ms" },
+      { name: "no findings", result: "failed", actual: `${findings.length} found` },
+    ],
+    drill: { name: "test", description: "", load: undefined, steadyMs: 0, recoveryMs: 0, steps: [], assertions: [] },
+    stats: computeCallStats(calls, times), timeline: computeTimeline(calls, times),
+  };
+}

@@ -33,7 +33,8 @@ test("a running drill names its active fault, and a stopped one marks the stages
 
 test("a report is served only when all its parts have arrived in order", () => {
   const archive = new DrillArchive({ now: () => 0 });
-  const upload = (offset: number, text: string, more = {}) => archive.takeReportPart({ id: "cli-1", offset, text, length: 4, ...more }).status;
+  const upload = (offset: number, text: string, more = {}) =>
+    archive.takeReportPart({ id: "cli-1", offset, text, length: 4, ...more }).status;
   assert.equal(upload(0, "ab"), 404);
   for (const bad of [undefined, { ...midway(), id: "../x" }, { id: "cli-1" }]) assert.equal(archive.takeProgress(bad).status, 400);
   assert.equal(archive.takeProgress(midway()).status, 200);

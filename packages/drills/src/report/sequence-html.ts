@@ -52,8 +52,8 @@ export const sequenceStyle = `
   .request .arrow { border-top-style: solid; color: var(--text); }
   .error .arrow, .lost .arrow, .error b, .lost b { color: var(--red); }
   .arrow::after { content: ""; position: absolute; top: -7px; border: 6px solid transparent; }
-  .left.request .arrow::after, .right:not(.request) .arrow::after { right: 0; border-left: 11px solid; border-right: 0; }
-  .right.request .arrow::after, .left:not(.request) .arrow::after { left: 0; border-right: 11px solid; border-left: 0; }
+  :is(.left.request, .right:not(.request)) .arrow::after { right: 0; border-left: 11px solid; border-right: 0; }
+  :is(.right.request, .left:not(.request)) .arrow::after { left: 0; border-right: 11px solid; border-left: 0; }
   .sequence .left.lost .arrow { width: 55%; margin-left: 45%; }
   .sequence.three .lost .arrow { width: 28%; }
   .sequence.three .left.lost .arrow { margin-left: 22%; }

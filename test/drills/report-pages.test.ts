@@ -1,0 +1,81 @@
+// Opens the HTML reports of a drill and of a fault search in Chromium, with long texts that contain markup.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { reportHtml } from "@azimuth/drills/report/report-html.ts";
+import type { ExploreFinding } from "@azimuth/explore/explore-types.ts";
+import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
+import { lostThenRepeated, put, request, start } from "../../packages/drills/test/fixtures.ts";
+import { add, lostUpdate, verdictOf } from "../../packages/drills/test/sample-verdict.ts";
+import { assertAccessible } from "../../services/console/test/accessibility.ts";
+import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
+
+const markup = '"><u>x</u>';
+const long = `${markup}${"w".repeat(90)}`;
+
+function drillReport(): string {
+  const update = { ...add, ConditionExpression: "#m <> :m", ExpressionAttributeNames: { "#m": long } };
+  const values = { ...add.ExpressionAttributeValues, ":m": { S: markup } };
+  const verdict = verdictOf([
+    request(0, "PutItem", put(5, { [long]: { S: markup } })), ...lostUpdate,
+    ...[600, 900].flatMap((at) => lostThenRepeated(at, "UpdateItem", { ...update, ExpressionAttributeValues: values })),
+  ].map((each) => ({ ...each, client: long })));
+  return reportHtml({
+    ...verdict, drill: { ...verdict.drill, name: long, description: long }, warnings: verdict.findings.slice(0, 1), notes: [long],
+    faults: Array.from({ length: 12 }, (_, number) => ({
+      fault: `${long} responses to 20 % of the UpdateItem requests on Things are lost (${number})`, processes: [],
+      began: start + number * 300, ended: start + number * 300 + 200, touched: number,
+    })),
+    guarantees: [{ name: "reads and writes are linearizable", result: "held", message: long, pictures: [] }],
+    application: { command: long, output: long, code: 0, signal: null, exitedAt: null },
+  });
+}
+
+function searchReport(): string {
+  const call = { number: 1, title: `UpdateItem on ${long}`, details: [long], attempts: ["applied, response lost", "ok"] };
+  const finding = (id: string, summary: string): ExploreFinding => ({
+    id, summary, level: "violation", symptom: "check-failed", faults: [{ kind: "lost-response", description: long, call }],
+    following: [{ ...call, number: 2, attempts: ["InternalServerError"] }], followingCount: 3, itemCount: 1,
+    items: [{ table: long, expected: long, found: null }], lines: { expected: [long], found: [] }, output: long, checkOutput: long,
+    fix: long, sameEffect: [], key: id, isAccepted: false,
+  });
+  return exploreHtml({
+    version: 1, command: long, outcome: "violations", exitCode: 1, error: null, stopped: null, masked: [long], notes: [long],
+    findings: [finding("a", long), finding("b", long), finding("c", "The check failed.")],
+    coverage: [{ call, attempts: [{ id: markup, faults: ["lost-response"], result: "violation", reason: null }] }],
+    runs: 4, durationMs: 900, commandMs: 500, overheadMs: 100,
+  }, { replayCommand: (id) => `azimuth explore --replay ${id}` });
+}
+
+/** Returns the pairs of visible texts whose boxes overlap, and the texts that leave the page. */
+const findOverlaps = `(() => {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), boxes = [];
+  while (walker.nextNode()) {
+    const node = walker.currentNode, range = document.createRange();
+    if (node.data.trim() === "" || node.parentElement.closest(".unseen")) continue;
+    range.selectNodeContents(node);
+    for (const box of range.getClientRects()) boxes.push({ node, box, text: node.data.slice(0, 30) });
+  }
+  const shared = (one, other, from, to) => Math.min(one[to], other[to]) - Math.max(one[from], other[from]);
+  return boxes.flatMap((one, position) => one.box.left < 0 ? [one.text] : boxes.slice(0, position)
+    .filter(({ node, box }) => node !== one.node && shared(one.box, box, "left", "right") > 1 && shared(one.box, box, "top", "bottom") > 3)
+    .map(({ text }) => text + " | " + one.text));
+})()`;
+
+test("the reports are accessible, escape users' text, load nothing, and no label overprints another", needsBrowser, async (context) => {
+  const browser = await openBrowser();
+  context.after(() => browser.close());
+  for (const [name, html, cards] of [["drill", drillReport(), 3], ["search", searchReport(), 2]] as const) {
+    const page = await browser.newPage();
+    const requested: string[] = [];
+    page.on("request", (each) => requested.push(each.url()));
+    await page.setContent(html);
+    await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
+    assert.deepEqual([await page.locator("u, script").count(), await page.locator(".card .sequence").count()], [0, cards], name);
+    for (const width of [1_440, 360]) {
+      await page.setViewportSize({ width, height: 900 });
+      await assertAccessible(page, `the ${name} report at ${width} px`);
+      assert.deepEqual(await page.evaluate(findOverlaps), [], `the ${name} report at ${width} px`);
+    }
+    assert.deepEqual(requested, []);
+  }
+});

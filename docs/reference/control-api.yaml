@@ -24,6 +24,9 @@ x-internal-routes:
   - POST /api/record
   - POST /api/requests
   - POST /api/drills/judge
+  - GET /api/drills/runs
+  - POST /api/drills/progress
+  - POST /api/drills/upload
 
 paths:
   /health:

@@ -84,7 +84,8 @@ function reportsCard(drills) {
 function reportRow(drill, position) {
   const { id, name, began, source, outcome, hasReport } = drill;
   const { tone, words } = outcomes[outcome ?? "none"];
-  return element("div", { key: id, class: "report" },
+  // The key changes when a newer report arrives, which collapses this one.
+  return element("div", { key: position === 0 ? `${id} newest` : id, class: "report" },
     element("details", { open: position === 0 },
       element("summary", {}, element("strong", { class: tone }, words), " ", element("strong", {}, name), " ",
         element("span", { class: "quiet" }, `${clockText(began)}, from the ${source}`)),

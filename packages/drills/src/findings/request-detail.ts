@@ -29,11 +29,15 @@ export function describeRequest(
   const request = parseObject(input);
   if (input === undefined || request === undefined) return undefined;
   const isSingle = !/^(Batch|Transact|ExecuteTransaction)/.test(operation);
-  const parts = partsOf(operation, request).toSorted((one, other) => Number(first(other)) - Number(first(one)));
+  const inOrder = partsOf(operation, request);
+  const parts = inOrder.toSorted((one, other) => Number(first(other)) - Number(first(one)));
   const token = request["ClientRequestToken"];
   const terms = [
-    ...parts.slice(0, partsShown).flatMap((part): readonly Term[] =>
-      [[isSingle ? "table" : part.action, part.table ?? ""], ...termsOf(part)]),
+    ...parts.slice(0, partsShown).flatMap((part): readonly Term[] => [
+      isSingle ? ["table", part.table ?? ""]
+        : [`action ${inOrder.indexOf(part) + 1}`, `${part.action} on ${part.table}`],
+      ...termsOf(part),
+    ]),
     ...(parts.length > partsShown ? [["and", `${parts.length - partsShown} more`] as const] : []),
     ...(typeof token === "string" ? [["token", token] as const] : []),
   ];

@@ -37,7 +37,9 @@ function messagesOf(requests: readonly ShownRequest[]): readonly SequenceMessage
   const own = requests.findLast(({ isOtherCall }) => isOtherCall !== true)?.client;
   const timed = requests.flatMap(({ what, end, began, ended, client, isOtherCall, detail }, position) => {
     const side = isOtherCall === true || client !== own ? "right" : "left";
-    const twin = requests.findIndex((other) => detail !== undefined && other.detail?.input === detail.input);
+    // Bodies that were cut may differ further on.
+    const twin = detail?.input.endsWith("…") === false
+      ? requests.findIndex((other) => other.detail?.input === detail.input) : position;
     const terms = detail === undefined ? [["body", "not recorded"] as const]
       : twin < position ? [["body", `the same as in request ${twin + 1}`] as const] : detail.request;
     const isLost = /response lost|disconnected/.test(end);

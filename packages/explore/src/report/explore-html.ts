@@ -10,9 +10,11 @@ import { attemptName, effortText, faultsText, plural, reasonsFor, resultText, ty
 type Group = readonly [ExploreFinding, ...ExploreFinding[]];
 
 const rowsMax = 500;
+const openLinesMax = 8;
 /** A call with more attempts is drawn with its first ones and its last. */
 const attemptsShown = 3;
 const style = `
+  dd details { margin: 0; }
   .item + .item { margin-top: .5rem; }
   .call code, .item code { display: block; }
   table { width: 100%; table-layout: fixed; }
@@ -22,7 +24,7 @@ const style = `
   .tag.violation { color: var(--red); border-color: var(--red); font-weight: 650; }
   .tag.difference { border-color: var(--amber); border-width: 2px; font-weight: 650; }
   .tag.untested { border-style: dashed; color: var(--quiet); }
-  .results li { grid-template-columns: 6rem minmax(0, 1fr); }
+  .results li { grid-template-columns: 6.5rem minmax(0, 1fr); }
 `;
 const outcomeClasses = { passed: "passed", violations: "failed", differences: "differences", error: "none" } as const;
 
@@ -84,7 +86,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
       `<div class="item">${escaped(table)}${pair([expected ?? "no item"], [found ?? "no item"])}</div>`).join("") +
       more(itemCount - items.length, "item")],
     ["Printed", printed === "" ? "" : `<div class="item">${printed}</div>`],
-    ["Output", pre(finding.output)], ["Check", pre(finding.checkOutput)],
+    ["Output", outputHtml(finding.output)], ["Check", outputHtml(finding.checkOutput)],
     ["Replay", pre(replayCommand(finding.id))], ["Similar", pre(finding.sameEffect.join("\n"))],
     ["Same outcome", others.map((other) =>
       `<div class="item">${escaped(faultsText(other))}${pre(replayCommand(other.id))}</div>`).join("")],
@@ -116,6 +118,12 @@ function messagesOf({ faults, following }: ExploreFinding): readonly SequenceMes
       { ...request, side: "left", kind: "request" }, { margin: "", side: "left", kind, title: result, terms: [] },
     ] as const;
   }));
+}
+
+/** Collapses a long output. */
+function outputHtml(text: string | null): string {
+  const { length } = (text ?? "").split("\n");
+  return length <= openLinesMax ? pre(text) : `<details><summary>${length} lines</summary>${pre(text)}</details>`;
 }
 
 function pre(text: string | null): string {

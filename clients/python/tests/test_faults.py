@@ -29,6 +29,11 @@ def test_the_end_of_a_block_leaves_other_faults_and_accepts_a_healed_one(azimuth
         assert azimuth.faults() == []
 
 
+def test_a_restart_leaves_nothing_to_heal(azimuth: Cluster) -> None:
+    with azimuth.fault("restart", "az-1"):
+        assert azimuth.faults() == []
+
+
 def test_only_the_chosen_response_is_lost(azimuth: Cluster, orders: Any) -> None:
     with azimuth.lose_response("UpdateItem", nth=2):
         for _ in range(3):
@@ -59,9 +64,9 @@ def test_an_error_affects_the_matching_requests(azimuth: Cluster, orders: Any, m
 
 
 def test_a_response_is_delayed(azimuth: Cluster, orders: Any) -> None:
-    with azimuth.delay_responses("PutItem", ms=50):
+    with azimuth.delay_responses("put_item", ms=50):
         orders.put_item(Item={"id": "a"})
-    assert [each.fault for each in azimuth.requests("PutItem")] == ["late"]
+    assert [(each.fault, each.output) for each in azimuth.requests("put_item")] == [("late", {})]
 
 
 def test_an_invalid_fault_raises_the_message_of_the_cluster(azimuth: Cluster) -> None:

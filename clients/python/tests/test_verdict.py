@@ -6,7 +6,7 @@ import pytest
 from botocore.exceptions import ClientError
 
 from helpers import increment
-from pytest_azimuth import AzimuthError, Cluster
+from pytest_azimuth import AzimuthError, AzimuthWarning, Cluster
 
 
 def test_an_unchecked_verdict_gives_its_findings(azimuth: Cluster, orders: Any) -> None:
@@ -24,6 +24,13 @@ def test_an_ignored_finding_passes(azimuth: Cluster, orders: Any) -> None:
     with azimuth.verdict(ignore=[{"attribute": "n"}]) as verdict, azimuth.lose_response():
         increment(orders)
     assert verdict.result == "passed"
+
+
+def test_a_suspicion_passes_with_a_warning(azimuth: Cluster, orders: Any) -> None:
+    for name in "abcd":
+        orders.put_item(Item={"id": name, "text": "x" * 390_000})
+    with pytest.warns(AzimuthWarning, match="ignored page"), azimuth.verdict():
+        assert "LastEvaluatedKey" in orders.scan()
 
 
 def test_a_fault_that_affected_nothing_does_not_pass(azimuth: Cluster, orders: Any) -> None:

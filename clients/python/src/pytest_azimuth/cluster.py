@@ -7,7 +7,7 @@ from typing import Literal, TypedDict
 
 from .address import Address
 from .control import Control
-from .faults import FaultMethods
+from .faults import FaultMethods, operation_name
 from .request_log import Request, RequestLog
 from .snapshots import Snapshot, Snapshots
 from .verdict import Verdict
@@ -73,7 +73,7 @@ class Cluster(FaultMethods):
     def requests(self, operation: str | None = None, *, table: str | None = None) -> list[Request]:
         """Returns the matching requests since the start of the test, one for each attempt."""
         __tracebackhide__ = True
-        return self._log.read(operation, table)
+        return self._log.read(operation_name(operation), table)
 
     def reset(self, tables: Literal["empty", "drop", "keep"] = "empty") -> None:
         """Heals all faults, and empties, deletes or keeps all tables."""

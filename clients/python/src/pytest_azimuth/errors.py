@@ -1,4 +1,4 @@
-"""The plugin's exception."""
+"""The plugin's exception and its warning."""
 
 from __future__ import annotations
 
@@ -9,3 +9,7 @@ class AzimuthError(Exception):
     def __init__(self, message: str, status: int | None = None) -> None:
         super().__init__(message)
         self.status = status
+
+
+class AzimuthWarning(UserWarning):
+    """A verdict has passed, but the traffic looks suspicious."""

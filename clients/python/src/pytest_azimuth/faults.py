@@ -31,7 +31,8 @@ class Selection(TypedDict, total=False):
 class Fault:
     """An injected fault. As a context manager, it is healed at the end of the block."""
 
-    id: str
+    id: str | None
+    """None for a fault that is over when it has been injected, such as a restart."""
     processes: tuple[str, ...]
     """The affected processes, such as the node that "leader of Orders" stood for."""
     _control: Control = field(repr=False, compare=False)
@@ -39,7 +40,8 @@ class Fault:
     def heal(self) -> None:
         """Ends the fault, unless it has ended already."""
         __tracebackhide__ = True
-        self._control.remove("/api/heal", {"id": self.id})
+        if self.id is not None:
+            self._control.remove("/api/heal", {"id": self.id})
 
     def __enter__(self) -> Fault:
         return self
@@ -59,7 +61,7 @@ class FaultMethods:
         __tracebackhide__ = True
         members = {_camel_case(name): value for name, value in parameters.items()}
         reply = self._control.call("POST", "/api/faults", {**members, "kind": kind, "target": target})
-        return self._fault_of(reply["faults"][0])
+        return self._fault_of(reply["faults"][0]) if reply["faults"] else Fault(None, (), self._control)
 
     def kill(self, target: str, *, for_ms: float | None = None) -> Fault:
         """Crashes the target, as a power failure does. Healing starts it again."""
@@ -125,10 +127,15 @@ class FaultMethods:
 
     def _responses(self, effect: str, operation: str | None, selection: Selection, ms: float | None = None) -> Fault:
         __tracebackhide__ = True
-        return self.fault("responses", None, effect=effect, operation=operation, ms=ms, **selection)
+        return self.fault("responses", None, effect=effect, operation=operation_name(operation), ms=ms, **selection)
 
     def _fault_of(self, listed: dict[str, Any]) -> Fault:
         return Fault(listed["id"], tuple(listed["processes"]), self._control)
+
+
+def operation_name(name: str | None) -> str | None:
+    """Returns DynamoDB's name of an operation, which may be given as boto3's: PutItem for put_item."""
+    return _camel_case(f"_{name}") if name else name
 
 
 def _camel_case(name: str) -> str:

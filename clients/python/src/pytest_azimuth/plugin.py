@@ -106,7 +106,8 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
 def pytest_runtest_call_search(item: pytest.Item) -> None:
     """Runs after pytest's own implementation of the hook, and so only if the test has passed."""
     marker = item.get_closest_marker(MARKER)
-    if marker is None or is_under_search():
+    # The failure of a unittest.TestCase is recorded instead of raised.
+    if marker is None or is_under_search() or getattr(item, "_excinfo", None):
         return
     try:
         command, arguments = azimuth_command(item.config), search_arguments(item, marker)

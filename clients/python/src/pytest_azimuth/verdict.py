@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
 from .control import Control
-from .errors import AzimuthError
+from .errors import AzimuthError, AzimuthWarning
 
 
 @dataclass(frozen=True)
@@ -69,6 +70,9 @@ class Verdict:
             self._show(self.text)
         elif self._check and self.result != "passed":
             raise AssertionError(f"{self._summary()}\n\n{self.text}")
+        elif self._check:
+            for each in {(each.type, each.table): each for each in self.warnings}.values():
+                warnings.warn(f"{each.type}: {each.message} Fix: {each.fix}", AzimuthWarning, stacklevel=2)
 
     @property
     def result(self) -> Literal["passed", "failed", "inconclusive"]:

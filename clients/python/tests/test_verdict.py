@@ -33,6 +33,16 @@ def test_a_suspicion_passes_with_a_warning(azimuth: Cluster, orders: Any) -> Non
         assert "LastEvaluatedKey" in orders.scan()
 
 
+def test_unprocessed_items_at_the_end_of_a_block_are_found(azimuth: Cluster, orders: Any) -> None:
+    puts = [{"PutRequest": {"Item": {"id": name}}} for name in "ab"]
+    with azimuth.verdict(), azimuth.fault("responses", effect="partial", nth=1), orders.batch_writer() as batch:
+        batch.put_item({"id": "c"})
+        batch.put_item({"id": "d"})
+    failure = pytest.raises(AssertionError, match=r"^left unprocessed on Orders")
+    with failure, azimuth.verdict(), azimuth.fault("responses", effect="partial"):
+        orders.meta.client.batch_write_item(RequestItems={"Orders": puts})
+
+
 def test_a_fault_that_affected_nothing_does_not_pass(azimuth: Cluster, orders: Any) -> None:
     with pytest.raises(AssertionError, match=r"^No verdict"), azimuth.verdict(), azimuth.lose_response("DeleteItem"):
         increment(orders)

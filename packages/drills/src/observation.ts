@@ -1,8 +1,9 @@
 // An observation records an application's traffic and the injected faults between two points in time, and then gives
 // the same verdict as a drill. A test opens one, runs its application, injects faults itself, and asks for the verdict.
 //
-// It has no steady state and no recovery phase, so it never waits for a fixed time. It waits only for the requests that
-// are still in progress at its end: a write that is missing from the log would make later reads look wrong.
+// It has no steady state and no recovery phase. At its end it waits for the requests that are still in progress,
+// because a write that is missing from the log would make later reads look wrong. It waits for a fixed time only if the
+// application has yet to send a request, such as the retry of unprocessed items (verdict/grace-period.ts).
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -16,6 +17,8 @@ import { randomSeeds, recordingMsMax, withSeed } from "./run-drill.ts";
 import { Ending, sleep } from "./sleep.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 import { buildVerdict } from "./verdict/build-verdict.ts";
+import { gracePeriodMs, needsGracePeriod } from "./verdict/grace-period.ts";
+import { isOfApplication } from "./verdict/read-back.ts";
 
 export interface ObservationOptions {
   readonly name: string;
@@ -103,8 +106,12 @@ export class Observation {
     await Promise.all([this.pollFaults(), this.#pollTraffic()]);
     const faultsEnded = clock.wallNow();
     const notes = await this.#deps.heal();
-    const [service, unfinished] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
+    const [service, pending] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
     if (typeof service === "string") return service;
+    const deps = { ...this.#deps, service };
+    const isExtended = await needsGracePeriod(deps, this.#traffic.requests.filter(isOfApplication));
+    if (isExtended) await sleep(clock, gracePeriodMs).then(() => this.#pollTraffic());
+    const unfinished = isExtended ? await this.#awaitPending() : pending;
     // The routers' clocks may differ slightly from this one, and the observation must contain all its requests.
     const own = this.#traffic.requests.filter(({ requestId }) => !this.#earlier.has(requestId));
     const began = own.reduce((earliest, request) => Math.min(earliest, request.began), this.#began);
@@ -115,10 +122,12 @@ export class Observation {
       steadyMs: 0, steps: [], recoveryMs: 0, ...expectations,
     };
     const lastEnd = faults.reduce((latest, { until }) => Math.max(latest, until), began);
-    return buildVerdict({ ...this.#deps, service }, {
+    return buildVerdict(deps, {
       drill, faults, notes, traffic: this.#traffic, seed: this.#seed, events: this.#events,
       application: null, audit: undefined, isOpenEnded: true,
-      why: unfinished === 0 ? undefined : `${unfinished} requests were still in progress when the observation ended.`,
+      why: unfinished > 0 ? `${unfinished} requests were still in progress when the observation ended.`
+        : this.#traffic.hasResponded && !own.some(isOfApplication) ? "No request arrived during the observation."
+        : undefined,
       times: {
         began, ended, faultsBegan: ended, faultsEnded: faults.length === 0 ? ended : Math.min(faultsEnded, lastEnd),
       },

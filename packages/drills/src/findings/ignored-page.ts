@@ -19,7 +19,7 @@ interface Read {
 }
 
 /** An application may take this long to ask for the next page. */
-const continueWithinMs = 2_000;
+export const continueWithinMs = 2_000;
 
 export function findIgnoredPages({ requests, ended }: Traffic): readonly Finding[] {
   const reads = requests.filter(({ range }) => range !== undefined)

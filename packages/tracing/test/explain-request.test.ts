@@ -1,0 +1,63 @@
+// Explains requests from constructed evidence, for the cases that a real cluster does not produce on demand.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { explainRequest, type Evidence } from "../src/explain/explain-request.ts";
+import type { FaultPeriod } from "../src/fault-periods.ts";
+import type { Attributes, LoggedRequest, RecordedSpan } from "../src/trace-types.ts";
+
+const request: LoggedRequest = {
+  requestId: "ID", invocation: null, attempt: 1, client: "", operation: "PutItem", tables: ["Orders"], keys: [], began: 0, ended: 300,
+  status: 200, error: null, replicas: "", router: "router-1", durationMs: 300, outcome: "ok", retries: 0, fault: null,
+};
+const replicas = "node-1,node-2,node-3";
+
+/** `path` is the span's ID. It consists of the parent's ID, a slash and the span's name. */
+function span(path: string, start: number, end: number, attributes: Attributes = {}, process = "router-1"): RecordedSpan {
+  const names = path.split("/");
+  return { id: path, parent: names.slice(0, -1).join("/") || null, name: names.at(-1)!, process, start, end, attributes };
+}
+
+function explain(spans: readonly RecordedSpan[], evidence: Partial<Evidence> = {}, changes: Partial<LoggedRequest> = {}) {
+  const router = { request: { ...request, ...changes }, traceId: null, requestBody: null, responseBody: null, spans, droppedSpans: 0 };
+  return explainRequest({ router: { ...router, notes: [] }, nodes: new Map(), faults: [], staleRead: null, problems: [], ...evidence });
+}
+
+const attempted = (attributes: Attributes, result = "ok") => [
+  span("PutItem", 0, 300), span("PutItem/write", 0, 300, { partition: 3, result }),
+  span("PutItem/write/attempt", 0, 300, { node: "node-1", partition: 3, result: "ok", ...attributes }),
+];
+const killed = (target: string, since = -50): FaultPeriod => ({ fault: { kind: "kill", target }, process: target, since, until: null });
+
+test("without spans no cause is guessed, even while a fault is active", () => {
+  const { cause, isComplete } = explain([], { faults: [{ ...killed("router-1"), fault: { kind: "pause", target: "router-1" } }] });
+  assert.deepEqual([cause, isComplete], ["The request took 300 ms, and without its spans the cause is unknown.", false]);
+});
+
+test("the time of a request that was not sampled is not blamed on the network", () => {
+  const { cause, causeKind, notes } = explain(attempted({}));
+  assert.deepEqual([cause, causeKind], ["The request waited 300 ms for a response from node-1.", "unknown"]);
+  assert.match(notes[0]!, /not sampled when it was sent to node-1/);
+});
+
+test("the spans of a node whose clock is ahead are moved into their attempt, with a note", () => {
+  const served = span("PutItem/write/attempt/serve write", 5010, 5290, { status: "ok" }, "node-1");
+  const nodes = new Map([["node-1", { startedAt: -1, spans: [served], events: [], keysBySpan: {} }]]);
+  const { spans, notes, isComplete } = explain(attempted({ sampled: true }), { nodes });
+  assert.deepEqual([spans.at(-1)?.start, spans.at(-1)?.end, isComplete], [10, 290, true]);
+  assert.deepEqual(notes, ["The clock of node-1 is about 5.0 s ahead of the router's, so its spans were moved to fit."]);
+});
+
+test("a partition without a majority is explained by the faults of its replicas, and by no other or later fault", () => {
+  const { cause, causeKind } = explain(attempted({ result: "not-leader", replicas }, "unavailable"), {
+    faults: [killed("node-2"), killed("node-3"), killed("node-4"), killed("node-1", 400)],
+  }, { status: 503, error: "ServiceUnavailable", outcome: "failed", retries: 1 });
+  assert.equal(cause, "The request waited 300 ms for a leader of partition 3 after node-2 was killed and node-3 was killed, " +
+    "and then failed with ServiceUnavailable.");
+  assert.equal(causeKind, "no-leader");
+});
+
+test("a timeout at one node is not blamed on the fault of another", () => {
+  const { cause, faults } = explain(attempted({ result: "timeout", replicas }), { faults: [killed("node-2")] }, { retries: 1 });
+  assert.equal(cause, "The request spent 300 ms on a failed attempt in partition 3, because node-1 did not respond.");
+  assert.deepEqual(faults.map(({ sentence }) => sentence), ["node-2 is killed"]);
+});

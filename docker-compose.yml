@@ -41,6 +41,7 @@ x-node: &node
     AZIMUTH_CAPACITY: "${AZIMUTH_CAPACITY:-count}"
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive
+    OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
   healthcheck: &node-health
     # The check uses the shell, because starting Node for each one costs more than the idle cluster.
     test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/7201; printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3;
@@ -60,6 +61,7 @@ x-router: &router
     AZIMUTH_CAPACITY: "${AZIMUTH_CAPACITY:-count}"
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive,files=/files
+    OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
   volumes: ["archive:/archive", "tls:/tls", "files:/files"]
   healthcheck:
     <<: *node-health

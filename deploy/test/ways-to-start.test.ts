@@ -82,6 +82,7 @@ test("what a user may set for docker-compose.yml reaches the processes", () => {
   const values = {
     AZIMUTH_PORT: "9000", AZIMUTH_CONSOLE_PORT: "9001", AZIMUTH_PARTITION_MB: "1", AZIMUTH_TTL_SWEEP_MS: "1000",
     AZIMUTH_TTL_UPDATE_INTERVAL_MS: "1800000", AZIMUTH_CAPACITY: "enforce", AZIMUTH_LOGIN: "ada:secret",
+    OTEL_EXPORTER_OTLP_ENDPOINT: "http://collector:4318",
   };
   assert.deepEqual(userVariables().toSorted(), Object.keys(values).toSorted());
   const read = readCompose(values);

@@ -46,6 +46,15 @@ export const variableSections: readonly VariableSection[] = [
     },
   },
   {
+    title: "Tracing",
+    introduction: "Routers and nodes read these when they start. See docs/guides/tracing.md.",
+    variables: {
+      OTEL_EXPORTER_OTLP_ENDPOINT: "The OTLP receiver to which spans are exported, such as `http://127.0.0.1:4318`.",
+      OTEL_EXPORTER_OTLP_PROTOCOL: "`http/protobuf` (default) or `http/json`.",
+      OTEL_TRACES_SAMPLER: "`always_on` traces every request at any load.",
+    },
+  },
+  {
     title: "Containers",
     introduction: "`docker-compose.yml` reads these, and passes on some of the [start options](#start-options). " +
       "See docs/guides/containers.md.",

@@ -34,9 +34,12 @@ const embedded = "packages/local-cluster/src/single-process/embedded-cluster.ts"
 
 /** The entry point of `import "azimuth-db"` and `require("azimuth-db")`. */
 const library = "packages/cli/src/library/library.ts";
+/** The entry points of the test helpers, by module format. Vitest is only ESM, and Jest imports CommonJS too. */
+const testHelpers = { esm: ["node-test", "vitest", "cluster-thread"], cjs: ["node-test", "jest"] };
 /** The files whose declarations make up those of the library. They import types only from each other. */
 const declared = [
   library, "packages/cli/src/start-cluster.ts", "packages/faults/src/fault.ts", "packages/explore/src/explore-types.ts",
+  "packages/cli/src/library/control-types.ts", "packages/cli/src/testing/testing-types.ts",
 ];
 /** Files whose declarations the library's types need, but which the library does not export. */
 const unexported = ["packages/faults/src/catalog.ts", "packages/faults/src/fault-definition.ts"];
@@ -122,11 +125,11 @@ async function buildPackage(esbuild) {
     }),
     // The library runs in a test's process, so it is one self-contained file that uses only Node's modules.
     esbuild.build({
-      ...common, entryPoints: { index: library }, format: "esm", banner: { js: banner },
+      ...common, ...libraryEntries("esm"), banner: { js: banner },
       define: { "import.meta.dirname": "moduleFolder" },
     }),
     esbuild.build({
-      ...common, entryPoints: { index: library }, format: "cjs", outExtension: { ".js": ".cjs" },
+      ...common, ...libraryEntries("cjs"), outExtension: { ".js": ".cjs" },
       define: { "import.meta.dirname": "__dirname", "import.meta.url": "__filename" },
     }),
     esbuild.build({
@@ -138,6 +141,12 @@ async function buildPackage(esbuild) {
   cpSync(join(root, "services", "console", "page"), join(target, "page"), { recursive: true });
   const files = [...results.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...await writeLab(esbuild)];
   writeFileSync(join(target, "licences.txt"), licencesOf(files));
+}
+
+function libraryEntries(format) {
+  const helpers = testHelpers[format].map((name) => [name, `packages/cli/src/testing/${name}.ts`]);
+  const entryPoints = { index: library, ...Object.fromEntries(helpers) };
+  return { format, entryPoints, external: ["vitest", "@jest/globals"] };
 }
 
 /** Writes dist/lab and returns the files that went into it. Its builder is TypeScript, so it is compiled first. */
@@ -173,8 +182,19 @@ function writeTypes() {
     .split("\n").filter((line) => !isDeclared(line)).join("\n") + "export {};\n";
   if (/^(import|export .* from)/m.test(declarations)) throw new Error(`The types of ${library} need other files.`);
   const text = `/// <reference lib="esnext.disposable" />\n${declarations}`;
-  for (const name of ["index.d.ts", "index.d.cts"]) writeFileSync(join(lib, name), text);
+  for (const extension of ["ts", "cts"]) {
+    writeFileSync(join(lib, `index.d.${extension}`), text);
+    writeFileSync(join(lib, `testing.d.${extension}`), testingTypes(`./index.${extension.replace("ts", "js")}`));
+  }
   rmSync(scratch, { recursive: true });
+}
+
+/** Returns the declarations that the helpers of all test runners share. */
+function testingTypes(index) {
+  return `import type { StartClusterOptions, TestCluster } from "${index}";
+/** Gives the test file a cluster, and undoes each test's faults and writes. Call it before your own hooks. */
+export declare function useAzimuth(options?: StartClusterOptions): TestCluster;
+`;
 }
 
 /** Returns the licence texts of all packages that contributed a bundled file. */

@@ -4,12 +4,15 @@
 //   node scripts/run.cjs scripts/package/try.ts
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
+import { withoutColours } from "@azimuth/operator/programs/program.ts";
 import { root } from "../source-files.ts";
 
 const oldestNode = "18.20.8";
@@ -19,6 +22,28 @@ const limitMs = 900_000;
 const packageBytesMax = 3_500_000;
 /** The variables that npm sets for its scripts, and those that would affect the cluster or its clients. */
 const ownVariables = /^(npm_(command|lifecycle|package|config_local_prefix)|INIT_CWD|NODE_COMPILE_CACHE|AWS_|AZIMUTH_)/;
+
+/** For each test runner: its command, a test file for test/runners/suite.cjs, and the summary that it must print. */
+const runners = {
+  "node:test": {
+    command: ["node", "--test", "--test-reporter=spec"], file: "node.test.mjs", summary: /pass 3\n.* fail 1\n/,
+    source: `import { describe, test, before as beforeAll } from "node:test";
+      import { useAzimuth } from "azimuth-db/node-test";
+      import suite from "./suite.cjs";`,
+  },
+  Vitest: {
+    command: ["npx", "vitest", "run"], file: "vitest.test.mjs", summary: /Tests +1 failed \| 3 passed/,
+    source: `import { describe, test, beforeAll } from "vitest";
+      import { useAzimuth } from "azimuth-db/vitest";
+      import suite from "./suite.cjs";`,
+  },
+  Jest: {
+    command: ["npx", "jest"], file: "jest.test.js", summary: /Tests: +1 failed, 3 passed/,
+    source: `const { useAzimuth } = require("azimuth-db/jest");
+      const suite = require("./suite.cjs");`,
+  },
+} as const;
+const runnerPackages = ["vitest@4.1.12", "jest@30.5.2"];
 
 const home = mkdtempSync(join(tmpdir(), "azimuth-package-"));
 const began = performance.now();
@@ -34,7 +59,7 @@ try {
   const current = placeFor("git", process.execPath);
   // This takes longest, because npm installs all build dependencies.
   const cloned = check("the clone installs by its git URL in an empty folder", () =>
-    install(current.folder, `git+file://${root}`));
+    install(current.folder, `git+file://${root}`, ...runnerPackages));
   const [tarball, oldNode] = await Promise.all([
     check("it packs what it needs and nothing else", pack),
     check(`Node ${oldestNode} installs, to be used with it`, installOldNode),
@@ -48,6 +73,12 @@ try {
     await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(place));
     await check(`${name}: explore finds a double count`, () => useExplore(place));
   }
+  await Promise.all([
+    check(`node:test on Node ${oldestNode} runs tests with the helpers`, () => useRunner(old, runners["node:test"])),
+    check("Vitest runs tests with the helpers", () => useRunner(current, runners.Vitest)),
+    check("Jest runs tests with the helpers", () => useRunner(current, runners.Jest)),
+  ]);
+  await check("the example of the helpers passes, and serve --in-memory needs no native module", () => useMemory(old));
   await check("its types compile strictly and on their own, for import and for require", () => compile(old));
 } finally {
   rmSync(home, { recursive: true, force: true });
@@ -128,8 +159,8 @@ function placeFor(name: string, node: string): Place {
   return { folder, node };
 }
 
-async function install(folder: string, what: string): Promise<void> {
-  await run(folder, process.execPath, "npm", "install", "--no-audit", "--no-fund", what);
+async function install(folder: string, ...what: readonly string[]): Promise<void> {
+  await run(folder, process.execPath, "npm", "install", "--no-audit", "--no-fund", ...what);
 }
 
 async function useCommand({ folder, node }: Place): Promise<void> {
@@ -218,18 +249,43 @@ process.exit(0);
   assert.match(await run(folder, node, "node", "--eval", search), /\{id: "home", n: 2\}/);
 }
 
+async function useRunner({ folder, node }: Place, runner: (typeof runners)[keyof typeof runners]): Promise<void> {
+  const { command: [command, ...words], file, source, summary } = runner;
+  copyFileSync(join(root, "test", "runners", "suite.cjs"), join(folder, "suite.cjs"));
+  writeFileSync(join(folder, file), `${source}\nsuite.declareTests({ describe, test, beforeAll }, useAzimuth);\n`);
+  const failure = await run(folder, node, command, ...words, file).catch(({ message }: Error) => message);
+  const output = withoutColours(failure);
+  assert.match(output, summary);
+  assert.match(output, /Fault search found a problem[^]*lost-response[^]*npx azimuth explore --replay/);
+}
+
+/** Runs the example of the helpers in docs/guides/package.md, and the launcher, after removing RocksDB. */
+async function useMemory({ folder, node }: Place): Promise<void> {
+  rmSync(join(folder, "node_modules", "rocksdb-native"), { recursive: true });
+  const page = readFileSync(join(root, "docs/guides/package.md"), "utf8");
+  writeFileSync(join(folder, "helpers.test.mjs"), /^```js\n([^`]*useAzimuth[^`]*)^```$/m.exec(page)?.[1] ?? "");
+  assert.match(await run(folder, node, "node", "--test", "helpers.test.mjs"), /^. pass 2$/m);
+  const line = await run(folder, node, "sh", "-c", ": | npx azimuth serve --port 0 --in-memory");
+  assert.match((JSON.parse(line) as { readonly endpoint: string }).endpoint, /^http:/);
+}
+
 async function compile({ folder, node }: Place): Promise<void> {
   const body = `export async function use(): Promise<string> {
   await using cluster: Cluster = await startCluster({ nodesPerZone: 1 });
   await cluster.kill("az-1");
   // @ts-expect-error: there is no such option
   await startCluster({ prot: 1 });
+  await using _fault = await useAzimuth().loseResponse({ table: "Pages" });
   return cluster.clientOptions.endpoint;
 }
 `;
-  writeFileSync(join(folder, "esm.mts"), `import { startCluster, type Cluster } from "azimuth-db";\n${body}`);
+  writeFileSync(join(folder, "esm.mts"), `import { startCluster, type Cluster } from "azimuth-db";
+import { useAzimuth } from "azimuth-db/vitest";
+${body}`);
   writeFileSync(join(folder, "cjs.cts"), `import azimuth = require("azimuth-db");
+import helpers = require("azimuth-db/jest");
 const { startCluster } = azimuth;
+const { useAzimuth } = helpers;
 type Cluster = azimuth.Cluster;
 ${body}`);
   const compilerOptions = { strict: true, noEmit: true, target: "es2022", module: "nodenext", types: [] };

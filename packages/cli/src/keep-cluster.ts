@@ -21,10 +21,10 @@ import {
 import { isSingleProcess } from "@azimuth/local-cluster/local-plan.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import type { KeptSearch, SearchRequest } from "./explore/kept-search.ts";
+import { anyKey, clusterFacts } from "./launcher/cluster-facts.ts";
 import type { VerdictOptions } from "./start-cluster.ts";
 import type { WatchedTraffic } from "./drills/watch-traffic.ts";
 
-const anyKey = { accessKeyId: "any", secretAccessKey: "any" };
 const actMs = 60_000;
 const statusMs = 2_000;
 
@@ -66,7 +66,7 @@ async function execute(verb: string, value: unknown): Promise<unknown> {
   if (verb === "fault") {
     const parsed = parseFault(value);
     const fault = parsed.kind === "valid" ? (await watched)?.seeded(parsed.spec) : undefined;
-    return void done(await sendFault({ fetchJson, status }, sources, fault ?? value));
+    return listAt(done(await sendFault({ fetchJson, status }, sources, fault ?? value)), "faults");
   }
   if (verb === "faults") return listAt(done(await listFaults({ fetchJson }, sources)), "faults");
   if (verb === "heal" && value === undefined) return void done(await endFaults({ fetchJson }, sources));
@@ -79,7 +79,7 @@ async function execute(verb: string, value: unknown): Promise<unknown> {
 async function explore(request: SearchRequest): Promise<unknown> {
   const send = (value: unknown): void => void process.stdout.write(`${JSON.stringify({ value })}\n`);
   search = import("./explore/kept-search.ts").then(({ startSearch }) => startSearch(request, send));
-  return (await search).report;
+  return (await search).result;
 }
 
 /** Starts recording traffic for a verdict. The drill code is loaded only for tests that ask for one. */
@@ -103,13 +103,12 @@ async function start({ directory: given, ...values }: Readonly<Record<string, un
   const options = resolvePaths({ reads: "latest", ...parseOptionObject(values) }, process.cwd());
   const path = given === undefined ? undefined : resolve(String(given));
   kept = isSingleProcess(options) ? keepInThisProcess(options, path) : keepProcesses(options, path);
-  const { cluster, credentials, alreadyRan, directory } = await kept.started;
-  if (alreadyRan) {
+  const started = await kept.started;
+  if (started.alreadyRan) {
     kept = undefined;
-    throw new Error(`A cluster is already running in ${directory}.`);
+    throw new Error(`A cluster is already running in ${started.directory}.`);
   }
-  const { endpoint, region, console } = cluster;
-  return { endpoint, region, console, directory, credentials: credentials ?? anyKey };
+  return clusterFacts(started, process.env);
 }
 
 function keepInThisProcess(options: ClusterOptions, directory: string | undefined): Kept {

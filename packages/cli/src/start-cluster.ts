@@ -2,7 +2,10 @@
 // process, so it is small and has no side effects there. All the work happens in a separate keeper process
 // (keep-cluster.ts), which stops the cluster when the pipe to it closes, however the test exited.
 import type { CurrentFault, FaultInput } from "@azimuth/faults/fault.ts";
-import { startKeeper } from "./library/keeper.ts";
+import { controlClient } from "./library/control-client.ts";
+import { activeFault, dataMethods, requestFaultMethods } from "./library/control-methods.ts";
+import type { DataMethods, RequestFaultMethods } from "./library/control-types.ts";
+import { startKeptCluster } from "./library/keeper.ts";
 
 /** The options of `azimuth start`, in camel case. */
 export interface StartClusterOptions {
@@ -157,6 +160,8 @@ export interface Verdict {
     readonly result: "held" | "violated" | "unknown";
     readonly message: string;
   }[];
+  /** The report as a drill prints it. */
+  readonly text: string;
   /** The whole report as a self-contained HTML page. */
   readonly page: string;
   /** @deprecated Use `findings`. */
@@ -169,7 +174,7 @@ export interface Verdict {
   }[];
 }
 
-export interface Cluster {
+export interface Cluster extends DataMethods, RequestFaultMethods {
   /** The URL of the DynamoDB endpoint: `http://127.0.0.1:port`. */
   readonly endpoint: string;
   readonly region: string;
@@ -183,6 +188,8 @@ export interface Cluster {
   };
   /** The URL of the web console. */
   readonly console: string;
+  /** The URL of the control API, which the console serves. */
+  readonly controlUrl: string;
   /** The directory that holds the cluster's data and logs. */
   readonly directory: string;
   /**
@@ -225,24 +232,23 @@ export interface Cluster {
  * at the latest.
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
-  const keeper = startKeeper();
-  const facts = (await keeper.ask("start", options).catch(async (error: Error) => {
-    await keeper.end().catch(() => undefined);
-    throw error;
-  })) as Omit<Cluster, "clientOptions">;
-  const { endpoint, region, credentials, console, directory } = facts;
+  const { keeper, facts } = await startKeptCluster(options);
+  const { endpoint, region, credentials, controlUrl, directory } = facts;
+  const call = controlClient(facts);
   const act = (verb: string) => async (target?: string): Promise<void> => void (await keeper.ask(verb, target));
   const fault = async (spec: FaultInput): Promise<void> => void (await keeper.ask("fault", spec));
   const inject = (kind: "kill" | "restart" | "pause") => (target: string) => fault({ kind, target });
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= keeper.end());
   return {
-    endpoint, region, credentials, console, directory,
+    endpoint, region, credentials, console: controlUrl, controlUrl, directory,
     clientOptions: { endpoint, region, credentials },
     kill: inject("kill"), restart: inject("restart"), pause: inject("pause"), resume: act("resume"),
     cut: (target, options) => fault({ ...options, kind: "cut", target }),
     delay: (target, ms, options) => fault({ ...options, kind: "delay", target, ms }),
     fault,
+    ...requestFaultMethods(async (spec) => activeFault(call, (await keeper.ask("fault", spec)) as CurrentFault[])),
+    ...dataMethods(call),
     faults: () => keeper.ask("faults", undefined) as Promise<readonly CurrentFault[]>,
     heal: act("heal"),
     async verdict(work, options = {}) {

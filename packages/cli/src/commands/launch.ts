@@ -68,6 +68,8 @@ function launchFlags(defaults: { readonly port: string; readonly console: string
   const reads = optionFlags["reads"] as Flag;
   return {
     ...optionFlags,
+    "single-process": { description: "Run the whole cluster in this process (default)" },
+    "multi-process": { description: "Run each node, router and the console in its own process, as `start` does" },
     port: port("DynamoDB endpoint", defaults.port),
     "console-port": port("web console and the control API", defaults.console),
     reads: { ...reads, description: reads.description.replace("default: real", "default: latest, or real in a drill") },
@@ -77,6 +79,10 @@ function launchFlags(defaults: { readonly port: string; readonly console: string
 
 /** Omits a port of 0, so that the cluster chooses a free one. */
 function parseLaunch(flags: FlagValues): LaunchRequest {
+  const single = ["single-process", "in-memory"].find((name) => name in flags);
+  const singleProcess = !("multi-process" in flags);
+  if (!singleProcess && single !== undefined) throw new UsageError(`Give --multi-process or --${single}, not both`);
   const given = Object.entries(flags).filter(([name, value]) => !(portFlags.includes(name) && value === "0"));
-  return { data: flags["data"] as string | undefined, options: parseStartOptions(Object.fromEntries(given)) };
+  const options = { ...parseStartOptions(Object.fromEntries(given)), singleProcess };
+  return { data: flags["data"] as string | undefined, options };
 }

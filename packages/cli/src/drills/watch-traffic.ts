@@ -11,6 +11,7 @@ import { parseIgnoreRule } from "@azimuth/drills/findings/group-findings.ts";
 import type { Finding as DrillFinding } from "@azimuth/drills/findings/finding.ts";
 import { legacyGuarantee, withLegacyFindingNames } from "@azimuth/drills/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
+import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, withSeed } from "@azimuth/drills/run-drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
@@ -78,6 +79,6 @@ function summaryOf(verdict: DrillVerdict): Verdict {
     findings: findings.map(finding), warnings: warnings.map(finding),
     guarantees: guarantees.map(({ name, result, message }) => ({ name, result, message })),
     mistakes: findings.map(finding), promises: guarantees.map(legacyGuarantee),
-    page: reportHtml(verdict),
+    text: verdictText(verdict, { colour: false }).trim(), page: reportHtml(verdict),
   };
 }

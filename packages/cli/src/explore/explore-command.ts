@@ -82,7 +82,7 @@ function reportFiles({ options, reports, files }: ExploreCommand, report: Explor
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
 }
 
-function replayCommand({ line, defaultData }: Invocation, options: ExploreCommand["options"], id: string): string {
+export function replayCommand({ line, defaultData }: Invocation, options: ExploreOptions, id: string): string {
   const { setup, check, setupEachRun, timeoutMs, command } = options;
   const words = [
     "--replay", id, ...(setup === undefined ? [] : ["--setup", setup]),

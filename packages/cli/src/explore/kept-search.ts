@@ -1,6 +1,10 @@
 // The part of the library's `explore()` that runs in the keeper process (keep-cluster.ts).
 import type { ExploreFinding, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore, type ExploreRequest } from "@azimuth/explore/explore.ts";
+import { findingText, summaryText } from "@azimuth/explore/report/explore-text.ts";
+import { isCheckout, root } from "@azimuth/local-cluster/installation.ts";
+import { findInvocation } from "../invocation.ts";
+import { replayCommand } from "./explore-command.ts";
 import { realExploreDeps } from "./real-explore-deps.ts";
 
 export type SearchRequest = Omit<ExploreRequest, "onFinding" | "onProgress" | "signal">;
@@ -10,8 +14,14 @@ export interface SearchEvent {
   readonly progress?: ExploreProgress;
 }
 
+export interface SearchResult {
+  readonly report: ExploreReport;
+  /** The findings and the summary, as `azimuth explore` prints them. */
+  readonly text: string;
+}
+
 export interface KeptSearch {
-  readonly report: Promise<ExploreReport>;
+  readonly result: Promise<SearchResult>;
   /** Resolves when the search has removed its clusters and processes. */
   stop(): Promise<void>;
 }
@@ -23,10 +33,17 @@ export function startSearch(request: SearchRequest, send: (event: SearchEvent) =
     onFinding: (finding) => send({ finding }), onProgress: (progress) => send({ progress }),
   });
   return {
-    report,
+    result: report.then((finished) => ({ report: finished, text: reportText(request, finished) })),
     async stop() {
       stopping.abort();
       await report.catch(() => undefined);
     },
   };
+}
+
+function reportText(request: SearchRequest, report: ExploreReport): string {
+  const invocation = findInvocation({ root, isCheckout, workingDirectory: request.cwd, environment: request.env });
+  const options = { colour: false, replayCommand: (id: string) => replayCommand(invocation, request, id) };
+  const findings = report.findings.filter(({ isAccepted }) => !isAccepted).map((each) => findingText(each, options));
+  return [...findings, report.error ?? summaryText(report, options)].join("\n");
 }

@@ -1,11 +1,13 @@
-// Starts the cluster of `azimuth serve` and `azimuth run`. A keeper process (keep-cluster.ts) owns its processes, so
-// they end even if this process is killed.
+// Starts the cluster of `azimuth serve` and `azimuth run`. A single-process cluster runs in this process. Separate
+// processes belong to a keeper (keep-cluster.ts), so that they end even if this process is killed.
 import { resolve } from "node:path";
+import { isSingleProcess } from "@azimuth/local-cluster/local-plan.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
-import { startCluster, type ClusterCredentials, type StartClusterOptions } from "../start-cluster.ts";
+import { startKeptCluster, type ClusterFacts } from "../library/keeper.ts";
+import { clusterFacts } from "./cluster-facts.ts";
 
 export interface LaunchRequest {
   /** The data directory to keep; undefined for a temporary one. */
@@ -14,21 +16,25 @@ export interface LaunchRequest {
   readonly options: ClusterOptions;
 }
 
-export interface LaunchedCluster {
-  readonly endpoint: string;
-  readonly controlUrl: string;
-  readonly region: string;
-  readonly credentials: ClusterCredentials;
+export interface LaunchedCluster extends ClusterFacts {
+  /** Resolves when the cluster has ended, also if that was not requested here. */
+  readonly ended: Promise<void>;
   /** Stops the cluster and deletes a temporary directory. */
   stop(): Promise<void>;
 }
 
-export async function launchCluster({ invocation }: CommandContext, request: LaunchRequest): Promise<LaunchedCluster> {
-  const directory = request.data === undefined ? undefined : resolve(invocation.folder, request.data);
-  const options = { reads: "real", ...resolvePaths(request.options, invocation.folder), directory };
-  const { endpoint, console, region, credentials, stop } = await startCluster(options as StartClusterOptions)
-    .catch((error: Error) => {
-      throw new CommandError(error.message);
-    });
-  return { endpoint, controlUrl: console, region, credentials, stop };
+export async function launchCluster(context: CommandContext, request: LaunchRequest): Promise<LaunchedCluster> {
+  const { folder } = context.invocation;
+  const directory = request.data === undefined ? undefined : resolve(folder, request.data);
+  const options = { ...resolvePaths(request.options, folder), directory };
+  if (isSingleProcess(options)) {
+    const { startSingleProcess } = await import("@azimuth/local-cluster/single-process/start-single-process.ts");
+    const started = await startSingleProcess({ ...options, notify: context.warn });
+    return { ...clusterFacts(started, context.environment), ended: started.stopped, stop: started.stop };
+  }
+  // The keeper has the library's default for reads.
+  const { keeper, facts } = await startKeptCluster({ reads: "real", ...options }).catch((error: Error) => {
+    throw new CommandError(error.message);
+  });
+  return { ...facts, ended: keeper.exited, stop: keeper.end };
 }

@@ -3,10 +3,10 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { isatty } from "node:tty";
-import { applicationEnvironment } from "@azimuth/operator/programs/application-environment.ts";
 import type { CommandLine } from "@azimuth/operator/programs/program.ts";
-import type { CommandContext, Environment } from "../context.ts";
+import type { CommandContext } from "../context.ts";
 import type { RunDrill } from "../drills/run-drill.ts";
+import { clusterEnvironment } from "./cluster-environment.ts";
 import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
 
 export interface RunCommand {
@@ -28,26 +28,14 @@ export async function runWithCluster(context: CommandContext, { launch, command,
   try {
     cluster = await launchCluster(context, launch);
     if (interruptedBy !== undefined) return exitCodeOf(interruptedBy);
-    const inner = { ...context, environment: environmentFor(cluster, context.environment) };
+    const inner = { ...context, environment: clusterEnvironment(context.environment, cluster) };
     if (drill === undefined) return await runProgram(inner, command);
     const { runDrill } = await import("../drills/run-drill.ts");
-    return await runDrill(inner, { ...drill, run: command, where: { console: cluster.controlUrl, data: undefined } });
+    return await runDrill(inner, { ...drill, run: command, where: { console: undefined, data: cluster.directory } });
   } finally {
     await cluster?.stop();
     removeHandlers();
   }
-}
-
-/** Redirects every AWS service, also those that the cluster does not provide, so that no call reaches AWS. */
-function environmentFor(cluster: LaunchedCluster, inherited: Environment): Environment {
-  return {
-    ...applicationEnvironment(inherited, cluster),
-    AWS_ENDPOINT_URL: cluster.endpoint,
-    // The variable overrides the same setting in ~/.aws/config.
-    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false",
-    AZIMUTH_CONTROL_URL: cluster.controlUrl,
-    AZIMUTH_CONSOLE: cluster.controlUrl,
-  };
 }
 
 function runProgram({ invocation, environment, warn }: CommandContext, command: CommandLine): Promise<number> {

@@ -5,7 +5,7 @@ import { fstatSync } from "node:fs";
 import { isatty } from "node:tty";
 import type { CommandContext } from "../context.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
-import { launchCluster, type LaunchRequest } from "./launch-cluster.ts";
+import { launchCluster, type LaunchedCluster, type LaunchRequest } from "./launch-cluster.ts";
 
 export interface ServeCommand {
   readonly launch: LaunchRequest;
@@ -23,18 +23,26 @@ export async function serve(context: CommandContext, { launch, ignoreStdin }: Se
   const stopReading = ignoreStdin || isatty(0) ? undefined : onInputClosed(context, ended.resolve);
   const keepAlive = setInterval(() => undefined, dayMs);
   try {
-    const { stop, ...addresses } = await launchCluster(context, launch);
-    if (launch.options.auth === false) {
-      context.warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
-    }
-    context.print(`${JSON.stringify({ ...addresses, pid: process.pid })}\n`);
-    await ended.promise;
-    await stop();
+    const cluster = await launchCluster(context, launch);
+    announce(context, cluster, launch);
+    await Promise.race([ended.promise, cluster.ended]);
+    await cluster.stop();
   } finally {
     clearInterval(keepAlive);
     stopReading?.();
     removeHandlers();
   }
+}
+
+function announce({ print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest): void {
+  const { endpoint, controlUrl, region, credentials, login } = cluster;
+  if (launch.options.auth === false) {
+    warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
+  }
+  if (login !== undefined && login !== environment["AZIMUTH_LOGIN"]) {
+    warn(`The console and the control API ask for the login ${login}; AZIMUTH_LOGIN sets another.`);
+  }
+  print(`${JSON.stringify({ endpoint, controlUrl, region, credentials, pid: process.pid })}\n`);
 }
 
 /** Returns a function that stops reading. */

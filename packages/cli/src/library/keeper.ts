@@ -3,11 +3,22 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
 import { compileCache, programArguments } from "@azimuth/local-cluster/installation.ts";
+import type { ControlAddress } from "./control-client.ts";
 
 export interface Keeper {
   ask(verb: string, value: unknown): Promise<unknown>;
   /** Resolves when the cluster has stopped. The keeper then exits. */
   end(): Promise<void>;
+  /** Resolves when the keeper has exited, for whatever reason. */
+  readonly exited: Promise<void>;
+}
+
+/** The keeper's response to "start". */
+export interface ClusterFacts extends ControlAddress {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
+  readonly directory: string;
 }
 
 interface Waiting {
@@ -16,6 +27,17 @@ interface Waiting {
 }
 
 const errorCharactersMax = 4_000;
+
+/** Starts a keeper with a cluster, and resolves when that serves requests. */
+export async function startKeptCluster(options: object): Promise<{ keeper: Keeper; facts: ClusterFacts }> {
+  const keeper = startKeeper();
+  try {
+    return { keeper, facts: (await keeper.ask("start", options)) as ClusterFacts };
+  } catch (error) {
+    await keeper.end().catch(() => undefined);
+    throw error;
+  }
+}
 
 /** Starts a keeper. `onEvent` receives the messages that are not responses. */
 export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
@@ -54,6 +76,7 @@ export function startKeeper(onEvent?: (event: unknown) => void): Keeper {
   });
   return {
     ask,
+    exited: new Promise((resolve) => child.once("exit", () => resolve())),
     async end() {
       await ask("stop", undefined);
       child.stdin.end();

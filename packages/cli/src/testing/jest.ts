@@ -1,0 +1,22 @@
+// `require("azimuth-db/jest")`: the test helpers for Jest.
+import { afterEach, beforeAll, beforeEach, expect, test } from "@jest/globals";
+import type { StartClusterOptions } from "../start-cluster.ts";
+import { exactPattern, executableOf, fromHere, type TestRunner } from "./test-runner.ts";
+import type { TestCluster } from "./testing-types.ts";
+import { useCluster } from "./use-cluster.ts";
+
+const runner: TestRunner = {
+  beforeAll, beforeEach, afterEach,
+  test: (name, body, timeoutMs) => test(name, () => {
+    const { testPath = "", currentTestName = name } = expect.getState();
+    return body((more) => [
+      process.execPath, ...process.execArgv.filter((flag) => flag === "--experimental-vm-modules"),
+      executableOf("jest", testPath), "--runTestsByPath", fromHere(testPath), "-t", exactPattern(currentTestName),
+      ...more,
+    ]);
+  }, timeoutMs),
+};
+
+export function useAzimuth(options?: StartClusterOptions): TestCluster {
+  return useCluster(runner, options);
+}

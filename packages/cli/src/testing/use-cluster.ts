@@ -1,0 +1,50 @@
+// The test helpers, apart from what depends on the runner: gives a test file a cluster, points the AWS variables at it,
+// and undoes each test's faults and writes. The variables are never restored, so that a request that outlives its test
+// cannot reach AWS.
+import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
+import { clusterEnvironment } from "../launcher/cluster-environment.ts";
+import { controlClient, type CallControl } from "../library/control-client.ts";
+import { activeFault, dataMethods, requestFaultMethods } from "../library/control-methods.ts";
+import type { StartClusterOptions } from "../start-cluster.ts";
+import { assertVerdict } from "./assert-verdict.ts";
+import { isolateTests } from "./isolate-tests.ts";
+import { isUnderSearch, joinSearch, searchTest } from "./search-test.ts";
+import type { TestRunner } from "./test-runner.ts";
+import type { TestCluster } from "./testing-types.ts";
+import { clusterOfWorker } from "./worker-cluster.ts";
+
+type Address = Pick<TestCluster, "endpoint" | "region" | "credentials" | "controlUrl">;
+
+export function useCluster(runner: TestRunner, options: StartClusterOptions = {}): TestCluster {
+  const explore: TestCluster["explore"] = (name, body, searchOptions) => searchTest(runner, name, body, searchOptions);
+  if (isUnderSearch()) {
+    const refuse = (): Promise<never> => Promise.reject(
+      new Error("During fault search a test cannot inject faults, or use verdicts, snapshots or the request log."));
+    return { ...methodsOf({ ...joinSearch(), controlUrl: undefined }, refuse), requests: refuse, explore };
+  }
+  const { facts, isReused } = clusterOfWorker(options);
+  const environment = clusterEnvironment(process.env, facts);
+  for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
+  Object.assign(process.env, environment);
+  const call = controlClient(facts);
+  return { ...methodsOf(facts, call), requests: isolateTests(runner, call, { isReused }), explore };
+}
+
+function methodsOf(address: Address, call: CallControl): Omit<TestCluster, "requests" | "explore"> {
+  const { endpoint, region, controlUrl } = address;
+  // The SDK adds members to the credentials that it is given.
+  const credentials = { ...address.credentials };
+  const fault: TestCluster["fault"] = async (spec) =>
+    activeFault(call, (await call<FaultsReply>("/api/faults", spec)).faults);
+  return {
+    endpoint, region, credentials, controlUrl, clientOptions: { endpoint, region, credentials },
+    ...dataMethods(call), ...requestFaultMethods(fault), fault,
+    kill: (target, options) => fault({ ...options, kind: "kill", target }),
+    pause: (target, options) => fault({ ...options, kind: "pause", target }),
+    cut: (target, options) => fault({ ...options, kind: "cut", target }),
+    delay: (target, ms, options) => fault({ ...options, kind: "delay", target, ms }),
+    faults: async () => (await call<FaultsReply>("/api/faults")).faults,
+    heal: async () => void (await call("/api/heal", {})),
+    verdict: (work, options) => assertVerdict(call, work, options),
+  };
+}

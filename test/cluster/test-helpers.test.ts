@@ -1,0 +1,106 @@
+// Tests the helpers for test runners from their sources, with node:test. scripts/package/try.ts also runs the built
+// package with Vitest and Jest, and its fault search.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { before, test } from "node:test";
+import { setTimeout as wait } from "node:timers/promises";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import { useAzimuth } from "@azimuth/cli/testing/node-test.ts";
+import { isFree } from "@azimuth/local-cluster/local-ports.ts";
+
+const azimuth = useAzimuth();
+const db = new DynamoDB({ maxAttempts: 2 });
+const item = { TableName: "Pages", Key: { id: { S: "home" } } };
+const add = { ...item, UpdateExpression: "ADD visits :one", ExpressionAttributeValues: { ":one": { N: "1" } } };
+const visits = async () => (await db.getItem(item)).Item?.["visits"]?.N;
+const faultIds = async () => (await azimuth.faults()).map(({ id }) => id);
+
+before(async () => {
+  await db.createTable({
+    TableName: "Pages", BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+  });
+  await db.updateItem(add);
+});
+
+test("a fault ends with its block, and leaves the others alone", async () => {
+  await azimuth.delay("az-1", 1);
+  {
+    await using _throttled = await azimuth.throttle("UpdateItem");
+    await assert.rejects(db.updateItem(add), { name: "ProvisionedThroughputExceededException" });
+    assert.equal(await visits(), "1");
+  }
+  await db.updateItem(add);
+  assert.deepEqual(await faultIds(), ["delay az-1"]);
+  await assert.rejects(azimuth.kill("az-9"), /az-9/);
+});
+
+test("a subtest's writes and faults are undone, and a snapshot can be restored after a reset", async (context) => {
+  await context.test("the subtest", async () => {
+    await db.updateItem(add);
+    await azimuth.kill("az-3");
+  });
+  assert.deepEqual([await visits(), await faultIds()], ["1", []]);
+  const snapshot = await azimuth.snapshot();
+  await azimuth.reset();
+  assert.equal(await visits(), undefined);
+  await azimuth.restore(snapshot);
+  assert.equal(await visits(), "1");
+});
+
+test("a verdict passes only with evidence, and explains an error of its function", async () => {
+  const passed = await azimuth.verdict(async () => {
+    await azimuth.loseResponse("TransactWriteItems");
+    await db.transactWriteItems({ TransactItems: [{ Update: add }] });
+  });
+  assert.equal(passed.result, "passed");
+  await assert.rejects(azimuth.verdict(() => undefined), /The verdict is inconclusive/);
+
+  const countTwice = async () => {
+    await azimuth.loseResponse();
+    await db.updateItem(add);
+  };
+  const { result, findings } = await azimuth.verdict(countTwice, { check: false });
+  assert.deepEqual([result, findings.map(({ type }) => type)], ["failed", ["applied twice"]]);
+  assert.equal((await azimuth.verdict(countTwice, { ignore: [{ table: "Pages" }] })).result, "passed");
+  const cause = new Error("by the test");
+  await assert.rejects(azimuth.verdict(() => countTwice().then(() => Promise.reject(cause))), { message: /applied twice/i, cause });
+  await assert.rejects(azimuth.verdict(() => Promise.reject(cause)), cause);
+});
+
+test("an invalid option is reported by useAzimuth itself", () => {
+  assert.throws(() => useAzimuth({ routers: 0 }), /--routers must be a whole number/);
+});
+
+test("no process, directory or socket is left after kill -9 of the test process", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "killed-"));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  const program = `import { readdirSync } from "node:fs";
+    import { useAzimuth } from ${JSON.stringify(import.meta.resolve("@azimuth/cli/testing/node-test.ts"))};
+    const { endpoint, controlUrl } = useAzimuth({ inMemory: false });
+    const { nodes } = await (await fetch(controlUrl + "/api/status")).json();
+    const seen = { urls: [endpoint, controlUrl], pid: nodes[0].pid, files: readdirSync(process.env.TMPDIR) };
+    process.stderr.write(JSON.stringify(seen), () => process.kill(process.pid, "SIGKILL"));`;
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined, TMPDIR: folder };
+  const child = spawn(process.execPath, ["--no-warnings", "--input-type=module", "--eval", program], { env });
+  const [output, [, signal]] = await Promise.all([text(child.stderr), once(child, "exit")]);
+  assert.equal(signal, "SIGKILL", output);
+  const { urls, pid, files } = JSON.parse(output) as { urls: string[]; pid: number; files: string[] };
+  assert.notDeepEqual(files, []);
+  while (isRunning(pid)) await wait(20);
+  assert.deepEqual(readdirSync(folder), []);
+  for (const url of urls) assert.ok(await isFree(Number(new URL(url).port)), url);
+});
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

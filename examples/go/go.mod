@@ -1,0 +1,4 @@
+// `go mod tidy` adds the AWS SDK.
+module example.com/visits
+
+go 1.19

@@ -265,7 +265,7 @@ async function useMemory({ folder, node }: Place): Promise<void> {
   const page = readFileSync(join(root, "docs/guides/package.md"), "utf8");
   writeFileSync(join(folder, "helpers.test.mjs"), /^```js\n([^`]*useAzimuth[^`]*)^```$/m.exec(page)?.[1] ?? "");
   assert.match(await run(folder, node, "node", "--test", "helpers.test.mjs"), /^. pass 2$/m);
-  const line = await run(folder, node, "sh", "-c", ": | npx azimuth serve --port 0 --in-memory");
+  const line = await run(folder, node, "sh", "-c", ": | node_modules/.bin/azimuth serve --port 0 --in-memory");
   assert.match((JSON.parse(line) as { readonly endpoint: string }).endpoint, /^http:/);
 }
 

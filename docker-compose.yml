@@ -143,6 +143,8 @@ services:
     command: deploy/balancer.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400
     ports: ["127.0.0.1:${AZIMUTH_PORT:-8000}:8000"]
     networks: [backbone]
+    # The health check of the image is that of a single-process cluster.
+    healthcheck: &no-health {disable: true}
 
   console:
     <<: *process
@@ -160,6 +162,7 @@ services:
       AZIMUTH_NO_LOGIN: "1"
     ports: ["127.0.0.1:${AZIMUTH_CONSOLE_PORT:-8080}:8080"]
     volumes: ["tls:/tls"]
+    healthcheck: *no-health
     networks: [az-1, az-2, az-3]
 
   prometheus:

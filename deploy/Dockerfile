@@ -1,5 +1,5 @@
-# One image for every process; the compose file says which of them a container runs. The host agent comes first in the
-# command line and owns that process, so that a node can be killed and started again inside its container.
+# The image runs a whole single-process cluster by default (deploy/entrypoint). In docker-compose.yml each container runs
+# one process instead, under a host agent, so that a node can be killed and started again inside its container.
 #   docker build -t azimuth -f deploy/Dockerfile .
 FROM node:24-bookworm-slim AS base
 WORKDIR /azimuth
@@ -27,9 +27,16 @@ COPY --from=dependencies /azimuth ./
 COPY proto proto
 COPY packages packages
 COPY services services
-COPY deploy/balancer.ts deploy/credentials.ts deploy/
+COPY drills drills
+COPY deploy/balancer.ts deploy/credentials.ts deploy/entrypoint deploy/
 RUN mkdir /data /cache /archive /files /tls && chown node:node /data /cache /archive /files /tls
+# `docker exec CONTAINER azimuth status` finds the cluster in the default data directory.
+RUN ln -s /data data && ln -s /azimuth/packages/cli/bin/azimuth.js /usr/local/bin/azimuth
 USER node
 # packages/local-cluster/src/installation.ts explains these settings.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
-ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning"]
+EXPOSE 8000 8080
+# The check uses the shell, because starting Node for each one costs more than the idle cluster.
+HEALTHCHECK --interval=2s --timeout=5s --start-period=60s --retries=15 CMD ["bash", "-c", \
+  "exec 3<>/dev/tcp/127.0.0.1/8000; printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3; read -r line <&3; [[ $line == *' 200 '* ]]"]
+ENTRYPOINT ["/azimuth/deploy/entrypoint"]

@@ -57,7 +57,7 @@ export const variableSections: readonly VariableSection[] = [
   {
     title: "Containers",
     introduction: "`docker-compose.yml` reads these, and passes on some of the [start options](#start-options). " +
-      "See docs/guides/containers.md.",
+      "The single container reads AZIMUTH_NO_AUTH and AZIMUTH_LOGIN. See docs/guides/containers.md.",
     variables: {
       AZIMUTH_PORT: "The published port of the endpoint. Default: 8000.",
       AZIMUTH_CONSOLE_PORT: "The published port of the console. Default: 8080.",

@@ -73,7 +73,8 @@ function processBox(one, { zones, faults, partitionCount }) {
     onclick: () => openTarget(one.name),
   },
     element("strong", {}, icon(isNode ? "node" : one.kind === "request-router" ? "router" : "client"), one.name),
-    isNode && state === "running" ? leaders(one.leading, partitionCount) : stateLabel(state),
+    isNode && state === "running" ? null : stateLabel(state),
+    isNode && (state === "running" || one.leading > 0) ? leaders(one.leading, partitionCount) : null,
     ...own.map(({ id, fault, sentence }) => element("span", { key: id, class: "note warn", title: sentence },
       icon("fault"), fault.kind === "answers" ? "faulty responses" : fault.kind.replaceAll("-", " "))),
     isUnexpected ? element("span", { key: "problem", class: "note bad" }, one.problem) : null);

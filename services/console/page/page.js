@@ -21,7 +21,10 @@ const refreshMs = 1000;
 
 /**
  * The pages. `open` runs when the fragment changes, and `draw` after that and after each poll.
- * @type {Record<Route["page"], { open?: (route: Route) => void, draw: (picture: Picture) => void }>}
+ * `isEntered` says that another page was shown before.
+ * @type {Record<Route["page"], {
+ *   open?: (route: Route, isEntered: boolean) => void, draw: (picture: Picture) => void,
+ * }>}
  */
 const pages = {
   overview: { draw: (picture) => drawOverview(picture, state) },
@@ -33,6 +36,8 @@ const pages = {
 };
 
 const state = {
+  /** @type {Route["page"] | undefined} */
+  page: undefined,
   /** @type {Picture | undefined} */
   picture: undefined,
   /** The status that the picture is derived from. @type {import("./picture.js").ClusterStatus | undefined} */
@@ -65,7 +70,9 @@ async function refresh() {
 
 function draw() {
   const { picture, pollError } = state;
-  const summary = pollError !== "" || picture === undefined
+  if (picture === undefined && pollError === "") return;
+  document.body.classList.toggle("is-stale", pollError !== "");
+  const summary = pollError !== ""
     ? { text: `The console does not respond (${pollError}); the data below is stale.`, severity: "bad" }
     : picture.summary;
   patch(byId("summary"), summary.text);
@@ -84,12 +91,25 @@ function showPage() {
     byId(`${name}-page`).hidden = name !== route.page;
     byId(`to-${name}`).ariaCurrent = name === route.page ? "page" : null;
   }
+  const isEntered = route.page !== state.page;
+  if (isEntered && state.page !== undefined) {
+    // An open dialog or the focus would otherwise stay behind on a hidden page.
+    for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+    if (document.activeElement?.closest("nav") === null) byId("main").focus();
+    scrollTo(0, 0);
+  }
+  state.page = route.page;
   document.title = `${byId(`to-${route.page}`).textContent} · Azimuth`;
-  pages[route.page].open?.(route);
+  pages[route.page].open?.(route, isEntered);
   draw();
 }
 
 byId("explain").addEventListener("submit", explainAccess);
+// The fragment names the page, so the skip link must not change it.
+byId("skip").addEventListener("click", (event) => {
+  event.preventDefault();
+  byId("main").focus();
+});
 afterEachAction(refresh);
 get("drills").then((offer) => {
   state.offer = offer;

@@ -3,7 +3,7 @@ import { element } from "./dom.js";
 import { icon } from "./icon.js";
 import { linkTo } from "./route.js";
 import { waterfall } from "./waterfall.js";
-import { clockText, instantText, msText, plural } from "./words.js";
+import { clockText, instantText, msText } from "./words.js";
 
 /** @typedef {import("@azimuth/tracing/trace-types.ts").Trace} Trace */
 
@@ -38,7 +38,7 @@ export function requestDetails({ key, value: trace, error }, closeLink) {
 /** Builds the mark and the text of a request's outcome. @param {Trace["request"]} request */
 export function outcomeLabel({ outcome, error, status, retries, attempt }) {
   const repeats = [
-    ...(attempt > 1 ? [`SDK attempt ${attempt}`] : []), ...(retries > 0 ? [`retried ${plural(retries, "time")}`] : []),
+    ...(attempt > 1 ? [`SDK attempt ${attempt}`] : []), ...(retries > 0 ? [`router retried ${retries}×`] : []),
   ];
   const result = error?.replace(/Exception$/, "") ?? (outcome === "ok" ? "succeeded" : status || "no response");
   const severity = outcome === "failed" ? "bad" : outcome === "ok" && repeats.length === 0 ? "good" : "warn";

@@ -24,13 +24,13 @@ const state = {
 };
 const timeline = new Timeline("requests-timeline", (period) => change(period, ""));
 
-/** Reads what the route names, unless it is already there. @param {import("./route.js").Route} route */
-export function openRequests({ name, parameters }) {
+/** Reads what the route names. @param {import("./route.js").Route} route @param {boolean} isEntered */
+export function openRequests({ name, parameters }, isEntered) {
   const query = queryOf(parameters);
   timeline.select(query.from === undefined || query.to === undefined ? undefined : { from: query.from, to: query.to });
   // Opening or closing a request keeps the list.
   const isSameList = state.log.key === JSON.stringify(query) && (name !== "" || state.trace.key !== "");
-  if (!isSameList) void readLog();
+  if (isEntered || !isSameList) void readLog();
   if (name === "") state.trace = { key: "" };
   else if (name !== state.trace.key) void readTrace(name);
   draw();

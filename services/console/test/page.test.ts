@@ -209,6 +209,18 @@ test("the timeline zooms out to older faults, and selects a period with the keyb
   assert.deepEqual(errors, []);
 });
 
+test("Back closes an open dialog, and the skip link stays on the page", needsBrowser, async (context) => {
+  const { page, errors } = await openPage(context, "#partitions");
+  await page.click("#to-overview");
+  await page.click('[aria-label="More faults for az-1"]');
+  await page.goBack();
+  await page.click("#system-tables");
+  await page.press("#skip", "Enter");
+  await page.waitForSelector("#main:focus");
+  assert.equal(new URL(page.url()).hash, "#partitions");
+  assert.deepEqual(errors, []);
+});
+
 test("a press on Split shows the split under way and then both halves", needsBrowser, async (context) => {
   const { page, split, errors } = await openPage(context, "#partitions");
   await page.click('[aria-label="Split partition 1 in the middle"]');

@@ -93,8 +93,10 @@ test("export and import name a table and a file, each in its order", () => {
     key: [{ name: "Artist", type: undefined }, { name: "Year", type: "N" }], types: new Map([["Zip", "S"]]),
   });
   for (const [line, message] of [
-    ["import in.csv", /import \[options\] FILE TABLE/], ["export Music out.csv --key Id", /--key is an option of import, not of export/],
-    ["status --key Id", /--key is an option of import, not of status/], ["import in.csv Music --key Id:BOOL", /each S, N or B/],
+    ["import in.csv", /import \[options\] FILE TABLE/],
+    ["export Music out.csv --key Id", /--key is an option of responses and import, not of export/],
+    ["status --key Id", /--key is an option of responses and import, not of status/],
+    ["import in.csv Music --key Id:BOOL", /each S, N or B/],
     ["export Music out.csv --decimal ,", /another separator/], ["import in.csv Music --types Zip", /Zip:S/],
   ] as const) {
     const command = parse(line);

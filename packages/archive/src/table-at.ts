@@ -1,6 +1,7 @@
-// Reads a table as it was at a point in time, from its archive: range by range, each in the order of the keys. A range
-// is what one partition had; exports make a file of each, restores load them. The changes since the archived items are
-// held in memory, so a range with many is read in several passes.
+// Reads a table as it was at a point in time, by merging the snapshots in its archive with the later changes. It reads
+// one range of tokens (partition key hashes) at a time, in key order. A range is what one partition held; an export
+// writes a file for each, and a restore loads them. The changes are held in memory, so a range with many is read in
+// several passes.
 import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import { splitTokenRange, type TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges, decodeItems, type ArchivedItem } from "./archive-format.ts";
@@ -17,8 +18,8 @@ export interface TableAt {
   /** The ranges, in token order. Together they cover all tokens. */
   readonly ranges: readonly TokenRange[];
   /**
-   * Yields pages of the items in [first, last] whose keys are greater than `after`, in the order of the keys. Keys are
-   * below the table's prefix and begin with the token (8 bytes).
+   * Yields pages of the items in [first, last] whose keys are greater than `after`, in the order of the keys. Keys omit
+   * the table's prefix and begin with the token (8 bytes).
    */
   items(range: TokenRange, after?: Uint8Array): AsyncGenerator<readonly ArchivedItem[]>;
 }
@@ -47,13 +48,14 @@ async function* readRange(
   const bytes = range.changes.reduce((sum, each) => sum + each.bytes, 0);
   const resumed = after === undefined ? tokens : { ...tokens, first: max(tokens.first, tokenOf(after)) };
   if (resumed.first > resumed.last) return;
-  const turns = resumed.first === resumed.last ? 1 : Math.ceil(bytes / changesBytesMax) || 1;
-  for (const turn of splitTokenRange(resumed.first, resumed.last, turns)) {
-    const changed = await changesIn(store, range, turn, time);
-    yield* merge(piecesIn(store, range, turn), changed, after);
+  const passCount = resumed.first === resumed.last ? 1 : Math.ceil(bytes / changesBytesMax) || 1;
+  for (const passTokens of splitTokenRange(resumed.first, resumed.last, passCount)) {
+    const changed = await changesIn(store, range, passTokens, time);
+    yield* merge(snapshotItemsIn(store, range, passTokens), changed, after);
   }
 }
 
+/** A version of an item. Versions are ordered by the partition's epoch, which a split raises, then by log index. */
 interface Version {
   readonly epoch: number;
   readonly index: number;
@@ -80,8 +82,8 @@ async function changesIn(
   return latest;
 }
 
-/** Yields the archived items of these tokens. */
-async function* piecesIn(
+/** Yields the snapshot's items in this token range. A snapshot is stored as several objects, its `pieces`. */
+async function* snapshotItemsIn(
   store: ObjectStore, { items: { pieces } }: RangeAt, { first, last }: TokenRange,
 ): AsyncGenerator<ArchivedItem> {
   for (const [position, { key: name, token }] of pieces.entries()) {
@@ -97,12 +99,13 @@ async function* piecesIn(
 async function* merge(
   archived: AsyncGenerator<ArchivedItem>, changed: ReadonlyMap<string, Version>, after: Uint8Array | undefined,
 ): AsyncGenerator<readonly ArchivedItem[]> {
-  const behind = after === undefined ? "" : bytesName(after);
+  // `bytesName` turns a key into a string that sorts like its bytes.
+  const afterName = after === undefined ? "" : bytesName(after);
   const names = [...changed.keys()].sort();
   let position = 0;
   let page: ArchivedItem[] = [];
   const add = (name: string, key: Uint8Array, value: Uint8Array | undefined): void => {
-    if (value !== undefined && (after === undefined || name > behind)) page.push({ key, value });
+    if (value !== undefined && (after === undefined || name > afterName)) page.push({ key, value });
   };
   const addChangesBefore = (limit: string | undefined): void => {
     for (; position < names.length; position++) {

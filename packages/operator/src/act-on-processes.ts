@@ -1,6 +1,7 @@
-// The short routes for a node or a zone: start, stop, kill, restart, pause, resume, cut and heal. They report the state
-// of each process instead of a list of faults. The host agent turns stop, kill, restart, pause and cut into the fault
-// of that name and injects it like any other, so `faults` lists them and `heal` ends them.
+// Sends an action on a node or a zone to the host agents: start, stop, kill, restart, pause, resume, cut (a network
+// partition) or heal. The reply has the state of each process instead of a list of faults. The host agent turns stop,
+// kill, restart, pause and cut into the fault of that name and injects it like any other, so `faults` lists them and
+// `heal` ends them.
 import { isNetworkAction, isProcessAction, isTarget, missingTarget, type ActedReport } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
@@ -33,6 +34,7 @@ export async function actOnProcesses(fetchJson: FetchJson, options: ActionOption
   if (!isTarget(target)) return missingTarget;
   const from = isNetworkAction(action) ? othersThan(target, options) : undefined;
   if (from?.length === 0) return failure(404, `No process outside ${target} is named ${String(options.from)}.`);
+  // `from` lists the processes on the other side; `place` is the name that the user gave for that side.
   const place = action === "cut" && options.from !== undefined ? { place: options.from } : {};
   const body = { target, ...place, ...(action === "heal" && options.from === undefined ? {} : { from }) };
   const { replies, problems } = await askAgents(fetchJson, options, { method: "POST", path: `/${action}`, body });

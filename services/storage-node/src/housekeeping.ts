@@ -3,8 +3,8 @@
 // tables and restores them. Each task returns immediately if there is nothing to do. It makes its changes through the
 // partition's log, so only leaders act.
 //
-// New indexes and streams are checked for at every report and whenever the map changes, because they appear in the map,
-// and the control plane waits for their progress in the report.
+// The node checks for new indexes and streams whenever the cluster map changes, because they appear there, and before
+// each status report (reporter.ts), because the control plane waits for their progress in that report.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import type { TransactionRecovery } from "@azimuth/partition/transactions/transaction-recovery.ts";
@@ -28,7 +28,10 @@ export interface HousekeepingPeriods {
 
 export interface Housekeeping {
   start(): void;
-  /** Call whenever the map changed, and before each report. */
+  /**
+   * Advances index backfills, streams, archiving and restores. Call it whenever the cluster map changes, and before
+   * each status report.
+   */
   followTables(): void;
   stop(): void;
 }

@@ -1,7 +1,7 @@
-// Reports this node's replicas and their status to the nodes of group 0: every half second, and immediately when one is
-// created or destroyed. The autoadmin knows the nodes only by these reports, so they also name the partitions that have
-// grown too large, with the point at which to split them. All nodes of group 0 get the reports, so that its next leader
-// has them too.
+// Reports this node's replicas and their status to the control plane (Raft group 0): every half second, and immediately
+// when one is created or destroyed. The autoadmin, which plans placement and splits, knows the nodes only by these
+// reports, so they also name the partitions that have grown too large, with the point at which to split them. All nodes
+// of the control plane get the reports, so that its next leader has them too.
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -24,13 +24,13 @@ export interface ReporterDeps {
   identity(): Identity;
   /** Returns undefined while the replicas are being opened. */
   replicas(): Replicas | undefined;
-  /** Called before each report. */
+  /** Advances index backfills, streams, archiving and restores. Called before each report. */
   followTables(): void;
   send(report: NodeReport): void;
 }
 
 export interface Reporter {
-  /** Sends a report at the end of this turn. */
+  /** Sends a report at the end of this event-loop turn. */
   soon(): void;
   /** Like `soon`, but the report includes unchanged replicas, too. */
   reportAll(): void;
@@ -40,7 +40,7 @@ export interface Reporter {
 export function createReporter(deps: ReporterDeps): Reporter {
   const { clock, host } = deps;
   const session = toHex(deps.random.bytes(sessionBytes));
-  const thinner = new ReportDeltaEncoder();
+  const deltaEncoder = new ReportDeltaEncoder();
   let sequence = 0;
   let scheduled = false;
 
@@ -60,7 +60,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];
     });
     const { number: node, incarnation } = deps.identity();
-    deps.send(thinner.thin({ node, incarnation, session, sequence: ++sequence, groups }));
+    deps.send(deltaEncoder.thin({ node, incarnation, session, sequence: ++sequence, groups }));
   };
 
   const soon = (): void => {
@@ -75,7 +75,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
   return {
     soon,
     reportAll() {
-      thinner.forget();
+      deltaEncoder.forget();
       soon();
     },
     start: () => clock.every(reportPeriodMs, report),

@@ -16,6 +16,7 @@ export function categoryOf({ service, operation }: Omit<NamedCall, "input">): Ca
   return service.audit?.dataOperations?.has(operation) === true ? "Data" : "Management";
 }
 
+/** Classifies a call of the DynamoDB API. Its resources come from the IAM permissions that it requires (`needs`). */
 export function tableCall(call: NamedCall, { status, body }: HttpResponse, tables: ParseContext): AuditedCall {
   let needs: readonly Need[] = [];
   try {
@@ -26,15 +27,15 @@ export function tableCall(call: NamedCall, { status, body }: HttpResponse, table
   const category = categoryOf(call);
   const readOnly = needs.length > 0
     && needs.every(({ action }) => isReadOnly(call, action.slice(action.indexOf(":") + 1)));
-  const isRead = body.length > 0 && (status !== 200 || (category === "Management" && !readOnly));
-  const response = objectIn(isRead && JSON.parse(String(body)));
+  const shouldParseBody = body.length > 0 && (status !== 200 || (category === "Management" && !readOnly));
+  const response = objectIn(shouldParseBody && JSON.parse(String(body)));
   const { __type, Message, message = Message } = response;
   const error = { type: nameIn(__type).replace(/^.*#/, ""), message: nameIn(message) };
   const resources = resourcesOf(needs.map(({ resource }) => resource));
   return { ...call, category, readOnly, resources, ...(status === 200 ? { output: response } : { error }) };
 }
 
-/** `result` is the call's output or its DynamoDbException. */
+/** Classifies a call of another service, such as IAM. `result` is the call's output or its DynamoDbException. */
 export function serviceCall(call: NamedCall, result: object, tables: ParseContext): AuditedCall {
   const declared = call.service.audit?.resources?.(objectIn(call.input), result) ?? [];
   return {

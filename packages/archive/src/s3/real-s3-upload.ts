@@ -43,6 +43,7 @@ async function putWhole(target: Target, Body: Uint8Array): Promise<void> {
     if (stored.ContentLength !== Body.length) throw bucket.notS3(`${object.Key} was not stored as it was sent`);
   }
   if (isEncryptedAsAsked(target, ServerSideEncryption)) return;
+  // Unlike `send`, `find` tolerates a missing object.
   await bucket.find((client) => client.send(new DeleteObjectCommand(object))).catch(() => undefined);
   throw notEncrypted(target);
 }

@@ -36,7 +36,7 @@ interface TransactGetItemsRequest {
   readonly ReturnConsumedCapacity?: CapacityMode;
 }
 
-/** A Get whose key and projection are valid by themselves. */
+/** A parsed Get. Its key and projection are well-formed, but not yet checked against the table. */
 export interface ReadGet {
   readonly get: Get;
   readonly expressions: ParsedExpressions;
@@ -77,9 +77,9 @@ function parse(input: unknown, context: ParseContext): TransactGetPlan {
   const parts = commandsOrCancel(gets.map((get, position) =>
     () => commandOf(get, tables[position] as TableDefinition)));
   rejectSharedItems(parts);
-  const replied = gets.map(({ get }) => ({ table: get.TableName, toJson: encodedItemToJson }));
+  const replyContexts = gets.map(({ get }) => ({ table: get.TableName, toJson: encodedItemToJson }));
   const { ReturnConsumedCapacity: mode } = request;
-  return { kind: "transact-get", parts, reply: (result) => replyOfGets(replied, mode, result) };
+  return { kind: "transact-get", parts, reply: (result) => replyOfGets(replyContexts, mode, result) };
 }
 
 export function readGet(get: Get): ReadGet {
@@ -103,13 +103,13 @@ export function commandOf({ get, expressions }: ReadGet, table: TableDefinition)
 }
 
 /** The data that the response needs for one Get: the table as the client named it, and its item as JSON text. */
-export interface RepliedGet {
+export interface GetReplyContext {
   readonly table: string;
   readonly toJson: (item: Uint8Array) => string;
 }
 
 export function replyOfGets(
-  gets: readonly RepliedGet[],
+  gets: readonly GetReplyContext[],
   mode: CapacityMode | undefined,
   result: TransactGetResult,
 ): string {
@@ -119,7 +119,7 @@ export function replyOfGets(
     const { item } = outcome as GetItemOutcome;
     if (!item) return "{}";
     bytes += encodedItemSize(item);
-    const text = (gets[position] as RepliedGet).toJson(item);
+    const text = (gets[position] as GetReplyContext).toJson(item);
     // Unlike GetItem, a transaction does not show an item of which the projection leaves nothing.
     return text === "{}" ? text : `{"Item":${text}}`;
   });
@@ -129,7 +129,7 @@ export function replyOfGets(
     );
   }
   const units = result.outcomes.map((outcome, position) => ({
-    table: (gets[position] as RepliedGet).table,
+    table: (gets[position] as GetReplyContext).table,
     units: (outcome as GetItemOutcome).units,
   }));
   return objectText({

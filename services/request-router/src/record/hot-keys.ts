@@ -19,12 +19,12 @@ interface Counted {
 /** Returns the hot keys, most requested first. A key with a single request is not hot. */
 export function hotKeysIn(requests: Iterable<RecordedRequest>): readonly HotKey[] {
   const byName = new Map<string, Counted>();
-  for (const { keys, planned, error } of requests) {
+  for (const { keys, planned: tables, error } of requests) {
     const isThrottled = isThrottling(error);
     for (const key of keys) {
       const name = `${key.tableId}/${key.isRange ? "range" : "item"}/${key.bytes}`;
       let counted = byName.get(name);
-      if (counted === undefined) byName.set(name, (counted = { key, tables: planned, requests: 0, throttled: 0 }));
+      if (counted === undefined) byName.set(name, (counted = { key, tables, requests: 0, throttled: 0 }));
       counted.requests++;
       if (isThrottled) counted.throttled++;
     }

@@ -22,6 +22,7 @@ export interface RecordedRequest {
   readonly remote: OptionalText;
   readonly userAgent: OptionalText;
   readonly mentioned: readonly string[];
+  /** The definitions of the tables for which the request's plan was made. */
   readonly planned: readonly TableDefinition[];
   readonly keys: readonly RecordedKey[];
   /** The start time, by the monotonic clock. */

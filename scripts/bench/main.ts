@@ -263,7 +263,7 @@ async function measureStart(): Promise<void> {
 async function reportSuite(): Promise<void> {
   const { measureSuite } = await import("./suite/suite.ts");
   const names = pick(subjectNames, flags.only);
-  const result = await measureSuite({ names, rounds, say, isInterrupted: () => interrupted });
+  const result = await measureSuite({ names, rounds, directory, say, isInterrupted: () => interrupted });
   process.stdout.write(result.table);
   if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(result.rounds, undefined, 2)}\n`);
 }

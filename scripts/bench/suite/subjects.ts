@@ -1,5 +1,6 @@
 // Starts the systems that `npm run bench -- --suite` compares, each as a test suite would: Azimuth with `serve` from
 // the built package, and the emulators with their default storage, which is memory, and without artificial delays.
+// dynoxide also runs on disk, for comparison with the modes that do.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
@@ -13,7 +14,9 @@ import { requestFor } from "../operations.ts";
 import { freePorts, startChild, stopChild } from "../processes.ts";
 import { installedDynoxide } from "../systems.ts";
 
-export const subjectNames = ["multi-process", "single-process", "in-memory", "dynalite", "dynoxide"] as const;
+export const subjectNames = [
+  "multi-process", "single-process", "in-memory", "dynalite", "dynoxide", "dynoxide on disk",
+] as const;
 export type SubjectName = (typeof subjectNames)[number];
 
 export interface Subject {
@@ -38,7 +41,11 @@ export async function buildPackage(): Promise<void> {
   await promisify(execFile)(process.execPath, [join(root, "scripts", "package", "build.mjs")]);
 }
 
-export async function startSubject(name: SubjectName): Promise<Subject> {
+/** `directory` is an empty one, for a system that needs a place for its data. */
+export async function startSubject(name: SubjectName, directory: string): Promise<Subject> {
+  if (name === "dynoxide on disk") {
+    return startEmulator(await installedDynoxide(), ["--db-path", join(directory, "db")]);
+  }
   if (name === "dynoxide") return startEmulator(await installedDynoxide(), []);
   if (name !== "dynalite") return startAzimuth(`--${name}`);
   const program = createRequire(import.meta.url).resolve("dynalite/cli.js");

@@ -1,5 +1,7 @@
 // Measures what a test suite feels: the start, the idle memory, one test, and a reset. In each round every system is
 // started anew and measured alone, and every other round reverses their order.
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { cpuMicrosecondsOfThreads, memoryMegabytes } from "../processes.ts";
 import { median } from "../report.ts";
@@ -11,6 +13,8 @@ import { suiteTable, type Figures } from "./suite-table.ts";
 export interface SuiteOptions {
   readonly names: readonly SubjectName[];
   readonly rounds: number;
+  /** A directory that the caller deletes afterwards. */
+  readonly directory: string;
   readonly say: (message: string) => void;
   readonly isInterrupted: () => boolean;
 }
@@ -19,7 +23,7 @@ const idleMs = 2_000;
 const testsPerRound = 30;
 
 /** Returns the table of the results, and the figures of each round. */
-export async function measureSuite({ names, rounds, say, isInterrupted }: SuiteOptions) {
+export async function measureSuite({ names, rounds, directory, say, isInterrupted }: SuiteOptions) {
   say("building the package");
   await buildPackage();
   const roundsByName = new Map(names.map((name): [SubjectName, Figures[]] => [name, []]));
@@ -28,7 +32,7 @@ export async function measureSuite({ names, rounds, say, isInterrupted }: SuiteO
     for (const [name, figures] of round % 2 === 1 ? roundsByName : [...roundsByName].toReversed()) {
       if (isInterrupted()) throw new Error("interrupted");
       try {
-        figures.push(await measure(name));
+        figures.push(await measure(name, mkdtempSync(join(directory, "suite-"))));
       } catch (error) {
         if (!(error instanceof MissingSystemError)) throw error;
         say(`${error.message}; going on without it.`);
@@ -39,8 +43,8 @@ export async function measureSuite({ names, rounds, say, isInterrupted }: SuiteO
   return { table: suiteTable(roundsByName), rounds: Object.fromEntries(roundsByName) };
 }
 
-async function measure(name: SubjectName): Promise<Figures> {
-  const subject = await startSubject(name);
+async function measure(name: SubjectName, directory: string): Promise<Figures> {
+  const subject = await startSubject(name, directory);
   const { startMs, pids } = subject;
   const client = new TestClient(subject, name !== "dynalite");
   try {

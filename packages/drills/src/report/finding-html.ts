@@ -10,7 +10,7 @@ import { sequenceHtml, type SequenceMessage } from "./sequence-html.ts";
 
 const othersListed = 20;
 /** Matches a string, the note on omitted members, or a word in the text of a value. */
-const valueToken = /("(?:\\.|[^"\\])*"|… \d+ \w+|[^\s,[\]{}<>]+)/;
+const valueToken = /("(?:\\.|[^"\\])*"|\u2026 \d+ \w+|[^\s,[\]{}<>]+)/;
 
 export function findingGroupHtml({ title, members }: FindingGroup, id: string): string {
   const example = members.filter(({ changes }) => changes !== undefined)

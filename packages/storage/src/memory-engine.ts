@@ -41,6 +41,8 @@ export interface MemoryEngineDisk {
   setFull(full: boolean): void;
   /** Batches written and not yet durable. */
   readonly unflushedBatches: number;
+  /** Returns the durable pairs in [start, end). Right after an engine is opened, they are all that it holds. */
+  durablePairs(start: Uint8Array, end: Uint8Array): KeyValue[];
 }
 
 export function createMemoryEngineDisk(): MemoryEngineDisk {
@@ -70,6 +72,13 @@ class Disk implements MemoryEngineDisk {
 
   get unflushedBatches(): number {
     return this.#unflushed.length;
+  }
+
+  durablePairs(start: Uint8Array, end: Uint8Array): KeyValue[] {
+    const next = openCursor(this.#durable.peek(), start, end, false);
+    const pairs: KeyValue[] = [];
+    for (let pair = next(); pair !== undefined; pair = next()) pairs.push(pair);
+    return pairs;
   }
 
   crash(random: Random): void {

@@ -19,7 +19,6 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { createMemoryEngineDisk, openMemoryEngine, type MemoryEngineDisk } from "@azimuth/storage/memory-engine.ts";
 import { BufferingEngine, type WriteBufferLimits } from "@azimuth/storage/write-buffer/buffering-engine.ts";
-import { CachingEngine } from "@azimuth/storage/read-cache/caching-engine.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "@azimuth/storage/simulated-files.ts";
 import { withDiskFaults, withFileFaults } from "@azimuth/storage/faulty-disk.ts";
 import { createStorageNode, type StorageNode } from "@azimuth/storage-node/storage-node.ts";
@@ -27,6 +26,7 @@ import type { SimulatedFunctions } from "./simulated-functions.ts";
 import type { SimulatedNetwork } from "./simulated-network.ts";
 import type { ProcessClock, VirtualTime } from "./virtual-time.ts";
 import type { ProcessSettings } from "./world-options.ts";
+import { WatchedEngine, type EngineWatcher } from "./watched-engine.ts";
 
 export interface RegionDeps {
   readonly time: VirtualTime;
@@ -55,6 +55,7 @@ export interface NodeMachine {
   readonly member: Member;
   disk: SimulatedDisk;
   engineDisk: MemoryEngineDisk;
+  engineWatcher?: EngineWatcher;
   /** The running incarnation; undefined while the machine is off. */
   life: NodeLife | undefined;
   lives: number;
@@ -159,7 +160,8 @@ export class Region {
         onFatal,
         ...(latency === undefined ? {} : { latencyMs: () => latency(random) }),
       });
-      const engine = new CachingEngine(new BufferingEngine(database, clock, randomWriteBufferLimits(random)));
+      const engine = new WatchedEngine(new BufferingEngine(database, clock, randomWriteBufferLimits(random)), machine);
+      machine.engineWatcher?.opened(machine.engineDisk);
       const transport = this.#deps.network.transport(name, clock);
       const metrics = createSilentMetrics();
       const { nodeDeadAfterMs, partitionsPerTable, replication, ttlSweepMs, recordSweepMs } = this.#settings;

@@ -8,7 +8,8 @@ import type { BrowserContextOptions } from "playwright-core";
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { defaultSettings, loadNames, type Action } from "@azimuth/lab/run/experiment.ts";
 import { formatLink } from "@azimuth/lab/run/link.ts";
-import { createThings, put } from "@azimuth/lab/run/requests.ts";
+import { add, createThings, put } from "@azimuth/lab/run/requests.ts";
+import { assertAccessible } from "../../services/console/test/accessibility.ts";
 import { browserPath, root, serveLab, type Visitor } from "./visitor.ts";
 
 const lab = browserPath === undefined ? undefined : await serveLab();
@@ -66,6 +67,7 @@ test("a run with faults has the same events and verdict in Chromium and on Node"
   const link = formatLink({ settings, actions: actions.map((action, at) => ({ ...action, at: at * 400 })), at: 8000 });
   const visitor = await visit(context, link, { colorScheme: "dark" });
   await visitor.picture("six-nodes");
+  await assertAccessible(visitor.page, "six nodes with faults and a load");
   await assertSameOnNode(visitor, "ok");
   context.diagnostic(`fingerprint ${await visitor.fingerprint()}`);
 });
@@ -116,14 +118,59 @@ test("a lesson is taken with the keyboard alone, at the width of a phone", needs
   const visitor = await visit(context, "#lesson=deposed-leader", { viewport: { width: 375, height: 740 } });
   const lesson = visitor.page.getByRole("region", { name: "Lesson", exact: true });
   await lesson.and(visitor.page.locator(":focus")).waitFor();
+  let texts = "";
   while (!(await lesson.innerText()).includes("Repeat")) {
     for (const key of ["Tab", "Tab", "Enter", "+", "+", "+"]) await visitor.key(key);
     await lesson.getByText("Watch the cluster").waitFor({ state: "detached" });
+    texts += await lesson.innerText();
     if ((await lesson.innerText()).includes("What happens")) await visitor.picture("phone");
   }
-  assert.match(await lesson.innerText(), /You guessed "It overwrites Bob's write". The answer: It is discarded/);
-  assert.equal(await visitor.page.evaluate("document.documentElement.scrollWidth"), 375);
+  assert.match(texts, /Step 9 of 10\s+You guessed "It overwrites Bob's write". The answer: It is discarded/);
+  await assertAccessible(visitor.page, "a lesson on a phone");
   assert.doesNotMatch(await visitor.page.locator("body").ariaSnapshot(), /- (button|combobox|textbox|slider|checkbox)(:| \[|$)/m);
+});
+
+test("the first lesson reveals its panels, shows contents and values, and judges a guess before its end", needsBrowser, async (context) => {
+  const visitor = await visit(context, "#lesson=life-of-a-write");
+  const { page } = visitor;
+  const regions = () => Promise.all(["Logs", "Ring", "Calls", "Events"].map((name) => page.getByRole("region", { name }).count()));
+  const values = () => page.getByRole("list", { name: /^Items on/ }).allInnerTexts();
+  const goTo = async (step: number, button = "Continue"): Promise<void> => {
+    await visitor.press(button);
+    await visitor.key("+");
+    await page.getByText(`Step ${step} of 10`).waitFor();
+  };
+  assert.deepEqual(await regions(), [0, 0, 0, 0]);
+  assert.doesNotMatch(await page.locator("body").innerText(), /leader|router|az-1|P1|Verdict/);
+  for (const step of [2, 3, 4, 5]) await goTo(step);
+  assert.deepEqual(await regions(), [1, 0, 0, 0]);
+  await goTo(6, "Two");
+  assert.match(String(await page.locator(".entry.highlight").textContent()), /^cart = 1, entry \d+, in memory$/);
+  for (const step of [7, 8]) await goTo(step);
+  assert.match(await visitor.read("Lesson"), /You guessed right: Two/);
+  assert.deepEqual((await values()).sort(), ["cart = 1", "no items", "no items"]);
+  await assertAccessible(page, "a lesson");
+  await goTo(7, "Back");
+  assert.deepEqual(await values(), ["no items", "no items", "no items"]);
+  await visitor.press("All panels");
+  assert.deepEqual(await regions(), [1, 1, 1, 1]);
+});
+
+test("the lesson on a hot partition draws four partitions, each with its load", needsBrowser, async (context) => {
+  const visitor = await visit(context, "#lesson=hot-partition");
+  await visitor.press("Continue");
+  await visitor.page.getByText("Step 2 of").waitFor();
+  assert.deepEqual((await visitor.read("Ring")).match(/P\d/g)?.sort(), ["P1", "P2", "P3", "P4"]);
+  assert.deepEqual((await visitor.read("Load")).match(/P\d/g), ["P1", "P2", "P3", "P4"]);
+});
+
+test("a link with a lesson that reveals nothing has the whole page, and its feedback at the end", needsBrowser, async (context) => {
+  const lesson = "title: T\nchoices: [A, B]\nanswer: A\nsteps: [ask: Which?, say: Wait, say: End]";
+  const visitor = await visit(context, formatLink({ settings: { ...defaultSettings, lesson }, actions: [], at: 0 }));
+  assert.match(await visitor.read("Ring"), /its index/);
+  await visitor.press("A", "Continue");
+  await visitor.page.getByText("Repeat").waitFor();
+  assert.match(await visitor.read("Lesson"), /Step 3 of 3\s+You guessed right/);
 });
 
 test("a node is killed and healed with a few keys, and a link is cut with keys or by clicking it", needsBrowser, async (context) => {
@@ -148,17 +195,41 @@ test("a node is killed and healed with a few keys, and a link is cut with keys o
   await visitor.picture("link");
 });
 
-test("a secret bug is guessed and exposed with a counterexample, on Node too", needsBrowser, async (context) => {
+test("a blind guess at a secret bug earns nothing, and a counterexample exposes the bug, on Node too", needsBrowser, async (context) => {
   const settings = { ...defaultSettings, bug: "unconfirmed-read", isSecret: true };
   const visitor = await visit(context, formatLink({ settings, actions: [], at: 0 }));
   await visitor.press("Verdict");
   await visitor.page.getByText("without confirming").first().click();
-  await visitor.press("It is this one", "Show a run that exposes it", "Continue");
+  await visitor.press("It is this one");
+  assert.match(await visitor.page.locator(".tools").innerText(), /Guarantees held[^]*shows no violation yet/);
+  await assertAccessible(visitor.page, "the secret bug");
+  await visitor.press("Give up and show the bug");
+  assert.doesNotMatch(await visitor.page.locator(".tools").innerText(), /You found it/);
+  await visitor.press("Show a run that exposes it", "Continue");
   await visitor.page.getByText("Repeat").waitFor();
   await assertSameOnNode(visitor, "violated");
   await visitor.press("Show the counterexample");
   await visitor.page.getByRole("img", { name: /No order explains read → 1 by Ann/ }).waitFor();
   await visitor.picture("proof");
+});
+
+test("a secret bug is found by naming it after a violation", needsBrowser, async (context) => {
+  const actions = [
+    { at: 0, kind: "fault", fault: { kind: "cut", target: "leader of Things", from: "router-2", oneWay: true, forMs: 200 } },
+    { at: 0, kind: "request", zone: "az-2", ...add("visits", 1) },
+  ] as const;
+  const settings = { ...defaultSettings, partitions: 1, bug: "repeated-write", isSecret: true };
+  const visitor = await visit(context, formatLink({ settings, actions, at: 4000 }));
+  const guess = async (title: string): Promise<string> => {
+    await visitor.page.locator("summary", { hasText: title }).click();
+    await visitor.page.locator("details", { hasText: title }).getByRole("button").click();
+    await visitor.settled();
+    return visitor.page.locator(".tools").innerText();
+  };
+  await visitor.press("Verdict");
+  assert.match(await guess("forgets its vote"), /was violated[^]*No, it is not/);
+  assert.match(await guess("do not recognise"), /was violated[^]*You found it/);
+  await visitor.picture("found");
 });
 
 test("every fault can be injected with its form's defaults, into the leader or all processes", needsBrowser, async (context) => {

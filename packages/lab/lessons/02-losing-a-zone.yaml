@@ -1,24 +1,38 @@
 title: Losing a zone
 choices: [It fails until the zone is back, It succeeds after a short pause, "It succeeds, but the 1 is lost"]
 answer: It succeeds after a short pause
+show: [roles, zones, routers, logs, calls, controls]
 steps:
   - { send: put cart = 1, by: Ann, in: $B.zone }
   - until: Ann succeeds
-  - ask: Ann has written cart = 1. Now $A.zone will lose power, and with it the leader, $A. At the same time Bob adds 1 to the cart. What happens to his request?
+  - until: the replicas agree
+  - say: Each node stands in a different **zone**, a data centre with its own power and network. Ann has written cart = 1, and all three replicas hold it.
+    highlight: [az-1, az-2, az-3]
+  - say: $A is the leader because it won an **election**, in which a majority of the nodes voted for it. Elections are numbered, and the number is called the **term**. Setting up the cluster used the first few terms.
+    show: [terms]
+    highlight: [$A, terms]
+  - ask: Now $A.zone will lose power, and with it the leader. At the same time Bob adds 1 to the cart. What happens to his request?
+    highlight: [$A.zone]
     speed: 0.03
   - fault: { kind: kill, target: $A.zone }
   - { send: add 1 to cart, by: Bob, in: $B.zone }
   - wait: 10
   - expect: there is no leader
-  - say: The partition has no leader, and Bob's router looks for one. The followers have seen their connections break. Each waits a short random time, so that they rarely start an election at the same time.
+  - say: There is no leader, so Bob waits while his router looks for one. The followers have seen their connections break. Each waits a short random time and then becomes a **candidate**, which asks for votes. The random wait makes a tie unlikely.
+    highlight: [$B, $C, call of Bob]
     speed: 0.03
   - until: $A has a successor
   - expect: Bob waits
-  - say: $leader has two of three votes and leads in a new term. It first commits an empty entry, which also commits everything before it.
+  - say: $leader has two of three votes, its own included, and leads in a new term. It first adds an entry without data, "new leader". Once that is committed, so is everything before it.
+    highlight: [log of $leader]
     speed: 0.03
   - until: Bob gets 2
-  - say: The router has found the new leader. Bob gets 2, so Ann's write has survived. Now the power comes back.
+  - say: The router has found the new leader, and Bob gets 2. So Ann's 1 has survived. $A has missed all this. Now its power comes back.
+    answers: true
+    highlight: [call of Bob, log of $A]
     speed: 0.3
   - heal: all
   - until: the replicas agree
-  - say: $A has recovered from its disk and received the entries that it missed. The failover cost one slow request, and no data.
+  - expect: $A stores cart = 2
+  - say: $A has recovered from its disk and received the entries that it missed. Losing a whole zone cost one slow request, and no data.
+    highlight: [log of $A, values of $A]

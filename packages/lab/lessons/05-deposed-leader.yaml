@@ -1,30 +1,59 @@
 title: A leader that does not know it was deposed
 choices: [It overwrites Bob's write, It is discarded, The two are merged]
 answer: It is discarded
+show: [roles, zones, routers, logs, controls]
 steps:
-  - say: $A leads. Its zone is about to be isolated by a network partition, just as Ann writes there. Then $A pauses, as in a long garbage collection.
-    speed: 0.3
+  - say: Three nodes each keep a copy of a table. $A is the **leader** (the crown). It adds each write to its log and sends it to the other two, its **followers**. A write counts only when it is **committed**, which means that two of the three have saved it.
+    highlight: [$A]
+  - say: A leader is chosen in an **election**, by two of the three nodes. Elections are numbered, and the number is called the **term**. Every node remembers the highest term that it has seen. Now all three have the same.
+    show: [terms]
+    highlight: [terms]
   - fault: { kind: cut, target: $A.zone }
+  - say: The network fails. The leader's zone, $A.zone, is cut off from the other two (the dotted lines). Ann is inside that zone, and writes cart = 1.
+    highlight: [$A.zone]
+    speed: 0.002
   - { send: put cart = 1, by: Ann, in: $A.zone }
   - until: $A has a new entry
   - until: $A has stored its log
+  - expect: Ann waits
+  - say: $A has saved the entry cart = 1, but the copies for the followers are lost. One of three is not enough, so the entry is not committed and Ann waits. Now $A also freezes for some seconds, as an overloaded computer can.
+    show: [calls]
+    highlight: [entry cart = 1, call of Ann]
+    speed: 0.3
   - fault: { kind: pause, target: $A }
   - until: $A has a successor
   - expect: $A leads
-  - say: Two stars! The followers timed out and elected $leader, and $A has not learned of it. Look at the logs. The two lead in different terms. Now Bob writes on the side of the majority.
+  - say: Two crowns! The followers heard nothing from $A, so they elected $leader in a higher term. $A has been **deposed**, or replaced, but nobody could tell it. Now Bob writes cart = 2 on the side of the new leader.
+    highlight: [$A, $leader, terms]
+    speed: 0.03
   - { send: put cart = 2, by: Bob, in: $B.zone }
   - until: Bob succeeds
+  - until: $B stores cart = 2
+  - until: $C stores cart = 2
+  - say: Two nodes have saved cart = 2, so it is committed (green) and Bob has his "ok". The logs now disagree. Where $A has Ann's write, the others have the entry with which the new leader began its term.
+    highlight: [entry cart = 1, entry new leader, call of Bob]
+    speed: 3
   - until: Ann fails
   - expect: $A has a new entry
-  - ask: Bob's write is committed, and Ann's call has ended in an error. $A still has her entry on disk and believes that it is the leader. It resumes, and the network heals. What happens to her entry?
-    speed: 0.1
+  - ask: After five seconds, Ann's router has given up and sent her an error. $A still has cart = 1 on disk and believes that it leads. Now it wakes up, and the network is repaired. What happens to Ann's entry?
+    highlight: [entry cart = 1, call of Ann]
+    speed: 0.3
+  # The restart drops the retries of Ann's write that the router still has queued for the other zones.
   - fault: { kind: restart, target: $A.router }
   - wait: 400
   - heal: all
   - until: $A follows
-  - say: One message with a higher term was enough. $A has stepped down, and now compares its log with the leader's.
-    speed: 0.1
+  - say: $A has received a message with a higher term than its own. That proves that a newer leader exists, so $A has become a follower. Now it compares its log with the leader's.
+    highlight: [$A, terms]
+    speed: 0.01
   - until: the replicas agree
+  - until: $A has stored its log
+  - expect: $A stores cart = 2
+  - say: Where two logs disagree, the current leader's wins. $A has deleted Ann's entry and copied the leader's entries in its place. All three nodes now hold cart = 2.
+    answers: true
+    highlight: [log of $A, values]
+    speed: 0.01
   - { send: get cart eventually, by: Ann, in: $A.zone }
   - until: Ann gets 2
-  - say: The entries of the newer term have replaced Ann's. No guarantee is violated, because her write was never acknowledged. Two nodes may believe that they lead, but only one can reach a quorum.
+  - say: Ann reads the cart and gets Bob's 2. No promise was broken, because she was never told that her write had succeeded. Two nodes may both believe that they lead, but only the one that a majority follows can commit a write.
+    highlight: [call of Ann]

@@ -1,25 +1,50 @@
 title: Transactions and their conflicts
-choices: [It waits for Ann's, It is rejected, It overwrites Ann's]
+choices: [It waits for Ann's transaction, It is rejected, It overwrites Ann's savings]
 answer: It is rejected
+show: [roles, routers, controls]
 steps:
-  - { send: put savings = 100 and put wallet = 0, by: Ann, in: $B.zone }
+  - { send: put savings = 100, by: Ann, in: $B.zone }
   - until: Ann succeeds
-  - wait: 500
-  - say: Ann has 100 in her savings and moves 30 to her wallet. Both items must change, or neither. Her router first records the transaction in a ledger, which is a partition too, and then locks each item.
-    speed: 0.01
+  - { send: put wallet = 0, by: Ann, in: $B.zone }
+  - until: Ann succeeds
+  - until: the replicas agree
+  - say: Ann has 100 in her savings and 0 in her wallet. These are two items, and each of the three nodes has a copy of both. She wants to move 30 to her wallet. Both items must change, or neither. A request with that guarantee is a **transaction**.
+    highlight: [values]
+  - say: Every change is first an **entry** in a **log**, a numbered list that the leader, $A, copies to the other nodes. So far the log has the two writes that made Ann's balances. Now she sends her transaction.
+    show: [logs]
+    highlight: [entry savings = 100, entry wallet = 0]
+    speed: 0.1
   - { send: put savings = 70 and put wallet = 30, by: Ann, in: $B.zone }
-  - until: $A has a new entry
-  - until: $A has applied its log
+  - until: the ledger says pending
+  - say: Ann's router, $B.router, runs the transaction. It has first recorded it as "pending" in the **ledger**, a separate table that the nodes keep for this purpose. If the router crashes, the nodes look there to learn whether to finish the transaction or to cancel it.
+    show: [ledger, calls]
+    highlight: [$B.router, ledger]
+    speed: 0.01
+  - until: $A stores a lock on savings
+  - until: $A stores a lock on wallet
+  - until: the replicas agree
+  - expect: $A stores savings = 100
   - expect: Ann waits
-  - ask: The newest entries of the log are locks; click one. No item has changed yet. Now Bob writes savings = 0. What happens to his write?
+  - say: A transaction has two phases. In the first, the router has put a **lock** on each item. A lock reserves the item for this transaction and holds its next value. The balances are still 100 and 0, so the transaction could still be cancelled.
+    highlight: [entry lock, values]
+  - ask: At this moment Bob sends an ordinary write, savings = 0. What happens to it?
+    highlight: [values of $A]
     speed: 0.01
   - { send: put savings = 0, by: Bob, in: $A.zone }
   - until: Bob gets TransactionConflictException
-  - say: Bob is rejected. Nobody waits for a lock, so there can be no deadlock. Ann's router has all its locks and writes "commit" into the ledger. From then on the transaction completes even if that router crashes.
+  - say: Bob is rejected, because savings was locked. His write made no entry and changed nothing. He does not wait for the lock; he may try again later.
+    answers: true
+    highlight: [call of Bob]
+    speed: 0.01
+  - until: the ledger says committed
+  - expect: $A stores savings = 100
+  - say: Meanwhile Ann's router, which holds both locks, has written **committed** into the ledger. That one write is the decision. From now on the transaction will be completed even if the router crashes, although the balances have not changed yet.
+    highlight: [ledger]
     speed: 0.01
   - until: Ann succeeds
-  - { send: get savings strongly, by: Ann, in: $B.zone }
-  - { send: get wallet strongly, by: Bob, in: $A.zone }
-  - until: Ann gets 70
-  - until: Bob gets 30
-  - say: 70 and 30. Each item was written twice, to lock and to commit, which is why a transaction costs double. Keep transactions small, and retry after a conflict.
+  - until: the replicas agree
+  - expect: $C stores savings = 70
+  - expect: $C stores wallet = 30
+  - expect: $C does not store a lock on savings
+  - say: In the second phase, two more entries have stored the new balances, 70 and 30, and removed the locks. Ann has her "ok". Each item was written twice, which is why a transaction costs double. Keep transactions small, and retry after a conflict.
+    highlight: [entry savings = 70, entry wallet = 30, values]

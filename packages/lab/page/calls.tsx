@@ -4,8 +4,10 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
 import { loadWindowMs, type Bar } from "../src/view/picture.ts";
 import { seconds } from "../src/view/words.ts";
-import { surfaceOf } from "./canvas.ts";
+import { colour, penOf } from "./canvas.ts";
+import { highlight, isGuided } from "./reveal.ts";
 import { select, sendCommand } from "./store.ts";
+import { useSize } from "./use-size.ts";
 
 const outcomes = ["ok", "rejected", "failed", "unknown", "waiting"] as const;
 const spanMsMin = 50;
@@ -14,27 +16,31 @@ export function Calls({ view }: { view: View }) {
   const { ownCalls, loadCalls } = view;
   const start = ownCalls[0]?.from ?? 0;
   const span = Math.max(spanMsMin, ...ownCalls.map(({ to }) => to - start));
+  const markOf = (id: number, client: string): string =>
+    (ownCalls.findLast((call) => call.client === client)?.id === id ? highlight(view, `call of ${client}`) : "");
   return <section class="card calls" aria-label="Calls">
     <h2>Calls <small>what the clients saw</small></h2>
-    {ownCalls.length + loadCalls.length === 0 && <p class="quiet">None yet. Take a lesson, or send a request.</p>}
+    {ownCalls.length + loadCalls.length === 0
+      && <p class="quiet">None yet.{isGuided(view) || " Take a lesson, or send a request."}</p>}
     {loadCalls.length > 0 && <LoadBars view={view} />}
     {ownCalls.map(({ id, client, label, response, outcome, from, to }) =>
-      <button key={id} class={`call ${outcome}`} onClick={() => select({ kind: "call", id })}>
+      <button key={id} class={`call ${outcome} ${markOf(id, client)}`} onClick={() => select({ kind: "call", id })}>
         <span><b>{client}</b> {label}</span>
         <span class="track">
           <i style={{ marginLeft: `${96 * (from - start) / span}%`, width: `${96 * (to - from) / span}%` }} />
         </span>
-        <span title={response}><small>{Math.round(to - from)} ms</small> <em>{response}</em></span>
+        <span><small>{Math.round(to - from)} ms</small> <em>{response}</em></span>
       </button>)}
   </section>;
 }
 
 function LoadBars({ view: { loadCalls, at } }: { view: View }) {
   const canvas = useRef<HTMLCanvasElement>(null);
+  const { width, height } = useSize(canvas);
   const rowOf = ({ client }: Bar): number => Number(client.slice("client-".length)) - 1;
   const rows = Math.max(6, ...loadCalls.map((call) => rowOf(call) + 1));
   useLayoutEffect(() => {
-    const { pen, width, height, colour } = surfaceOf(canvas.current as HTMLCanvasElement);
+    const pen = penOf(canvas.current as HTMLCanvasElement, { width, height });
     for (const call of loadCalls) {
       const left = Math.round(width * (1 - (at - call.from) / loadWindowMs));
       const length = Math.max(2, Math.round(width * (call.to - call.from) / loadWindowMs) - 1);

@@ -1,57 +1,92 @@
-// The picture of the cluster: three zones, each with its router above and its nodes below, and the network between
-// them.
+// The picture of the cluster: three zones, each with its clients and router above and its nodes below, and the network
+// between them. A node shows its replicas, and the items of the one whose logs are shown.
+import { markOf } from "@azimuth/console/page/marks.js";
 import { withStandardNames } from "@azimuth/faults/parse-fault.ts";
-import type { ReplicaState } from "../src/recording/recording.ts";
-import type { View } from "../src/player/player.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
+import type { View } from "../src/player/player.ts";
+import type { ReplicaState } from "../src/recording/recording.ts";
 import { processesOf, type LabProcess } from "../src/run/processes.ts";
 import { groupName } from "../src/view/words.ts";
+import { Icon } from "./icon.tsx";
 import { Legend, Network } from "./network.tsx";
+import { hasOnePartition, highlight, isGroupShown, isGuided, isShown } from "./reveal.ts";
 import { select } from "./store.ts";
+import { OtherTables, ValueList } from "./values.tsx";
+
+/** The states that have a mark of their own, by the kind of the fault that causes them. */
+const stateByFault: Readonly<Record<string, string>> = { cut: "cut off", pause: "paused" };
 
 export function Cluster({ view, group }: { view: View; group: number }) {
   const processes = processesOf(view.settings.nodes);
-  return <section class="card cluster" aria-label="Cluster">
+  return <section class={`card cluster nodes-${view.settings.nodes}`} aria-label="Cluster">
     <div class="zones">
       {zones.map((zone) => {
-        const [router, ...nodes] = processes.filter((process) => process.zone === zone);
-        const waiting = view.ownCalls.filter((call) => call.zone === zone && call.outcome === "waiting");
-        return <div class={`zone ${zone}`} role="group" aria-label={zone}>
+        const inZone = processes.filter((process) => process.zone === zone);
+        const [router, ...nodes] = inZone;
+        const isDown = inZone.every(({ name }) => view.power[name] === "off");
+        const look = isShown(view, "zones") ? `drawn ${isDown ? "down" : ""} ${highlight(view, zone)}` : "";
+        return <div class={`zone ${look}`} role="group" aria-label={zone}>
           <div class="top">
-            <button class="name" onClick={() => select({ kind: "zone", name: zone })}>{zone}</button>
-            <span>{waiting.map(({ id, client }) =>
-              <button class="caller" onClick={() => select({ kind: "call", id })}>{client}: waiting</button>)}</span>
-            <Process view={view} process={router as LabProcess} group={group} />
+            {isShown(view, "zones") && <button class="name" onClick={() => select({ kind: "zone", name: zone })}>
+              <Icon name="zone" />{zone}
+            </button>}
+            <Callers view={view} zone={zone} />
+            {isShown(view, "routers") && <Process view={view} process={router as LabProcess} group={group} />}
           </div>
           <div class="nodes">{nodes.map((node) => <Process view={view} process={node} group={group} />)}</div>
         </div>;
       })}
       <Network view={view} />
     </div>
-    <Legend />
+    <OtherTables view={view} />
+    {isGuided(view) || <Legend />}
   </section>;
+}
+
+/** Shows the clients whose last call came from the zone. */
+function Callers({ view, zone }: { view: View; zone: string }) {
+  const last = [...new Map(view.ownCalls.map((call) => [call.client, call])).values()];
+  return <span class="callers">{last.filter((call) => call.zone === zone).slice(-2).map(({ id, client, outcome }) =>
+    <button class={`caller ${outcome} ${highlight(view, `call of ${client}`)}`}
+      onClick={() => select({ kind: "call", id })}>
+      <Icon name="client" />{client}: {outcome === "unknown" ? "error" : outcome}
+    </button>)}</span>;
 }
 
 function Process({ view, process: { kind, name }, group }: { view: View; process: LabProcess; group: number }) {
   const power = view.power[name];
-  const active = view.faults.filter(({ names }) => names.includes(name))
-    .map(({ fault }) => withStandardNames(fault).kind.replace("-", " "));
-  const faultLabel = power === "off" ? "no power" : [...new Set(active)].join(", ");
-  return <div class={`process ${kind} ${power}`}>
-    <button class="name" onClick={() => select({ kind, name })}>{name}</button>
-    {faultLabel && <span class="fault-label">{faultLabel}</span>}
-    {kind === "node" && <div class="replicas">
-      {view.replicas.filter(({ node }) => node === name).map((replica) =>
-        <Replica key={replica.group} replica={replica} isOff={power === "off"} isShown={replica.group === group} />)}
+  const faults = view.faults.filter(({ names }) => names.includes(name)).map(({ fault }) => withStandardNames(fault));
+  const states = power === "off" ? ["no power"] : [...new Set(faults.map((fault) =>
+    stateByFault[fault.kind] ?? (fault.kind === "delay" ? "slow link" : fault.kind.replace("-", " "))))];
+  const replicas = view.replicas.filter((one) => one.node === name && isGroupShown(view, one.group));
+  const chosen = replicas.find((one) => one.group === group);
+  return <div class={`process ${kind} ${power} ${highlight(view, name)}`}>
+    <div class="title">
+      <button class="name" onClick={() => select({ kind, name })}><Icon name={kind} />{name}</button>
+      {states.map((state) => {
+        const isMarked = power === "off" || Object.values(stateByFault).includes(state);
+        const { icon, severity } = markOf(isMarked ? state : "degraded");
+        return <span class={`fault-label ${severity}`}><Icon name={icon} />{state}</span>;
+      })}
+    </div>
+    {kind === "node" && isShown(view, "roles") && <div class="replicas">
+      {replicas.map((one) => <Replica key={one.group} view={view} replica={one} isChosen={one === chosen} />)}
+    </div>}
+    {chosen?.descriptor && <div class={`items ${highlight(view, "values", `values of ${name}`)}`}>
+      {replicas.length > 1 && <small>{groupName(group)}</small>}
+      <ValueList values={chosen.values} label={`Items on ${name}`} />
     </div>}
   </div>;
 }
 
-function Replica({ replica, isOff, isShown }: { replica: ReplicaState; isOff: boolean; isShown: boolean }) {
+function Replica({ view, replica, isChosen }: { view: View; replica: ReplicaState; isChosen: boolean }) {
   const { node, group } = replica;
-  const role = isOff ? "off" : replica.role;
-  return <button class={`replica ${role}`} aria-current={isShown} aria-label={`${groupName(group)} on ${node}: ${role}`}
+  const role = view.power[node] === "off" ? "off" : replica.role;
+  const isAlone = hasOnePartition(view);
+  return <button class={`replica ${role}`} aria-current={isChosen && !isAlone}
     onClick={() => select({ kind: "replica", node, group })}>
-    {role === "leader" ? "★ " : role.endsWith("candidate") ? "? " : ""}{group === 0 ? "map" : groupName(group)}
+    {role === "leader" ? <Icon name="leader" /> : role.endsWith("candidate") && "? "}
+    {isAlone ? role.replace("pre-", "") : group === 0 ? "map" : groupName(group)}
+    <span class="unseen"> on {node}{isAlone || `: ${role}`}</span>
   </button>;
 }

@@ -8,6 +8,7 @@ import type { Thing } from "../src/view/explain.ts";
 import { faultsOnLink } from "../src/view/picture.ts";
 import { EventList } from "./calls.tsx";
 import { act, select } from "./store.ts";
+import { ValueList } from "./values.tsx";
 
 type Offer = readonly [words: string, fault: FaultSpec];
 
@@ -32,6 +33,8 @@ export function Inspector({ view }: { view: View }) {
       <h2>{explanation.title}<button aria-label="Close" onClick={() => select(undefined)}>✕</button></h2>
       {explanation.sentences.map((sentence) => <p>{sentence}</p>)}
       <Actions view={view} thing={selected} />
+      {explanation.values && explanation.values.recent.length > 0
+        && <ValueList values={explanation.values} label="Its items" />}
       {(selected.kind === "node" || selected.kind === "router") && <Links view={view} name={selected.name} />}
       {explanation.story && <EventList lines={explanation.story.lines} />}
       {explanation.json

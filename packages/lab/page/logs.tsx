@@ -1,48 +1,79 @@
-// The tails of one partition's logs: one row for each replica, with the same index in the same column.
-import { tailEntries, type ReplicaState } from "../src/recording/recording.ts";
+// The tails of one partition's logs: one row for each replica, with the same index in the same column. The first column
+// stands for all earlier entries. In a lesson those include the entries from setting up the cluster.
+import { useRef } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
-import { groupName } from "../src/view/words.ts";
+import type { Replica } from "../src/view/picture.ts";
+import { counted, groupName } from "../src/view/words.ts";
+import { Icon } from "./icon.tsx";
+import { hasOnePartition, highlight, isGuided, isShown, targetsOf } from "./reveal.ts";
 import { select } from "./store.ts";
+import { useSize } from "./use-size.ts";
 
 const stages = { memory: "in memory", disk: "on disk", committed: "committed", applied: "applied" };
-const termColours = 4;
+const legend = { ...stages, committed: "committed (permanent)", applied: "applied to the items" };
+/** Widths in ems: that of a cell, and that of the columns before the cells. A narrow card has the names above. */
+const cellEms = 6.7;
+const narrowEms = 40;
+const leadEms = { narrow: 4.5, wide: 17 };
+const [columnsMin, columnsMax] = [3, 10];
 
 export function Logs({ view, group }: { view: View; group: number }) {
+  const card = useRef<HTMLElement>(null);
+  const { width, em } = useSize(card);
+  const layout = width / em < narrowEms ? "narrow" : "wide";
+  const columns = Math.max(columnsMin, Math.min(columnsMax, Math.floor((width / em - leadEms[layout]) / cellEms)));
   const replicas = view.replicas.filter((replica) => replica.group === group);
-  const oldest = Math.min(...replicas.map(({ stored, terms }) => stored - terms.length + 1));
-  const first = Math.max(oldest, ...replicas.map(({ last }) => last - tailEntries + 1));
-  const indexes = Array.from({ length: tailEntries }, (_, column) => first + column);
-  return <section class="card logs" aria-label="Logs">
-    <h2>Logs of {groupName(group)} <small>{view.partitions.find((one) => one.group === group)?.table}</small></h2>
-    <div class="log" aria-hidden="true"><small>entry</small>{indexes.map((index) => <small>{index}</small>)}</div>
+  const setUpTo = Math.max(0, ...replicas.map((replica) => replica.setUpTo));
+  const oldest = Math.min(...replicas.map(({ cells, last }) => cells[0]?.index ?? last + 1));
+  const first = Math.max(oldest, isGuided(view) ? setUpTo + 1 : 0, ...replicas.map(({ last }) => last - columns + 1));
+  const indexes = replicas.length === 0 ? [] : Array.from({ length: columns }, (_, column) => first + column);
+  const table = view.partitions.find((one) => one.group === group)?.table;
+  const look = `${layout} ${isShown(view, "terms") ? "with-terms" : ""} ${highlight(view, "logs")}`;
+  return <section class={`card logs ${look}`} aria-label="Logs" ref={card}
+    style={{ "--columns": columns }}>
+    <div class="log">
+      <h2>Logs{hasOnePartition(view) || <> of {groupName(group)} <small>{table}</small></>}</h2>
+      <small aria-hidden="true">{indexes.length > 0 && first > 1 && (first > 2 ? `1–${first - 1}` : 1)}</small>
+      {indexes.map((index) => <small aria-hidden="true">entry {index}</small>)}
+    </div>
     {replicas.map((replica) => {
-      const { node, role, term, vote, queued, last } = replica;
-      const isOff = view.power[node] === "off";
-      return <div key={node} class={isOff ? "log off" : "log"} role="group" aria-label={`Log on ${node}`}>
-        <button class="name" onClick={() => select({ kind: "replica", node, group })}>
-          {node} <span>{isOff ? "no power" : role === "leader" ? "★ leader" : role}</span>
-          <small>
-            term {term}
-            {queued > 0 ? <b> · index queue: {queued}</b> : last < first - 1 ? <b> · ends at {last}</b>
-              : vote !== 0 && ` · voted for node-${vote}`}
-          </small>
-        </button>
-        {indexes.map((index) => <Entry replica={replica} index={index} />)}
+      const { node, last } = replica;
+      return <div key={node} role="group" aria-label={`Log on ${node}`}
+        class={`log ${view.power[node] === "off" ? "off" : ""} ${highlight(view, `log of ${node}`)}`}>
+        <Owner view={view} replica={replica} />
+        <small class="earlier">
+          {last < first - 1 ? `ends at ${last}` : first - 1 <= setUpTo ? "set-up" : "earlier"}
+        </small>
+        {indexes.map((index) => <Entry view={view} replica={replica} index={index} />)}
       </div>;
     })}
     <p class="legend">
-      {Object.entries(stages).map(([stage, name]) => <span><i class={`entry ${stage}`} />{name}</span>)}
-      <span>number: its term</span>
+      {Object.entries(legend).map(([stage, name]) => <span><i class={`entry ${stage}`} />{name}</span>)}
     </p>
   </section>;
 }
 
-function Entry({ replica, index }: { replica: ReplicaState; index: number }) {
-  const { node, group, last, stored, commit, applied, terms } = replica;
-  const term = index <= stored ? terms[stored - index] : replica.role === "leader" ? replica.term : undefined;
-  if (index > last || (index <= stored && term === undefined)) return <span class="gap" />;
-  const stage = index > stored ? "memory" : index > commit ? "disk" : index > applied ? "committed" : "applied";
-  return <button class={`entry ${stage} term-${(term ?? replica.term) % termColours}`}
-    aria-label={`Entry ${index}, ${term === undefined ? "" : `term ${term}, `}${stages[stage]}`}
-    onClick={() => select({ kind: "entry", node, group, index })}>{term}</button>;
+function Owner({ view, replica: { node, group, role, term, vote, queued } }: { view: View; replica: Replica }) {
+  const isOff = view.power[node] === "off";
+  return <button class="name" onClick={() => select({ kind: "replica", node, group })}>
+    {node} <span>{isOff ? "no power" : <>{role === "leader" && <Icon name="leader" />}{role}</>}</span>
+    <small>
+      {isShown(view, "terms") && <span class={highlight(view, "terms")}>term {term}</span>}
+      {queued > 0 ? <b> queue: {counted(queued, "change")}</b>
+        : !isGuided(view) && vote !== 0 && `, voted for node-${vote}`}
+    </small>
+  </button>;
+}
+
+function Entry({ view, replica: { node, group, cells }, index }: { view: View; replica: Replica; index: number }) {
+  const cell = cells.find((one) => one.index === index);
+  if (cell === undefined) return <span class="gap" />;
+  const { stage, term, label = "…" } = cell;
+  const isTarget = targetsOf(view).some((target) => `entry ${label}`.startsWith(target.replace(` of ${node}`, "")));
+  return <button class={`entry ${stage} ${isTarget ? "highlight" : ""}`} title={label}
+    onClick={() => select({ kind: "entry", node, group, index })}>
+    <b>{label}</b>
+    {isShown(view, "terms") && term !== undefined && <small>term {term}</small>}
+    <span class="unseen">, entry {index}, {stages[stage]}</span>
+  </button>;
 }

@@ -5,8 +5,11 @@ import { FaultsPanel } from "./faults-panel.tsx";
 import { Calls, Notes } from "./calls.tsx";
 import { Cluster } from "./cluster.tsx";
 import { Inspector } from "./inspector.tsx";
-import { LessonCard, LessonsPanel } from "./lessons-panel.tsx";
+import { LessonCard } from "./lesson-card.tsx";
+import { LessonsPanel } from "./lessons-panel.tsx";
+import { Loads } from "./loads.tsx";
 import { Logs } from "./logs.tsx";
+import { isGuided, isShown } from "./reveal.ts";
 import { Ring } from "./ring.tsx";
 import { SendPanel } from "./send-panel.tsx";
 import { SetUpPanel } from "./set-up-panel.tsx";
@@ -43,17 +46,20 @@ function Page() {
 function Workspace({ view }: { view: View }) {
   const exists = view.replicas.some((replica) => replica.group === state.group);
   const group = (exists ? state.group : view.partitions.find(({ table }) => !/[$/]/.test(table))?.group) ?? 0;
+  const isLoadRevealed = view.revealed.includes("load");
   return <>
     <div class="sights">
       <Cluster view={view} group={group} />
-      <Logs view={view} group={group} />
-      <Ring view={view} group={group} />
-      <Calls view={view} />
-      <Notes view={view} />
+      {isShown(view, "logs") && <Logs view={view} group={group} />}
+      {isShown(view, "ring") && <Ring view={view} group={group} />}
+      {isLoadRevealed && <Loads view={view} group={group} />}
+      {isShown(view, "calls") && <Calls view={view} />}
+      {isShown(view, "events") && <Notes view={view} />}
+      {!isLoadRevealed && !isGuided(view) && view.loadCalls.length > 0 && <Loads view={view} group={group} />}
     </div>
     <aside tabIndex={-1} aria-label="Lessons and tools">
       <LessonCard view={view} />
-      <section class="card tools">
+      <section class="card tools" hidden={!isShown(view, "tools")}>
         <nav aria-label="Tools">
           {tabs.map((tab) => <button aria-pressed={tab === state.tab} onClick={() => change({ tab })}>{tab}</button>)}
         </nav>

@@ -25,8 +25,10 @@ export const state = {
   tab: "Lessons" as (typeof tabs)[number],
   /** The partition whose logs are shown, or undefined for the table's first. */
   group: undefined as number | undefined,
-  /** The user's choice for a lesson's question or for the secret bug. */
+  /** The user's choice for a lesson's question. */
   guess: undefined as string | undefined,
+  /** Whether the user wants the parts of the page that the lesson has not revealed. */
+  showsAll: false,
   notice: "",
   /** The progress message of a slow command. */
   progress: "",
@@ -67,7 +69,7 @@ worker.addEventListener("message", ({ data: report }: MessageEvent<Report>) => {
   if (report.kind === "progress") return change({ progress: report.text });
   if (report.kind !== "view") return report.kind === "link" ? void share(report.text) : change({ notice: report.text });
   const { view, commandsDone } = report;
-  if (view?.run !== state.view?.run) state.group = state.guess = undefined;
+  if (view?.run !== state.view?.run) Object.assign(state, { group: undefined, guess: undefined, showsAll: false });
   // Following a call shows the logs of its partition.
   const followed = view?.explanation?.story?.group;
   if (followed !== undefined && followed !== state.view?.explanation?.story?.group) state.group = followed;

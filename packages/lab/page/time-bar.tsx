@@ -1,6 +1,7 @@
 // The playback controls: play, step, speed, the timeline, and their keyboard shortcuts.
 import type { Command, View } from "../src/player/player.ts";
 import { seconds, speeds } from "../src/view/words.ts";
+import { isShown } from "./reveal.ts";
 import { state, sendCommand } from "./store.ts";
 
 const icons = {
@@ -25,6 +26,8 @@ export function TimeBar({ view }: { view: View }) {
   const stepper = (direction: "back" | "forward", key: string) =>
     <button aria-label={`One event ${direction}`} title={`One event ${direction} (${key})`}
       onClick={() => sendCommand({ kind: "step", direction })}><Icon name={direction} /></button>;
+  const share = <button class="share" onClick={() => sendCommand({ kind: "link" })}>Copy link</button>;
+  if (!isShown(view, "controls")) return share;
   return <>
     <div class="transport" role="group" aria-label="Time">
       <button title="Back five seconds (J)" onClick={() => sendCommand({ kind: "skip", ms: -5000 })}>−5 s</button>
@@ -49,7 +52,7 @@ export function TimeBar({ view }: { view: View }) {
       <b role="timer">{seconds(at)}</b>
       <small>{headingFor !== undefined ? "replaying…" : at < newest ? `of ${seconds(newest)}` : "now"}</small>
     </p>
-    <button class="share" onClick={() => sendCommand({ kind: "link" })}>Copy link</button>
+    {share}
   </>;
 }
 

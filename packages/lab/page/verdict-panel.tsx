@@ -1,10 +1,10 @@
 // The checkers' verdict with its counterexample, and the quiz on a cluster with a secret bug.
-import { useRef } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { bugs, type Bug } from "../src/bugs/bugs.ts";
 import type { View } from "../src/player/player.ts";
 import type { RunVerdict } from "../src/verdict/check-run.ts";
 import { seconds } from "../src/view/words.ts";
-import { change, bundled, state, sendCommand } from "./store.ts";
+import { bundled, sendCommand } from "./store.ts";
 
 const headlines = { ok: "Guarantees held", violated: "A guarantee was violated", unknown: "Inconclusive" };
 
@@ -14,8 +14,8 @@ export function VerdictPanel({ view: { runVerdict, settings, lesson } }: { view:
     <p>Is the history linearizable? Could one machine, serving one call at a time, have given these responses?</p>
     <p><button class="primary" onClick={() => sendCommand({ kind: "check" })}>Check the history so far</button></p>
     <div role="status">{runVerdict && <Verdict runVerdict={runVerdict} />}</div>
-    {bug && (settings.isSecret === true && state.guess !== bug.name ? <SecretBugQuiz /> : <>
-      <h3>{settings.isSecret === true ? "You found it" : "The bug in this cluster"}</h3>
+    {bug && (settings.isSecret === true ? <SecretBugQuiz bug={bug} runVerdict={runVerdict} /> : <>
+      <h3>The bug in this cluster</h3>
       <BugDetails bug={bug} isShown={lesson !== undefined} />
     </>)}
   </>;
@@ -37,22 +37,35 @@ function Verdict({ runVerdict: { verdict, at, sentences, proof } }: { runVerdict
   </div>;
 }
 
-function SecretBugQuiz() {
+/** The quiz judges a guess only against a violation, so that a blind guess learns nothing and earns no credit. */
+function SecretBugQuiz({ bug, runVerdict }: { bug: Bug; runVerdict: RunVerdict | undefined }) {
+  const [guess, setGuess] = useState<string>();
+  const [hasGivenUp, setHasGivenUp] = useState(false);
+  const isViolated = runVerdict?.verdict === "violated";
+  if (hasGivenUp || (isViolated && guess === bug.name)) {
+    return <><h3>{hasGivenUp ? "The bug in this cluster" : "You found it"}</h3><BugDetails bug={bug} /></>;
+  }
+  const choose = (name: string): void => {
+    setGuess(name);
+    sendCommand({ kind: "check" });
+  };
   return <>
     <h3>This cluster has one of these bugs</h3>
-    <p>It has no effect without faults. Find it with requests, faults and verdicts.</p>
+    <p>It has no effect without faults. Send requests and inject faults until a guarantee is violated, then name it.</p>
     {bugs.map(({ name, title, hint }) => <details>
       <summary>{title}</summary>
       <p class="quiet">{hint}</p>
       <p role="status">
-        <button onClick={() => change({ guess: name })}>It is this one</button>
-        {state.guess === name && " No, it is not."}
+        <button onClick={() => choose(name)}>It is this one</button>
+        {guess === name && runVerdict
+          && (isViolated ? " No, it is not." : " The verdict shows no violation yet. Provoke one first.")}
       </p>
     </details>)}
+    <p><button onClick={() => setHasGivenUp(true)}>Give up and show the bug</button></p>
   </>;
 }
 
-function BugDetails({ bug, isShown }: { bug: Bug; isShown: boolean }) {
+function BugDetails({ bug, isShown = false }: { bug: Bug; isShown?: boolean }) {
   const text = bundled.convictions.find(({ name }) => name === bug.name)?.text ?? "";
   return <>
     <p>{bug.title}.</p>

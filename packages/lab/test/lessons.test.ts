@@ -12,6 +12,7 @@ import { defaultSettings, type Settings, type TimedAction } from "../src/run/exp
 
 const { playLesson } = await import("../src/player/play-lesson.ts");
 const { Session } = await import("../src/player/session.ts");
+const { pictureAt } = await import("../src/view/picture-at.ts");
 const { checkRun } = await import("../src/verdict/check-run.ts");
 
 const seeds = Array.from({ length: Number(process.env["AZIMUTH_SEEDS"] ?? 2) }, (_, seed) => String(seed + 1));
@@ -20,11 +21,17 @@ const settingsOf = (...path: string[]): Settings => parseLesson(readFileSync(joi
 
 async function play(settings: Settings) {
   const { recording, at } = await playLesson(settings);
-  return { stop: recording.stops.at(-1), ...checkRun(recording, at) };
+  return { recording, stop: recording.stops.at(-1), ...checkRun(recording, at) };
 }
 
 async function assertPasses(settings: Settings): Promise<void> {
-  const { stop, verdict, sentences } = await play(settings);
+  const { recording, stop, verdict, sentences } = await play(settings);
+  for (const { at, highlight } of recording.stops) {
+    const entries = pictureAt(recording, at).replicas.flatMap(({ node, cells }) => cells.map(({ label }) => ({ node, label })));
+    for (const target of highlight.filter((one) => one.startsWith("entry "))) {
+      assert.ok(entries.some(({ node, label }) => `entry ${label}`.startsWith(target.replace(` of ${node}`, ""))), `no ${target}`);
+    }
+  }
   assert.equal(verdict, "ok", `seed ${settings.seed}: ${sentences.join(" ")}`);
   assert.equal(stop?.kind, "end", `seed ${settings.seed}: ${stop?.text}`);
 }

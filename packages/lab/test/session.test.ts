@@ -12,7 +12,7 @@ import { formatLink, parseLink } from "../src/run/link.ts";
 import { get, put } from "../src/run/requests.ts";
 import { checkRun } from "../src/verdict/check-run.ts";
 import { explain, type Thing } from "../src/view/explain.ts";
-import { pictureAt } from "../src/view/picture.ts";
+import { pictureAt } from "../src/view/picture-at.ts";
 
 const open = (): Promise<Session> => Session.open({ settings, actions: [] });
 
@@ -173,6 +173,10 @@ test("a link or a lesson that is invalid is rejected in one sentence", () => {
     [lesson("say: $D leads"), /^Step 1: \$D is none of \$A/],
     [lesson("send: get a strongly, until: Anne succeeds"), /^Step 2: No step before it is sent by Anne/],
     [lesson("ask: Well?"), /"choices"/],
+    [lesson("{ say: Look, highlight: [the sky] }"), /^Step 1: "the sky" is none of the elements to highlight/],
+    [lesson("{ say: Look, show: [sky] }"), /^Step 1: Each part of "show" must be one of/],
+    [lesson("{ say: Look, show: [logs] }"), /must have "show" itself/],
+    [lesson("{ say: Two, answers: true }"), /after the step "ask"/],
   ];
   for (const [make, sentence] of cases) assert.throws(make, (error) => error instanceof ExperimentError && sentence.test(error.message));
 });

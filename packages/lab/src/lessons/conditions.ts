@@ -7,16 +7,18 @@ import { resultOf } from "../view/words.ts";
 
 export interface Scene {
   /** The replicas on the running nodes, by node name. */
-  readonly replicas: ReadonlyMap<string, GroupStatus & { readonly stored: number; readonly queued: number }>;
+  readonly replicas: ReadonlyMap<string, Replica>;
   readonly responses: ReadonlyMap<string, CallResult | "waiting">;
   readonly partitions: number;
   readonly throttled: number;
   readonly snapshotChunks: number;
+  /** Returns the items and locks on a node, such as "cart = 1" and "a lock on cart". */
+  storedOn(node: string): readonly string[];
 }
 
 export type Condition = (scene: Scene) => boolean;
 type Test = (scene: Scene, first: string, second: string) => boolean;
-type Replica = NonNullable<ReturnType<Scene["replicas"]["get"]>>;
+export type Replica = GroupStatus & { readonly stored: number; readonly queued: number; readonly hasSplit: boolean };
 
 const ofCall = (test: (response: CallResult, word: string) => boolean): Test => ({ responses }, client, word) => {
   const response = responses.get(client);
@@ -42,6 +44,11 @@ const testsByForm: Readonly<Record<string, Test>> = {
   "NODE is still writing": ofReplica(({ lastIndex, stored }) => lastIndex > stored),
   "NODE has applied its log": ofReplica(({ lastIndex, applied }) => lastIndex === applied),
   "NODE has changes for the index": ofReplica(({ queued }) => queued > 0),
+  "NODE stores ITEM": (scene, node, item) => scene.storedOn(node).includes(item),
+  "NODE does not store ITEM": (scene, node, item) => !scene.storedOn(node).includes(item),
+  "the ledger says STATE": (scene, state) =>
+    [...scene.replicas.keys()].some((node) => scene.storedOn(node).includes(`transaction = ${state}`)),
+  "NODE has split": ofReplica(({ hasSplit }) => hasSplit),
   "NODE has a successor": ({ replicas }, node) =>
     [...replicas].some(([name, { role }]) => name !== node && role === "leader"),
   "there is no leader": ({ replicas }) => [...replicas.values()].every(({ role }) => role !== "leader"),
@@ -72,5 +79,5 @@ export function parseCondition(text: string): Condition {
 }
 
 function matchOf(form: string, text: string): RegExpExecArray | null {
-  return new RegExp(`^${form.replace("RESULT", "(.+)").replace(/[A-Z]+/, "([^ ]+)")}$`).exec(text);
+  return new RegExp(`^${form.replace(/RESULT|ITEM/, "(.+)").replace(/[A-Z]+/, "([^ ]+)")}$`).exec(text);
 }

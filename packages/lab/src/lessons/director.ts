@@ -3,13 +3,15 @@
 // cluster has changed, the lesson reports that and ends, so it never describes something that did not happen.
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
+import { lockSpace } from "@azimuth/storage/keys/spaces.ts";
 import type { Recorder } from "../recording/recorder.ts";
 import type { Action, Request } from "../run/experiment.ts";
 import type { Load } from "../run/load.ts";
 import { tableName } from "../run/requests.ts";
 import type { CallResult } from "../run/send-call.ts";
+import { bytesOf, itemText } from "../view/items.ts";
 import { resultOf } from "../view/words.ts";
-import { clientOf, type Scene } from "./conditions.ts";
+import { clientOf, type Replica, type Scene } from "./conditions.ts";
 import { parseStep, type Cast, type Lesson, type Step } from "./lesson.ts";
 
 interface Stage {
@@ -29,6 +31,8 @@ export class Director {
   readonly #steps: unknown[];
   readonly #responses = new Map<string, CallResult | "waiting">();
   readonly #partition: number;
+  /** The version of the partition's range at the start. */
+  readonly #epoch: number;
   readonly #cast: Cast;
   #current: { readonly step: Step; readonly since: number } | undefined;
   #isAsleep = false;
@@ -37,6 +41,7 @@ export class Director {
     this.#stage = stage;
     this.#steps = [...lesson.steps];
     this.#partition = this.#partitions()[0] ?? 0;
+    this.#epoch = stage.operator.map().partitions.find(({ partition }) => partition === this.#partition)?.epoch ?? 0;
     const [A = 1, B = 2, C = 3] = this.#nodesLeaderFirst();
     this.#cast = { A, B, C, leader: A, partition: this.#partition };
   }
@@ -71,7 +76,7 @@ export class Director {
         if (step.holds(this.#scene())) return undefined;
         this.#steps.length = 0;
         const text = `The lesson expected "${step.text}", but ${this.#foundInsteadOf(step.text)}.`;
-        return stage.recorder.stop({ kind: "diverged", text, speed: 1 });
+        return stage.recorder.stop({ kind: "diverged", text, speed: 1, show: [], highlight: [] });
       }
       case "act": {
         const { action, client = "" } = step;
@@ -96,16 +101,29 @@ export class Director {
   }
 
   #scene(): Scene {
-    const replicas = new Map<string, NonNullable<ReturnType<Scene["replicas"]["get"]>>>();
+    const replicas = new Map<string, Replica>();
     for (const [name, { life }] of this.#stage.world.nodes) {
       life?.node.visitReplicas((status, partition) => {
         if (status.group !== this.#partition) return;
         const stored = life.logStore.group(status.group)?.lastIndex() ?? 0;
-        replicas.set(name, { ...status, stored, queued: partition?.statistics.queued ?? 0 });
+        const hasSplit = (partition?.descriptor.epoch ?? 0) > this.#epoch;
+        replicas.set(name, { ...status, stored, hasSplit, queued: partition?.statistics.queued ?? 0 });
       });
     }
     const { load: { throttled }, recorder: { snapshotChunks } } = this.#stage;
-    return { replicas, responses: this.#responses, partitions: this.#partitions().length, throttled, snapshotChunks };
+    return {
+      replicas, responses: this.#responses, partitions: this.#partitions().length, throttled, snapshotChunks,
+      storedOn: (node) => this.#storedOn(node),
+    };
+  }
+
+  #storedOn(node: string): readonly string[] {
+    const { operator, recorder } = this.#stage;
+    return [...recorder.itemsByNode.get(node)?.valueByKey ?? []].map(([key, stored]) => {
+      if (key.charCodeAt(0) === lockSpace) return `a lock on ${itemText(operator.map().tables, bytesOf(key)).name}`;
+      const { name, value } = itemText(operator.map().tables, bytesOf(key), bytesOf(stored));
+      return `${name} = ${value}`;
+    });
   }
 
   #partitions(): readonly number[] {

@@ -11,6 +11,7 @@ import {
 import { add, findByColour, get, put, putTogether } from "../run/requests.ts";
 import { speeds } from "../view/words.ts";
 import { clientOf, parseCondition, type Condition } from "./conditions.ts";
+import { parseParts, parseTargets, type Part, type Target } from "./presentation.ts";
 
 export interface Lesson {
   readonly title: string;
@@ -18,11 +19,19 @@ export interface Lesson {
   /** The choices for the step `ask`. `answer` is the correct one. */
   readonly choices: readonly string[];
   readonly answer: string | undefined;
+  /** The number of texts, and the number of the one at which the answer is known, counted from 1. */
+  readonly stopCount: number;
+  readonly answerStop: number;
+  /** The parts of the page at the start, or undefined for the whole page. */
+  readonly show: readonly Part[] | undefined;
   readonly steps: readonly unknown[];
 }
 
 export type Step =
-  | { readonly kind: "say" | "ask"; readonly text: string; readonly speed: number }
+  | {
+    readonly kind: "say" | "ask"; readonly text: string; readonly speed: number; readonly show: readonly Part[];
+    readonly highlight: readonly Target[]; readonly isAnswer: boolean;
+  }
   | { readonly kind: "until" | "expect"; readonly text: string; readonly holds: Condition }
   | { readonly kind: "wait"; readonly ms: number }
   | { readonly kind: "act"; readonly action: Action; readonly client?: string };
@@ -34,8 +43,8 @@ const lessonLengthMax = 100_000;
 const placeholders: Cast = { A: 1, B: 2, C: 3, leader: 1, partition: 1 };
 /** The kinds of steps, and the extra fields that each allows. */
 const extrasByVerb = {
-  say: ["speed"], ask: ["speed"], until: [], expect: [], wait: [], send: ["by", "in", "input"], fault: [], heal: [],
-  load: ["perSecond"], split: [],
+  say: ["speed", "show", "highlight", "answers"], ask: ["speed", "show", "highlight"], until: [], expect: [], wait: [],
+  send: ["by", "in", "input"], fault: [], heal: [], load: ["perSecond"], split: [],
 } as const;
 
 /** Parses a lesson. Throws an ExperimentError if it is invalid. */
@@ -43,12 +52,12 @@ export function parseLesson(text: string): Lesson {
   if (text.length > lessonLengthMax) {
     throw new ExperimentError(`A lesson must have at most ${lessonLengthMax} characters.`);
   }
-  const { title, settings = {}, choices = [], answer, steps, ...others } = objectOf("A lesson", parseYaml(text));
+  const { title, settings = {}, choices = [], answer, show, steps, ...others } = objectOf("A lesson", parseYaml(text));
   const [other] = Object.keys(others);
   if (other !== undefined) throw new ExperimentError(`A lesson has no "${other}".`);
   const written = listOf("A lesson's steps", steps);
   const senders = new Set<string | undefined>();
-  const kinds = written.map((one, position) => {
+  const parsed = written.map((one, position) => {
     try {
       const step = parseStep(one, placeholders);
       if (step.kind === "act") senders.add(step.client);
@@ -56,21 +65,33 @@ export function parseLesson(text: string): Lesson {
       if (client !== undefined && !senders.has(client)) {
         throw new ExperimentError(`No step before it is sent by ${client}.`);
       }
-      return step.kind;
+      return step;
     } catch (error) {
       throw new ExperimentError(`Step ${position + 1}: ${(error as Error).message}`);
     }
   });
+  const kinds = parsed.map(({ kind }) => kind);
   if (kinds.at(-1) !== "say") throw new ExperimentError('A lesson must end with a step "say".');
   const answers = listOf("A lesson's choices", choices).map(String);
   if (kinds.filter((kind) => kind === "ask").length !== Math.min(1, answers.length)) {
     throw new ExperimentError('A lesson must have "choices" and one step "ask", or neither.');
+  }
+  const stops = parsed.filter((step) => "speed" in step);
+  const answering = stops.findIndex(({ isAnswer }) => isAnswer);
+  if (answering >= 0 && !stops.slice(0, answering).some(({ kind }) => kind === "ask")) {
+    throw new ExperimentError('A step with "answers" must come after the step "ask".');
+  }
+  if (show === undefined && stops.some((stop) => stop.show.length > 0)) {
+    throw new ExperimentError('A lesson whose steps have "show" must have "show" itself, for the parts at its start.');
   }
   return {
     title: textOf("A lesson's title", title),
     settings: parseSettings({ partitions: 1, ...objectOf("The settings", settings), lesson: text }),
     choices: answers,
     answer: answers.length === 0 ? undefined : choiceOf("The answer", String(answer), answers),
+    stopCount: stops.length,
+    answerStop: answering + 1 || stops.length,
+    show: show === undefined ? undefined : parseParts(show),
     steps: written,
   };
 }
@@ -98,7 +119,12 @@ export function parseStep(written: unknown, cast: Cast): Step {
   const text = (): string => textOf(`"${verb}"`, step[verb]);
   const act = (action: object) => ({ kind: "act", action: parseAction({ kind: verb, ...action }) }) as const;
   switch (verb) {
-    case "say": case "ask": return { kind: verb, text: text(), speed: choiceOf('"speed"', step["speed"] ?? 1, speeds) };
+    case "say": case "ask":
+      return {
+        kind: verb, text: text(), speed: choiceOf('"speed"', step["speed"] ?? 1, speeds),
+        show: parseParts(step["show"] ?? []), highlight: parseTargets(step["highlight"] ?? []),
+        isAnswer: choiceOf('"answers"', step["answers"] ?? false, [true, false]),
+      };
     case "until": case "expect": return { kind: verb, text: text(), holds: parseCondition(text()) };
     case "wait": return { kind: verb, ms: integerOf('"wait", in milliseconds,', step[verb], 1, runMsMax) };
     case "send": {

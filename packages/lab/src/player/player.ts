@@ -3,18 +3,20 @@
 // is.
 import { latest, type Note } from "../recording/recording.ts";
 import { parseLesson, type Lesson } from "../lessons/lesson.ts";
+import type { Part } from "../lessons/presentation.ts";
 import { parseAction, parseSettings, type Action, type Settings } from "../run/experiment.ts";
 import { differentRun, formatLink, parseLink, type Link } from "../run/link.ts";
 import { checkRun, type RunVerdict } from "../verdict/check-run.ts";
 import { explain, type Explanation, type Thing } from "../view/explain.ts";
-import { pictureAt, type Picture } from "../view/picture.ts";
+import { pictureAt } from "../view/picture-at.ts";
+import type { Picture } from "../view/picture.ts";
 import { seconds } from "../view/words.ts";
 import { Session } from "./session.ts";
 
 export type Command =
   | { readonly kind: "start"; readonly settings: Partial<Settings> }
   | { readonly kind: "open-link" | "open-lesson"; readonly text: string }
-  | { readonly kind: "play" | "pause" | "check" | "link" }
+  | { readonly kind: "play" | "pause" | "check" | "link" | "previous-stop" }
   | { readonly kind: "speed"; readonly speed: number }
   | { readonly kind: "step"; readonly direction: "back" | "forward" }
   | { readonly kind: "seek"; readonly at: number }
@@ -30,7 +32,9 @@ export interface View extends Picture {
   /** The number of clusters started in this tab. */
   readonly run: number;
   readonly settings: Settings;
-  readonly lesson: Omit<Lesson, "steps" | "settings"> | undefined;
+  readonly lesson: Lesson | undefined;
+  /** The parts of the page that the lesson has revealed. They stay when the user goes back. */
+  readonly revealed: readonly Part[];
   readonly newest: number;
   readonly isPlaying: boolean;
   readonly speed: number;
@@ -94,7 +98,7 @@ export class Player {
     const lesson = link.settings.lesson === undefined ? undefined : parseLesson(link.settings.lesson);
     this.#session = await Session.open(link);
     this.#runs++;
-    this.#lesson = lesson && { title: lesson.title, choices: lesson.choices, answer: lesson.answer };
+    this.#lesson = lesson;
     this.#halt();
     this.#heading = link;
     this.#speed = 1;
@@ -102,13 +106,18 @@ export class Player {
   }
 
   async #steer(session: Session, command: Command): Promise<void> {
-    if (["pause", "step", "seek", "skip"].includes(command.kind)) this.#halt();
+    if (["pause", "step", "seek", "skip", "previous-stop"].includes(command.kind)) this.#halt();
     switch (command.kind) {
       case "play": return void (this.#isPlaying = true);
       case "speed": return void (this.#speed = command.speed);
       case "step": return session.step(command.direction);
       case "seek": return session.goTo(Math.min(command.at, session.newest));
       case "skip": return session.goTo(Math.min(session.at + command.ms, session.newest));
+      case "previous-stop": {
+        const stop = session.recording.stops.findLast(({ at }) => at < session.at);
+        this.#speed = stop?.speed ?? this.#speed;
+        return session.goTo(stop?.at ?? session.at);
+      }
       case "select": return void (this.#selected = command.thing);
       case "check": return void (this.#runVerdict = checkRun(session.recording, session.at));
       case "link": return this.#report({ kind: "link", text: formatLink(session.link()) });
@@ -168,6 +177,7 @@ export class Player {
     const picture = pictureAt(recording, at, trailMs);
     return {
       ...picture, settings, newest, ending, trailMs,
+      revealed: [this.#lesson, ...recording.stops].flatMap((step) => step?.show ?? []),
       run: this.#runs, lesson: this.#lesson, isPlaying: this.#isPlaying, speed: this.#speed,
       headingFor: this.#heading?.at, marks: recording.notes.slice(-marksMax), runVerdict: this.#runVerdict,
       selected: this.#selected, explanation: this.#selected && explain(recording, picture, this.#selected),

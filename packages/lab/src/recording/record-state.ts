@@ -24,6 +24,7 @@ export function recordReplicas(recording: Recording, at: number, node: string, l
       leader: nodeOfReplica(status.leader), vote: log.hardState.term === term ? nodeOfReplica(log.hardState.vote) : 0,
       terms: tailOf(recording, at, log, before), isQuiet: status.quiet,
       items: partition?.statistics.items ?? 0, queued: partition?.statistics.queued ?? 0,
+      descriptor: partition?.descriptor,
     };
     if (before !== undefined && isSame(before, state)) return;
     hasChanged = true;
@@ -45,7 +46,8 @@ function isSame(one: ReplicaState, other: ReplicaState): boolean {
   return one.last === other.last && one.stored === other.stored && one.commit === other.commit
     && one.applied === other.applied && one.role === other.role && one.term === other.term && one.vote === other.vote
     && one.leader === other.leader && one.terms === other.terms && one.isQuiet === other.isQuiet
-    && one.items === other.items && one.queued === other.queued;
+    && one.items === other.items && one.queued === other.queued
+    && one.descriptor?.lastToken === other.descriptor?.lastToken;
 }
 
 /**

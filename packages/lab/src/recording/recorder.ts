@@ -11,6 +11,7 @@ import {
   isOfLoad, type Call, type FaultState, type Recording, type Message, type Note, type Stop,
 } from "./recording.ts";
 import { keepEntries, recordMap, recordReplicas } from "./record-state.ts";
+import { StoredItems } from "./stored-items.ts";
 import { ReadRounds, summarise } from "./summarise-message.ts";
 
 /** How long a message is shown that is dropped when it is sent. */
@@ -31,6 +32,7 @@ export class Recorder {
   #hash = 0;
   /** The number of snapshot chunks sent so far. */
   snapshotChunks = 0;
+  readonly itemsByNode = new Map<string, StoredItems>();
 
   constructor(world: World, operator: Operator, now: () => number) {
     this.#world = world;
@@ -38,6 +40,11 @@ export class Recorder {
     this.#now = now;
     this.#processes = [...world.nodes.keys(), ...world.routers.keys()];
     world.network.watch = (from, to, message, ms) => this.#message(from, to, message, ms);
+    for (const [name, machine] of world.nodes) {
+      const items = new StoredItems((key, value) => this.#recording?.addVersion(name, key, { at: now(), value }));
+      machine.engineWatcher = items;
+      this.itemsByNode.set(name, items);
+    }
   }
 
   /** Attaches a recording, which must end at the run's current time. */

@@ -2,7 +2,10 @@
 // but here any earlier time takes a few binary searches. A state is stored only when it differs from the previous one.
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { PartitionDescriptor } from "@azimuth/partition/descriptor.ts";
 import type { Entry, Role } from "@azimuth/raft/types.ts";
+import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
+import type { Part, Target } from "../lessons/presentation.ts";
 import type { Request } from "../run/experiment.ts";
 import type { CallResult } from "../run/send-call.ts";
 
@@ -64,6 +67,13 @@ export interface ReplicaState extends Timed {
   readonly items: number;
   /** The number of changes queued for global indexes. */
   readonly queued: number;
+  /** The table and the range of keys that this replica holds. The control plane has none. */
+  readonly descriptor: PartitionDescriptor | undefined;
+}
+
+/** The value of a key in a node's engine from this time on, as a `bytesName` string. */
+export interface Version extends Timed {
+  readonly value: string | undefined;
 }
 
 export interface PartitionState {
@@ -99,6 +109,9 @@ export interface Stop extends Timed {
   readonly text: string;
   /** The playback speed after this stop. */
   readonly speed: number;
+  /** The parts of the page that this stop reveals, and the elements that its text refers to. */
+  readonly show: readonly Part[];
+  readonly highlight: readonly Target[];
 }
 
 export type Power = "running" | "paused" | "off";
@@ -124,6 +137,8 @@ export class Recording {
   readonly replicas = new Map<string, Map<number, ReplicaState[]>>();
   /** The log entries, by `entryName`. */
   readonly entries = new Map<string, Timed & { readonly entry: Entry }>();
+  /** The versions of items and locks, by `tableOnNode` and engine key. The key that changed last is last. */
+  readonly versions = new Map<string, Map<string, Version[]>>();
   /** The longest time that any message was in flight. */
   flightMsMax = 0;
 
@@ -138,6 +153,23 @@ export class Recording {
     for (const call of calls) if (call.end !== undefined && call.end.at > at) call.end = undefined;
     for (const message of messages) if ((message.lostAt ?? 0) > at) message.lostAt = undefined;
     for (const [name, entry] of this.entries) if (entry.at > at) this.entries.delete(name);
+    for (const tracks of this.versions.values()) {
+      for (const track of tracks.values()) track.length = countUntil(track, at);
+      const kept = [...tracks].filter(([, track]) => track.length > 0)
+        .sort(([, one], [, other]) => (one.at(-1)?.at ?? 0) - (other.at(-1)?.at ?? 0));
+      tracks.clear();
+      for (const [key, track] of kept) tracks.set(key, track);
+    }
+  }
+
+  addVersion(node: string, key: string, version: Version): void {
+    const table = tableOnNode(node, key);
+    const tracks = this.versions.get(table) ?? new Map<string, Version[]>();
+    this.versions.set(table, tracks);
+    const track = tracks.get(key) ?? [];
+    track.push(version);
+    tracks.delete(key);
+    tracks.set(key, track);
   }
 
   replicaTracks(): ReplicaState[][] {
@@ -153,6 +185,11 @@ export class Recording {
 
 export function entryName(group: number, index: number, term: number): string {
   return `${group}/${index}/${term}`;
+}
+
+/** Returns a name that all items and locks of one table on one node share. `key` is the engine key of any of them. */
+export function tableOnNode(node: string, key: string): string {
+  return `${node}/${key.slice(1, tablePrefixBytes)}`;
 }
 
 export function isOfLoad({ client }: Call): boolean {

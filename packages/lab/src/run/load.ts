@@ -6,7 +6,7 @@ import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import { type LoadName, type Request } from "./experiment.ts";
 import { appendTogether, readTogether } from "./list-requests.ts";
 import { add, get, put } from "./requests.ts";
-import type { CallResult } from "./send-call.ts";
+import { isThrottled, type CallResult } from "./send-call.ts";
 
 type Send = (client: string, zone: string, request: Request) => Promise<CallResult>;
 
@@ -51,9 +51,9 @@ export class Load {
     while (this.#busy.has(client)) client += zones.length;
     if (client >= clientsPerZone * zones.length) return;
     this.#busy.add(client);
-    void this.#send(`client-${client + 1}`, zones[zone] as string, this.#randomRequest(name)).then(({ error }) => {
+    void this.#send(`client-${client + 1}`, zones[zone] as string, this.#randomRequest(name)).then((result) => {
       this.#busy.delete(client);
-      if (/Throttling|ThroughputExceeded/.test(error)) this.throttled++;
+      if (isThrottled(result)) this.throttled++;
     });
   }
 

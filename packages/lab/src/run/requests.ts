@@ -3,8 +3,8 @@
 import type { Request } from "./experiment.ts";
 
 export const tableName = "Things";
-const addExpression = "ADD v :n";
-const expectExpression = "v = :expected";
+export const addExpression = "ADD v :n";
+export const expectExpression = "v = :expected";
 const indexName = "ByColour";
 
 export const createThings: Request = {

@@ -35,6 +35,10 @@ export function sendCall(world: World, router: string | undefined, request: Requ
   });
 }
 
+export function isThrottled({ error }: CallResult): boolean {
+  return /Throttling|ThroughputExceeded/.test(error);
+}
+
 function toResult(status: number, body: string): CallResult {
   if (status < 300) return { outcome: "ok", error: "", body };
   const error = textAt(JSON.parse(body), "__type")?.split("#").at(-1) ?? `HTTP ${status}`;

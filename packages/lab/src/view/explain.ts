@@ -1,13 +1,13 @@
 // Explains an element of the page and its state at the time shown.
 import { describeFault } from "@azimuth/faults/fault-names.ts";
-import {
-  endOf, entryName, type Call, type Recording, type Message, type ReplicaState,
-} from "../recording/recording.ts";
+import { endOf, latest, type Call, type Recording, type Message, type ReplicaState } from "../recording/recording.ts";
 import type { LabProcess } from "../run/processes.ts";
 import { textAt } from "../run/requests.ts";
 import { describeEntry } from "./entries.ts";
 import { follow, type Story } from "./follow.ts";
+import { entryAt } from "./log-cells.ts";
 import { faultsOnLink, leaderOf, type Picture } from "./picture.ts";
+import { valuesAt, type Values } from "./values.ts";
 import { counted, groupName, messageLabel, requestLabel, seconds } from "./words.ts";
 
 export type Thing =
@@ -22,11 +22,14 @@ export interface Explanation {
   readonly title: string;
   readonly sentences: readonly string[];
   readonly story?: Story;
+  /** A replica's items. */
+  readonly values?: Values;
   /** A call's request and response. */
   readonly json?: string;
 }
 
 const jsonLengthMax = 20_000;
+const valuesMax = 50;
 
 /** Returns the explanation, or undefined if the element does not exist at the time shown. */
 export function explain(recording: Recording, picture: Picture, thing: Thing): Explanation | undefined {
@@ -40,7 +43,8 @@ export function explain(recording: Recording, picture: Picture, thing: Thing): E
     case "replica": case "entry": {
       const replica = picture.replicas.find(({ node, group }) => node === thing.node && group === thing.group);
       if (replica === undefined) return undefined;
-      return thing.kind === "entry" ? explainEntry(recording, replica, thing.index) : explainReplica(picture, replica);
+      if (thing.kind === "entry") return explainEntry(recording, replica, thing.index, picture.at);
+      return { ...explainReplica(picture, replica), values: valuesAt(recording, replica, picture.at, valuesMax) };
     }
     case "message": {
       const message = recording.messages[thing.id];
@@ -137,16 +141,16 @@ function roleSentence({ role, term, leader }: ReplicaState): string {
   }
 }
 
-function explainEntry(recording: Recording, replica: ReplicaState, index: number): Explanation | undefined {
-  const { node, group, last, stored, commit, applied, terms } = replica;
+function explainEntry(recording: Recording, replica: ReplicaState, index: number, at: number): Explanation | undefined {
+  const { node, group, last, stored, commit, applied } = replica;
   if (index > last) return undefined;
-  const term = index > stored ? replica.term : terms[stored - index];
-  const entry = term === undefined ? undefined : recording.entries.get(entryName(group, index, term))?.entry;
+  const { term, recorded } = entryAt(recording, replica, index, at);
   const state = index <= applied ? "It is committed and applied: reads at this replica see it."
     : index <= commit ? "It is committed, so no election can undo it. This replica has yet to apply it."
     : index <= stored ? "It is on this disk, but not known here to be on a majority. A new leader may still replace it."
     : "It is only in memory, on its way to the disk. A power cut now may erase it.";
-  const content = entry === undefined ? [] : [`The leader of term ${term} created it. ${describeEntry(group, entry)}`];
+  const content = recorded === undefined ? [] : [`The leader of term ${term} created it. `
+    + describeEntry(latest(recording.maps, recorded.at)?.tables ?? [], group, recorded.entry)];
   return { title: `Entry ${index} of ${groupName(group)} on ${node}`, sentences: [...content, state] };
 }
 

@@ -1,7 +1,7 @@
 // Short names for what the lab shows, the same on the page, in explanations and on the command line.
 import type { Message } from "../recording/recording.ts";
 import type { Request } from "../run/experiment.ts";
-import { idIn, textAt, valueAt } from "../run/requests.ts";
+import { addExpression, expectExpression, idIn, textAt, valueAt } from "../run/requests.ts";
 import type { CallResult } from "../run/send-call.ts";
 
 /**
@@ -23,9 +23,20 @@ export function counted(count: number, noun: string): string {
 
 /** Returns a label such as "PutItem cart = 3". */
 export function requestLabel({ operation, input }: Request): string {
-  const value = textAt(input, "Item", "v", "N");
+  const parts = input["TransactItems"];
+  const puts = Array.isArray(parts) ? parts.map((part) => itemLabel(valueAt(part, "Put"))).filter(Boolean) : [];
   const readMode = operation === "GetItem" && (input["ConsistentRead"] === true ? "(strong)" : "(eventual)");
-  return [operation, idIn(input), value && `= ${value}`, readMode].filter(Boolean).join(" ");
+  return [operation, itemLabel(input), puts.join(", "), readMode].filter(Boolean).join(" ");
+}
+
+/** Returns the item that a request names, with the value that it writes or adds and the value that it expects. */
+function itemLabel(input: unknown): string {
+  const operand = (name: string) => textAt(input, "ExpressionAttributeValues", name, "N");
+  const value = textAt(input, "Item", "v", "N");
+  const added = textAt(input, "UpdateExpression") === addExpression && operand(":n");
+  const expected = textAt(input, "ConditionExpression") === expectExpression && operand(":expected");
+  return [idIn(input), value && `= ${value}`, added && `+ ${added}`, expected && `if ${expected}`]
+    .filter(Boolean).join(" ");
 }
 
 /** Summarizes a response's content, such as "3", "2 items" or "nothing". */
@@ -46,7 +57,7 @@ export function responseLabel({ operation }: Request, response: CallResult | und
 
 export function messageLabel({ kind, type, index, entries, isRejection }: Message): string {
   switch (kind) {
-    case "append": return entries === 0 ? "commit index" : `entry ${index}`;
+    case "append": return entries === 0 ? "committed" : `entry ${index}`;
     case "stored": return isRejection ? "log mismatch" : `ack ${index}`;
     case "vote": return type.endsWith("response") ? (isRejection ? "no" : "yes") : `${type}?`;
     case "confirm": return type === "confirm" ? "still leader?" : "confirmed";

@@ -32,15 +32,14 @@ steps:
   - until: $C stores cart = 2
   - say: Two nodes have saved cart = 2, so it is committed (green) and Bob has his "ok". The logs now disagree. Where $A has Ann's write, the others have the entry with which the new leader began its term.
     highlight: [entry cart = 1, entry new leader, call of Bob]
-    speed: 3
-  - until: Ann fails
-  - expect: $A has a new entry
-  - ask: After five seconds, Ann's router has given up and sent her an error. $A still has cart = 1 on disk and believes that it leads. Now it wakes up, and the network is repaired. What happens to Ann's entry?
-    highlight: [entry cart = 1, call of Ann]
     speed: 0.3
-  # The restart drops the retries of Ann's write that the router still has queued for the other zones.
+  # Without the restart, the router would send Ann's write to the new leader once the network heals.
   - fault: { kind: restart, target: $A.router }
   - wait: 400
+  - expect: $A has a new entry
+  - ask: Ann's router has crashed and restarted, so nobody will send her write again. $A still has cart = 1 on disk and believes that it leads. Now $A wakes up, and the network is repaired. What happens to Ann's entry?
+    highlight: [entry cart = 1, call of Ann]
+    speed: 0.3
   - heal: all
   - until: $A follows
   - say: $A has received a message with a higher term than its own. That proves that a newer leader exists, so $A has become a follower. Now it compares its log with the leader's.
@@ -55,5 +54,5 @@ steps:
     speed: 0.01
   - { send: get cart eventually, by: Ann, in: $A.zone }
   - until: Ann gets 2
-  - say: Ann reads the cart and gets Bob's 2. No promise was broken, because she was never told that her write had succeeded. Two nodes may both believe that they lead, but only the one that a majority follows can commit a write.
+  - say: Ann reads the cart and gets Bob's 2. Her write never gets an "ok" and will time out, so no promise was broken. Two nodes may both believe that they lead, but only the one that a majority follows can commit a write.
     highlight: [call of Ann]

@@ -25,5 +25,5 @@ steps:
   - wait: 500
   - { send: find red, by: Bob, in: $B.zone }
   - until: Bob gets 1 item
-  - say: Every replica had the queue, so the new leader, $leader, has delivered the change. The index has the hat, and Bob finds it. Such an index misses nothing, but writes do not wait for it. That is why it offers no strong reads.
+  - say: Every replica had the queue, so a new leader has delivered the change. The index has the hat, and Bob finds it. Such an index misses nothing, but writes do not wait for it. That is why it offers no strong reads.
     highlight: [index, call of Bob]

@@ -64,7 +64,7 @@ function Text({ view, text }: { view: View; text: string }) {
   }));
   return <>{text.split("**").map((part, position) => (position % 2 === 1 ? <dfn>{part}</dfn>
     : part.split(/(\w+ = \d+|[\w-]+)/).map((word) =>
-      (names.has(word) ? <mark>{word}</mark> : word.includes("=") ? <span class="unbroken">{word}</span> : word))))}</>;
+      (names.has(word) ? <mark>{word}</mark> : /[=-]/.test(word) ? <span class="unbroken">{word}</span> : word))))}</>;
 }
 
 function Actions(parts: { view: View; lesson: Lesson; next: (typeof bundled.lessons)[number] | undefined }) {

@@ -66,16 +66,21 @@ const olderBuiltins = {
 
 /** Large libraries that are loaded on first use. Each is a file of its own, which the programs and the script share. */
 const separate = ["@aws-sdk/client-s3", "iconv-lite", "ion-js", "yaml"];
-const fileOf = (name) => `library-${basename(name)}`;
+/** The OpenTelemetry SDK is several packages, so its file is built from the one module that uses them. */
+const otlpExporter = "@azimuth/tracing/recording/real-otlp-exporter.ts";
+const fileOf = (name) => `library-${basename(name, ".ts")}`;
 
 const separateLibraries = {
   name: "separate-libraries",
   setup(build) {
-    const filter = new RegExp(`^(${separate.join("|")})$`);
+    const filter = new RegExp(`^(${[...separate, otlpExporter].join("|")})$`);
     build.onResolve({ filter }, ({ path }) => ({ path, namespace: "library" }));
     build.onResolve({ filter: /./, namespace: "library" }, ({ path }) => ({ path, external: true }));
     build.onLoad({ filter: /./, namespace: "library" }, ({ path }) =>
       ({ contents: `module.exports = require("./${fileOf(path)}.cjs");` }));
+    // A dynamic import sees only the default export of a CommonJS chunk, so this one names its export.
+    build.onLoad({ filter: /real-otlp-exporter\.ts$/, namespace: "file" }, () =>
+      ({ contents: `export const { createOtlpExporter } = require("${otlpExporter}");` }));
   },
 };
 
@@ -115,8 +120,8 @@ async function buildPackage(esbuild) {
   const results = await Promise.all([
     script,
     esbuild.build({
-      ...common, entryPoints: Object.fromEntries(separate.map((name) => [fileOf(name), name])), format: "cjs",
-      outExtension: { ".js": ".cjs" }, minifyWhitespace: true, lineLimit: 120,
+      ...common, entryPoints: Object.fromEntries([...separate, otlpExporter].map((name) => [fileOf(name), name])),
+      format: "cjs", outExtension: { ".js": ".cjs" }, minifyWhitespace: true, lineLimit: 120,
     }),
     esbuild.build({
       ...common, entryPoints: programs, format: "esm", splitting: true, chunkNames: "shared-[hash]", external,

@@ -65,6 +65,8 @@ export class RequestTraces {
       message: errorMessage === undefined ? undefined : keepText(errorMessage, messageLengthMax).text,
       faultEffect: faultEffect ?? undefined,
     });
+    // Recording the request is not a part of its duration.
+    segment.root.endedAt = ended;
     segment.keep();
     // The body of a request that was not admitted may be anything, including one that was meant for another service.
     const requestBody = admitted && decodedBody(request);

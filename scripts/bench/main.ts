@@ -2,7 +2,7 @@
 //
 //   npm run bench -- [--quick] [--only azimuth,etcd] [--operations PutItem,GetItem] [--seconds 5]
 //                    [--rounds 6] [--connections 64] [--json FILE] [--profile DIR] [--directory DIR]
-//   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the router's request record
+//   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
 //   npm run bench -- --access [--rounds 40] [--seconds 1]    the cost of authorization
 //   npm run bench -- --partitions 4,64 --items 1000000       Azimuth beside itself with more partitions or items
 //   npm run bench -- --soak 60 [--pause 0]                   memory over this many minutes; seconds between turns

@@ -11,7 +11,7 @@ import { root } from "./source-files.ts";
 
 const browserPath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find(existsSync);
 const target = process.argv[2] ?? join(root, "docs/images/console.png");
-const size = { width: 1440, height: 900 };
+const size = { width: 1440, height: 920 };
 const bytesMax = 200_000;
 /** The time for which the load runs before the zone fails, and again after its leaders have moved. */
 const watchMs = 25_000;

@@ -3,10 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
-import axe from "axe-core";
-import type { Page } from "playwright-core";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { assertAccessible } from "../../services/console/test/accessibility.ts";
 import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
 
 const TableName = "Orders";
@@ -78,7 +77,6 @@ test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_00
   });
 
   await context.test("has no accessibility violation on any page, in either colour scheme", async () => {
-    await page.evaluate(axe.source);
     await page.waitForSelector("#cause");
     await assertAccessible(page, "a request");
     await cluster.fault({ kind: "delay", target: "router-1", ms: 1, forMs: 300_000 });
@@ -105,14 +103,3 @@ test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_00
   });
   assert.deepEqual(errors, []);
 });
-
-async function assertAccessible(page: Page, what: string): Promise<void> {
-  for (const colorScheme of ["light", "dark"] as const) {
-    await page.emulateMedia({ colorScheme });
-    const { violations } = await page.evaluate<axe.AxeResults>(
-      'axe.run({ resultTypes: ["violations"], rules: { "target-size": { enabled: true } } })');
-    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => `${id} ${target}: ${failureSummary}`));
-    assert.deepEqual(found, [], `${what}, ${colorScheme}`);
-  }
-  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), page.viewportSize()?.width, `${what} is too wide`);
-}

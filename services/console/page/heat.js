@@ -162,3 +162,4 @@ byId("heat-map").addEventListener("pointerdown", pointAt);
 // A touch pointer leaves immediately, so only a mouse clears the selection.
 byId("heat-map").addEventListener("pointerleave", ({ pointerType }) => pointerType === "mouse" && goTo(undefined));
 byId("heat-map").addEventListener("keydown", moveBy);
+addEventListener("resize", () => byId("heat").checkVisibility() && drawHeat());

@@ -14,8 +14,9 @@ const foldedMin = 3;
 /** @param {readonly Span[]} spans */
 export function waterfall(spans) {
   const origin = Math.min(...spans.map(({ start }) => start));
-  const lengthMs = Math.max(0.1, ...spans.map(({ end }) => end - origin));
-  const share = (/** @type {number} */ ms) => `${((100 * ms) / lengthMs).toFixed(2)}%`;
+  // The scale ends with the response. A follower may acknowledge much later, and its bar stops at the edge.
+  const lengthMs = Math.max(0.1, spans[0].end - origin);
+  const share = (/** @type {number} */ ms) => `${(100 * Math.min(1, ms / lengthMs)).toFixed(2)}%`;
   const stepMs = niceAbove(lengthMs / 4);
   const ticks = Array.from({ length: Math.ceil((0.85 * lengthMs) / stepMs) }, (_, index) => index * stepMs);
   const scale = { origin, share };
@@ -70,7 +71,7 @@ function row({ name, process, start, end, depth, detail, isError }, bars, { orig
         isError ? element("span", { class: "unseen" }, " (error)") : null,
         element("span", { class: "quiet" }, ` ${process}${detail === "" ? "" : ` · ${detail}`}`)),
       element("span", { class: "track" }, ...bars.map((bar) => element("span", {
-        class: "extent", style: { left: share(bar.start - origin), width: share(bar.end - bar.start) },
+        class: "extent", style: { left: share(bar.start - origin), right: `calc(100% - ${share(bar.end - origin)})` },
       }))),
       element("span", { class: "number" }, end - start < 0.05 ? "< 0.1 ms" : msText(end - start))),
     content);

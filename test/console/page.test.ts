@@ -26,17 +26,17 @@ test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_00
   await page.goto(cluster.console);
 
   await context.test("leads from a killed zone to the reason why the slowest request was slow", async () => {
+    const put = () => client.putItem({ TableName, Item: { id: { S: "<b>first</b>" } } });
+    await put();
+    await page.click('#timeline [aria-label="Zoom in"]');
     const status = await (await fetch(`${cluster.console}/api/status`)).json() as ClusterStatus;
     const leader = status.partitions.find(({ table }) => table === TableName)?.leader;
     const zone = status.nodes.find(({ name }) => name === leader)?.zone;
-    const put = () => client.putItem({ TableName, Item: { id: { S: "<b>first</b>" } } });
-    await put();
     let isWriting = true;
     const writing = (async () => {
       for (; isWriting; await page.waitForTimeout(20)) await put();
     })();
     try {
-      await page.click('#timeline [aria-label="Zoom in"]');
       await page.click(`[aria-label="Kill ${zone}"]`);
       await page.waitForSelector(`.zone.down[aria-label="Zone ${zone}"]`);
       await page.waitForSelector("#events >> text=/leaders? moved in .* calls?/");
@@ -56,7 +56,8 @@ test("the console of a cluster with traffic", { ...needsBrowser, timeout: 400_00
     const cause = await page.textContent("#cause") ?? "";
     assert.match(cause, new RegExp(`^The request waited [\\d.]+ m?s for an election in partition \\d+ after ${zone} was killed`));
     assert.equal(await page.inputValue('#request-filters [name="order"]'), "slowest");
-    assert.match(await page.innerText(".waterfall"), /PutItem[^]*attempt[^]*commit/);
+    // The new leader commits nothing if the killed one had already replicated the write.
+    assert.match(await page.innerText(".waterfall"), /PutItem[^]*election[^]*became the leader[^]*serve write[^]*decide/);
     assert.match(await page.innerText('[aria-label="Request body"]'), /"id": \{ "S": "<b>first<\/b>" \}/);
     assert.equal(await page.innerText('[aria-label="Response body"]'), "{}");
 
